@@ -20,8 +20,8 @@ path "auth/token/revoke-accessor" { capabilities = ["update"] }
 path "sys/leases/revoke" { capabilities = ["update"] }
 path "+/rotate-role/*" { capabilities = ["update"] }`;
 const VALUE = 'canary-90e1';
-/** The only warning: the leaked token is created before the audit device. */
-const OLDER_THAN_LOGS = /^the token was issued before [^\n]+$/;
+/** The only warnings: the leaked token is created before the audit device, and writes a secret. */
+const OLDER_THAN_LOGS = /^the token was issued before [^\n]+\na response does not undo [^\n]+$/;
 const READS_EACH = 10;
 
 describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and root' }, () => {
@@ -189,6 +189,13 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
     assert.deepEqual(await Promise.all(credentials.others.map(canLogIn)), [true, true]);
     for (const auth of Object.values(leaked)) assert.equal(await isValid(auth), false);
     for (const auth of Object.values(others)) assert.equal(await isValid(auth), true);
+    assert.deepEqual(
+      data.still_exposed.filter(({ status }) => status !== 'exposed').map(({ path }) => path),
+      ['secret/data/planted'],
+    );
+    const rotated = (await send(standby, 'GET', 'database/static-creds/billing')).data;
+    const again = (await write('sys/incidents/respond', { token: leaked.token.client_token }, responder)).data;
+    assert.deepEqual([again.static_roles, await canLogIn(rotated)], [data.static_roles, true]);
     await write('secret/data/orphan', { data: { key: 'new' } });
     const exposed = await send(standby, 'GET', 'sys/incidents/exposed?list=true', undefined, responder);
     const names = ['expired', 'grandchild', 'revoked', 'token', 'unlogged'];

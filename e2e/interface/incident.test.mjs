@@ -11,7 +11,7 @@ import { signInByToken } from './person.mjs';
 const APP = `path "secret/*" { capabilities = ["read"] }
 path "auth/token/create" { capabilities = ["update"] }`;
 const REPORTER = 'path "sys/incidents/report" { capabilities = ["update", "sudo"] }';
-const RESPONDER = `path "sys/incidents/*" { capabilities = ["read", "list", "update", "sudo"] }
+const RESPONDER = `path "sys/incidents/*" { capabilities = ["read", "list", "update", "delete", "sudo"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }`;
 const MARKUP = '<img src=x onerror=document.title=1>';
 
@@ -65,7 +65,9 @@ describe('incident response', () => {
       await page.getByRole('button', { name: 'Create report' }).waitFor();
       await hand.type('Token', token);
       await hand.press('Create report');
-      await page.getByText('2 requests by 2 tokens: 0 leases, 0 static roles and 1 secret.').waitFor();
+      await page
+        .getByText('Still exposed: 3 items. 2 requests by 2 tokens: 0 leases, 0 static roles and 1 secret.')
+        .waitFor();
       await page.getByRole('region', { name: 'Secrets' }).getByText(`secret/${name}`).waitFor();
       for (const format of ['JSON', 'CSV']) {
         const [download] = await Promise.all([page.waitForEvent('download'), hand.press(`Export ${format}`)]);
@@ -74,7 +76,7 @@ describe('incident response', () => {
         for (const secret of [token, child, 'canary-3d']) assert.ok(!text.includes(secret));
       }
       await hand.press('Revoke and rotate…');
-      await page.getByRole('checkbox', { name: 'Revoke 2 tokens and 0 leases' }).waitFor();
+      await page.getByRole('checkbox', { name: 'Revoke 2 tokens, 0 leases and 0 credentials' }).waitFor();
       assert.equal(await isValid(child), true);
       await hand.press('Respond');
       await page.getByText('Marked as exposed', { exact: true }).waitFor();
@@ -86,6 +88,10 @@ describe('incident response', () => {
         .getByRole('region', { name: 'Exposed secrets' })
         .getByRole('link', { name: `secret/${name}` })
         .waitFor();
+      await hand.press(`Dismiss the mark of secret/${name}`);
+      await hand.press('Dismiss');
+      await page.getByRole('link', { name: `secret/${name}` }).waitFor({ state: 'detached' });
+      assert.ok(!(await exposed()).includes(`secret/${name}`));
       assert.deepEqual(complaints, []);
       await page.context().close();
     });
@@ -135,5 +141,19 @@ describe('incident response', () => {
       ['revoked', 'revoked'],
     );
     assert.match((await cli(['exposed'])).stdout, /^secret\/cli +\d{4}-/m);
+    assert.equal((await cli(['dismiss', 'secret/cli'])).code, 0);
+    assert.match((await cli(['dismiss', 'secret/cli'])).stderr, /is not marked/);
+    const after = await cli(['report', token]);
+    assert.deepEqual([after.code, after.stdout.split('\n')[0]], [0, 'Still exposed: none']);
+  });
+
+  it('leads with what needs review, and exits with 2', async () => {
+    const { client_token: token } = await tokenWith('root');
+    await call(url, 'POST', 'sys/policies/acl/planted', { token, body: { policy: APP } });
+    for (const args of [['respond', '-yes'], ['report'], ['report', '-csv']]) {
+      const { code, stdout } = await cluster.cli(cluster.nodes[0], ['incident', ...args, token]);
+      assert.equal(code, 2);
+      assert.match(stdout.split('\n').slice(0, 4).join('\n'), /sys\/policies\/acl\/planted.*needs-review/);
+    }
   });
 });

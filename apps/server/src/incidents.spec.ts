@@ -94,7 +94,7 @@ describe('the report', () => {
     const report = await run(REPORT, { token: leaked });
     expect(readsOf(report)).toEqual(['kv/data/a', 'kv/data/a', 'kv/data/a']);
     expect(report.tokens.map(({ type, status }) => `${type} ${status}`).sort()).toEqual([
-      ...['batch irrevocable', 'service active', 'service active', 'service active', 'wrapping inactive'],
+      ...['batch active', 'service active', 'service active', 'service active', 'wrapping inactive'],
     ]);
     expect(await isValid(leaked)).toBe(true);
     expect(await isExposed('kv/a')).toBe(false);
@@ -276,7 +276,7 @@ describe('the response', () => {
     expect(await Promise.all(tokens.map(isValid))).toEqual([false, false, false, true]);
   });
 
-  it('marks a secret until somebody else writes a new version', async () => {
+  it('marks a secret until somebody else writes new values', async () => {
     const leaked = await appToken();
     await server.write('sys/mounts/kv2', { type: 'kv-v2' });
     for (const name of ['copied', 'kept', 'own', 'recreated', 'replaced', 'unread']) await put(`kv2/data/${name}`);
@@ -301,11 +301,11 @@ describe('the response', () => {
     const page = async (query: string): Promise<unknown> =>
       (await server.must({ path: `sys/incidents/exposed?list=true&${query}` })).data.keys;
     expect(await page('after=kv2/copy&limit=2')).toEqual(['kv2/kept', 'kv2/own']);
-    await put('kv2/data/own');
+    await server.write('kv2/data/own', { data: { key: 'new' } });
     await server.write('kv2/metadata/kept', { max_versions: 3 });
     await server.must({ method: 'DELETE', path: 'kv2/metadata/recreated' });
     await put('kv2/data/recreated');
-    expect(await page('')).toEqual(['kv2/copied', 'kv2/copy', 'kv2/kept']);
+    expect(await page('')).toEqual(['kv2/copied', 'kv2/copy', 'kv2/kept', 'kv2/recreated']);
     expect([await isExposed('kv2/kept'), await isExposed('kv2/own')]).toEqual([true, false]);
   });
 
@@ -345,7 +345,7 @@ describe('a wrapped response', () => {
     await read('kv/data/b', await child(await appToken(), { token: await rewrap(wrapping) }, UNWRAP));
     const report = await run(REPORT, { token: leaked });
     expect(report.requests.map(({ path }) => path)).toEqual(['auth/token/create-orphan', 'kv/data/b']);
-    expect([report.tokens.at(-1), report.complete]).toMatchObject([{ type: 'batch', status: 'irrevocable' }, true]);
+    expect([report.tokens.at(-1), report.complete]).toMatchObject([{ type: 'batch', status: 'active' }, true]);
   });
 
   it('makes the report incomplete if the log does not show the batch token in it', async () => {

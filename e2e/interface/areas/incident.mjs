@@ -29,5 +29,5 @@ export default {
       'GET sys/incidents/exposed/{path}': () => ({ path: 'kv/shop/a' }),
     };
   },
-  testedElsewhere: [],
+  testedElsewhere: ['DELETE sys/incidents/exposed/{path}'],
 };

@@ -1,10 +1,14 @@
 import { titledTable } from '../output/table.ts';
 
-type Rows = readonly Readonly<Record<string, string | boolean | null | undefined>>[];
+type Rows = readonly Readonly<Record<string, string | number | boolean | null | undefined>>[];
 
 /** What `sys/incidents/report` and `sys/incidents/respond` return, as far as the CLI reads it. */
 export interface IncidentReport {
   readonly complete: boolean;
+  /** A server of release 0.3 lacks these three. */
+  readonly contained?: boolean;
+  readonly still_exposed?: Rows;
+  readonly credentials?: Rows;
   readonly warnings: readonly string[];
   readonly nodes: Rows;
   readonly tokens: Rows;
@@ -25,10 +29,19 @@ function section(title: string, rows: Rows, columns: Readonly<Record<string, str
   return `${title}:\n${titledTable(Object.keys(shown), cells)}`;
 }
 
-/** What a response acts on, and what the logs cover. */
+function exposedText({ still_exposed: rows, complete }: IncidentReport): string {
+  if (!rows) return 'Still exposed: unknown, since the server is of an older release';
+  if (rows.length === 0 && !complete) return 'Still exposed: unknown, since the report is incomplete';
+  const shown = rows.map((row) => ({ ...row, type: row.operation ?? row.type, id: row.token_label ?? row.id }));
+  const columns = { Type: 'type', Path: 'path', ID: 'id', Status: 'status', 'What to do': 'remedy' };
+  return section(complete ? 'Still exposed' : 'Still exposed (the report is incomplete)', shown, columns);
+}
+
+/** What is still exposed, what the logs cover, and what a response acts on. */
 export function summaryText(report: IncidentReport): string {
   const read = { Path: 'path', 'Last read': 'read_time', Status: 'status' };
   return [
+    exposedText(report),
     section('Audit logs', report.nodes, {
       Node: 'node_id',
       Responded: 'responded',
@@ -40,6 +53,9 @@ export function summaryText(report: IncidentReport): string {
       ...{ Name: 'display_name', Issued: 'issue_time', Status: 'status' },
     }),
     section('Leases', report.leases, { Lease: 'lease_id', Token: 'token_label', Status: 'status' }),
+    ...(report.credentials
+      ? [section('Credentials', report.credentials, { Type: 'type', Path: 'path', ID: 'id', Status: 'status' })]
+      : []),
     section('Static roles', report.static_roles, read),
     section('Secrets', report.secrets, read),
   ].join('\n\n');

@@ -1,4 +1,5 @@
-import type { ApiRequest } from '@coffer/api-client';
+import { ApiError } from '@coffer/api-client';
+import type { ApiRequest, ApiResponse } from '@coffer/api-client';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
@@ -9,9 +10,10 @@ import { requestsText, summaryText } from './incident-text.ts';
 import type { IncidentReport } from './incident-text.ts';
 import { confirm } from './operator/import-confirm.ts';
 
-/** The server searches for up to 40 s, and then acts. */
-const TIMEOUT_MS_MIN = 100_000;
+/** The server searches for most of its `max_request_duration`, 90 s by default, and then acts. */
+const TIMEOUT_MS_MIN = 300_000;
 const PAGE = 1000;
+const CSV_NEEDS_REVIEW = /^(needs_review,|report,.*,incomplete,)/m;
 
 const SUBJECT_FLAGS: readonly FlagSpec[] = [
   { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },
@@ -51,10 +53,17 @@ const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
   timeoutMsMin: TIMEOUT_MS_MIN,
 });
 
+/** Under strict replication, a response that no secondary confirms fails, but has taken effect on the primary. */
+function unconfirmed(error: unknown): ApiResponse {
+  if (!(error instanceof ApiError) || !error.body?.data) throw error;
+  const report = error.body.data as unknown as IncidentReport;
+  return { data: { ...report, contained: false, warnings: [...error.errors, ...report.warnings] } };
+}
+
 /** @throws CommandError */
 async function send({ client }: CommandContext, action: 'report' | 'respond', body: object): Promise<IncidentReport> {
   const failure = action === 'report' ? 'Error creating the incident report' : 'Error responding to the incident';
-  const response = await withErrorPrefix(failure, client.send(requestOf(action, body)));
+  const response = await withErrorPrefix(failure, client.send(requestOf(action, body)).catch(unconfirmed));
   if (!response?.data) throw new CommandError(`${failure}: the response is wrapped or needs approval`);
   return response.data as unknown as IncidentReport;
 }
@@ -63,7 +72,7 @@ const report: Command = {
   name: 'incident report',
   synopsis: 'Reports what a leaked token and its children did',
   usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists their leases and the static roles and secrets that they read. Changes nothing. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
+  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists what is still exposed. Changes nothing. Exits with 2 if a response would not be enough: something needs review, or the report is incomplete. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
   http: true,
   output: 'format',
   flags: [...SUBJECT_FLAGS, { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' }],
@@ -73,13 +82,14 @@ const report: Command = {
     const query = queryOf(context);
     if (flags.bool('csv')) {
       const sent = client.transfer(requestOf('report', { ...query, format: 'csv' }));
-      print.text((await withErrorPrefix('Error creating the incident report', sent)).body.toString('utf8'));
-      return 0;
+      const csv = (await withErrorPrefix('Error creating the incident report', sent)).body.toString('utf8');
+      print.text(csv);
+      return CSV_NEEDS_REVIEW.test(csv) ? 2 : 0;
     }
     const found = await send(context, 'report', query);
     if (!print.value(found)) print.line(`${summaryText(found)}\n\n${requestsText(found)}`);
     print.warnings({ warnings: found.warnings });
-    return 0;
+    return found.complete && !found.still_exposed?.some(({ status }) => status === 'needs-review') ? 0 : 2;
   },
 };
 
@@ -87,12 +97,12 @@ const respond: Command = {
   name: 'incident respond',
   synopsis: 'Revokes a leaked token, and rotates and marks what it read',
   usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens and their leases, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if an action failed or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
+  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if anything but a marked secret is still exposed, or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
   http: true,
   output: 'format',
   flags: [
     ...SUBJECT_FLAGS,
-    { name: 'revoke', kind: 'bool', help: 'Revoke the tokens and leases. The default is true.' },
+    { name: 'revoke', kind: 'bool', help: 'Revoke the tokens, leases and credentials. The default is true.' },
     { name: 'rotate', kind: 'bool', help: 'Rotate the static roles. The default is true.' },
     { name: 'mark', kind: 'bool', help: 'Mark the secrets as exposed. The default is true.' },
     { name: 'yes', kind: 'bool', help: 'Skip the preview and the confirmation.' },
@@ -112,7 +122,7 @@ const respond: Command = {
     if (!print.value(done)) print.line(summaryText(done));
     print.warnings({ warnings: done.warnings });
     const rows = [done.tokens, done.leases, done.static_roles, done.secrets].flat();
-    return done.complete && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
+    return (done.contained ?? done.complete) && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
   },
 };
 
@@ -120,7 +130,7 @@ const exposed: Command = {
   name: 'incident exposed',
   synopsis: 'Lists the secrets that are marked as exposed',
   usage: '[options]',
-  help: 'Lists the KV secrets of the namespace that a leaked token has read, and that have no new version yet.\n\n    $ vault incident exposed',
+  help: 'Lists the KV secrets of the namespace that still hold a value which a leaked token has read.\n\n    $ vault incident exposed',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
@@ -145,4 +155,24 @@ const exposed: Command = {
   },
 };
 
-export const incidentCommands: readonly Command[] = [report, respond, exposed];
+const dismiss: Command = {
+  name: 'incident dismiss',
+  synopsis: 'Dismisses the exposure mark of a secret',
+  usage: '[options] PATH',
+  help: 'Accepts the leaked values that a KV secret still holds, such as a user name, and ends its mark. PATH is as "incident exposed" lists it. Exits with 2 if the secret is not marked.\n\n    $ vault incident dismiss secret/shop/db',
+  http: true,
+  arguments: { min: 1, max: 1 },
+  async run({ client, print, args: [path = ''] }) {
+    const failure = 'Error dismissing the mark';
+    const response = await withErrorPrefix(
+      failure,
+      client.send({ method: 'DELETE', path: `sys/incidents/exposed/${path}` }),
+    );
+    if (response?.wrap_info) throw new CommandError(`${failure}: the response is wrapped or needs approval`);
+    if (response?.warnings?.length) throw new CommandError(`${failure}: ${response.warnings.join('; ')}`);
+    print.line(`Success! Dismissed the exposure mark of: ${path}`);
+    return 0;
+  },
+};
+
+export const incidentCommands: readonly Command[] = [report, respond, exposed, dismiss];

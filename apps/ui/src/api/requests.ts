@@ -9,6 +9,7 @@ export interface Requests {
   'DELETE sys/auth/{path}': { path: string };
   'DELETE sys/events/webhooks/{name}': { name: string };
   'DELETE sys/import-job': Record<string, never>;
+  'DELETE sys/incidents/exposed/{path}': { path: string };
   'DELETE sys/mounts/{path}': { path: string };
   'DELETE sys/namespaces/{path}': { path: string };
   'DELETE sys/plugins/pins/{type}/{name}': { type: string; name: string };

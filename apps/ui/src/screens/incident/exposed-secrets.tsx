@@ -6,6 +6,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import type { May } from '../../api/capabilities.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { moment } from '../../words/time.ts';
+import { DismissMark } from './dismiss-mark.tsx';
 import { EXPOSED } from './incident-api.ts';
 
 const PAGE = 20;
@@ -31,12 +32,13 @@ export function ExposedSecrets(): ReactElement | null {
   return (
     <section aria-label="Exposed secrets">
       <h2>Exposed secrets</h2>
-      <p className="warn">A leaked token has read these secrets. Change each at its source, and write a new version.</p>
+      <p className="warn">These secrets hold values that a leaked token has read. Change each value at its source.</p>
       <table>
         <thead>
           <tr>
             <th>Secret</th>
             <th className="n">Last read</th>
+            <td />
           </tr>
         </thead>
         <tbody>
@@ -48,6 +50,9 @@ export function ExposedSecrets(): ReactElement | null {
                 </Link>
               </td>
               <td className="n">{moment(time)}</td>
+              <td>
+                <DismissMark path={path} />
+              </td>
             </tr>
           ))}
         </tbody>
@@ -83,9 +88,12 @@ export function ExposedMark({ path, version }: ExposedMarkProps): ReactElement |
   if (error) return <p className="hint">Could not check whether this secret is exposed.</p>;
   if (data?.read_time === undefined) return null;
   return (
-    <p className="warn" role="note">
-      <b>Exposed.</b> A leaked token read this secret on {moment(data.read_time)}. Change it at its source, and write a
-      new version.
-    </p>
+    <div className="row">
+      <p className="warn" role="note">
+        <b>Exposed.</b> A leaked token read this secret on {moment(data.read_time)}. Change each value at its source,
+        and write a new version.
+      </p>
+      <DismissMark path={path} />
+    </div>
   );
 }

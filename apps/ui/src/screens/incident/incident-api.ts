@@ -27,6 +27,15 @@ export interface IncidentReport {
   readonly generated_time: string;
   readonly device: string;
   readonly complete: boolean;
+  /** Absent, like `credentials`, while the active node is of an older release. */
+  readonly still_exposed?: readonly (Located & {
+    readonly type: string;
+    readonly id: string;
+    readonly status: string;
+    readonly remedy: string;
+    readonly operation?: string;
+  })[];
+  readonly credentials?: readonly (Result & Located & { readonly type: string; readonly id: string })[];
   readonly warnings: readonly string[];
   readonly nodes: readonly {
     readonly node_id: string;
@@ -68,6 +77,7 @@ declare module '../../api/ask.ts' {
         readonly key_info: Readonly<Record<string, { readonly read_time: string }>>;
       };
     };
+    'DELETE sys/incidents/exposed/{path}': undefined;
     'GET sys/incidents/exposed/{path}': { readonly data: { readonly exposed: boolean; readonly read_time?: string } };
   }
 }

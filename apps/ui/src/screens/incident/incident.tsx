@@ -68,9 +68,15 @@ export function Incident(): ReactElement {
   );
 }
 
-function summaryOf({ requests, tokens, leases, static_roles: roles, secrets, complete }: IncidentReport): string {
+function verdictOf({ still_exposed: exposed, complete }: IncidentReport): string {
+  if (exposed?.length) return `Still exposed: ${count(exposed.length, 'item')}.`;
+  return exposed && complete ? 'Nothing is still exposed.' : 'It is unknown what is still exposed.';
+}
+
+function summaryOf(report: IncidentReport): string {
+  const { requests, tokens, leases, static_roles: roles, secrets, complete } = report;
   const found = [count(leases.length, 'lease'), count(roles.length, 'static role'), count(secrets.length, 'secret')];
-  const summary = `${count(requests.length, 'request')} by ${count(tokens.length, 'token')}: ${listed(found)}.`;
+  const summary = `${verdictOf(report)} ${count(requests.length, 'request')} by ${count(tokens.length, 'token')}: ${listed(found)}.`;
   return complete ? summary : `${summary} The report is incomplete.`;
 }
 
@@ -94,9 +100,9 @@ function Report({ query, report, mayRespond, replace }: ReportProps): ReactEleme
   };
   const done = (result: IncidentReport): void => {
     replace(result);
-    const rows = [result.tokens, result.leases, result.static_roles, result.secrets].flat();
+    const rows = [result.tokens, result.leases, result.credentials ?? [], result.static_roles, result.secrets].flat();
     const failures = rows.filter(({ status }) => status === 'failed').length;
-    say(failures === 0 ? 'Responded to the incident.' : `${count(failures, 'action')} failed.`);
+    say(failures === 0 ? `Responded. ${verdictOf(result)}` : `${count(failures, 'action')} failed.`);
     void queries.invalidateQueries({ queryKey: ['exposed'] });
   };
   return (

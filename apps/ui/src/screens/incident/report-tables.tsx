@@ -10,12 +10,13 @@ const STATUS_LABELS: Readonly<Record<string, string>> = {
   active: 'Active',
   revoked: 'Revoked',
   inactive: 'Expired or revoked',
-  unknown: 'May be valid in a parent namespace',
+  unknown: 'May still be valid',
   irrevocable: 'Cannot be revoked',
   rotated: 'Rotated',
   manual: 'Rotate manually',
   exposed: 'Marked as exposed',
   replaced: 'All values changed',
+  dismissed: 'Dismissed',
   'not-found': 'Moved or deleted',
 };
 const NEEDS_ACTION: ReadonlySet<string> = new Set([
@@ -44,6 +45,9 @@ const statusColumn = (pending = ''): Column<Result> => [
 const PATH: Column<Located> = ['Path', ({ namespace, path }) => <code>{namespace + path}</code>];
 const timeOf = (time: string | null): string => (time === null ? '–' : momentExactly(time));
 const LAST_READ: Column<{ readonly read_time: string }> = ['Last read', (row) => timeOf(row.read_time), 'wide'];
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const typeLabel = (type: string): string => capitalized(type.replaceAll('-', ' ').replace(/ id$/, ' ID'));
 
 interface SectionProps<Row> {
   readonly title: string;
@@ -95,6 +99,22 @@ function Section<Row>({ title, rows, columns }: SectionProps<Row>): ReactElement
 export const ReportTables = ({ report }: { readonly report: IncidentReport }): ReactElement => (
   <>
     <Section
+      title="Still exposed"
+      rows={report.still_exposed ?? []}
+      columns={[
+        ['Type', (row) => typeLabel(row.operation ?? row.type), 'status'],
+        ['Item', (row) => <code>{`${row.namespace}${row.path} ${row.id}`.trim()}</code>],
+        [
+          'What to do',
+          ({ status, remedy }) => (
+            <span className={status === 'failed' ? 'bad' : 'warn'}>
+              {status === 'needs-review' ? `Needs review: ${remedy}` : capitalized(remedy)}
+            </span>
+          ),
+        ],
+      ]}
+    />
+    <Section
       title="Audit log coverage"
       rows={report.nodes}
       columns={[
@@ -121,6 +141,16 @@ export const ReportTables = ({ report }: { readonly report: IncidentReport }): R
       columns={[
         ['Lease', (row) => <code>{row.namespace + row.lease_id}</code>],
         ['Token', (row) => row.token_label, 'wide'],
+        statusColumn(),
+      ]}
+    />
+    <Section
+      title="Credentials"
+      rows={report.credentials ?? []}
+      columns={[
+        ['Type', (row) => typeLabel(row.type), 'status'],
+        PATH,
+        ['ID', (row) => <code>{row.id}</code>, 'wide'],
         statusColumn(),
       ]}
     />

@@ -38,7 +38,10 @@ export function RespondQuestion({ query, preview, done, close }: RespondQuestion
       act={async () => done(await askData('POST sys/incidents/respond', { ...query, ...actions }))}
       close={close}
     >
-      {option('revoke', `Revoke ${open(preview.tokens, 'token')} and ${open(preview.leases, 'lease')}`)}
+      {option(
+        'revoke',
+        `Revoke ${open(preview.tokens, 'token')}, ${open(preview.leases, 'lease')} and ${open(preview.credentials ?? [], 'credential')}`,
+      )}
       {option('rotate', `Rotate ${open(preview.static_roles, 'static role')}`)}
       {option('mark', `Mark ${open(preview.secrets, 'secret')} as exposed`)}
       <p>

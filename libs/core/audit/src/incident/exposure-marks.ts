@@ -1,127 +1,152 @@
 import { hash } from 'node:crypto';
-import { keyPages } from '@coffer/core-api';
-import type { LiveMount, Router } from '@coffer/core-api';
+import { exposureMarks as marks } from '@coffer/core-api';
+import type { ExposureMark, Router } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
-import { collection } from '@coffer/sdk';
+import type { KeyedHash } from '@coffer/kernel';
 import type { NamespaceRef, ReadableView, SecretTree, SecretVersion, StorageView } from '@coffer/sdk';
-import type { PathAccess } from './investigation.ts';
+import { partDigests, valueDigests } from './leaked-values.ts';
 
-/**
- * Says that one version of a secret is exposed. Writes do not look at marks: a mark counts while its version is
- * the current one. Times in milliseconds since 1970.
- */
-export interface ExposureMark {
-  readonly readMs: number;
-  readonly markedMs: number;
-  readonly version: number;
-  /** Tells a secret from one that was deleted and created again; 0 where the engine keeps no versions. */
-  readonly createdMs: number;
-  /** There, the SHA-256 of the data stands for the version. Never shown. */
-  readonly digest?: string;
+/** `pending`: exposed, and not marked yet. `replaced`: none of the leaked values is left. */
+export type Exposure = 'pending' | 'exposed' | 'replaced' | 'dismissed' | 'not-found';
+
+export interface SecretRef {
+  readonly tree: SecretTree;
+  readonly name: string;
 }
 
-/** `pending`: exposed, and not marked yet. `replaced`: somebody else has changed all its values since. */
-export type Exposure = 'pending' | 'exposed' | 'replaced' | 'not-found';
+/** When leaked tokens had a secret. Times in milliseconds since 1970. */
+export interface Leak {
+  readonly readMs: number;
+  /** Of the last read or write, with the version that it returned: what they wrote themselves replaces nothing. */
+  readonly lastMs: number;
+  readonly version: number | undefined;
+}
 
-/** In the mount's own storage, so that they move and go with it. */
-const marks = collection<ExposureMark>('exposed/');
+interface Assessment {
+  readonly exposure: Exposure;
+  /** What a response stores; absent if the stored mark accounts for the leak. */
+  readonly mark?: Omit<ExposureMark, 'markedMs'>;
+}
+
 const PAGE = 256;
+const VALUES_MAX = 10_000;
+/** Stands for more than `VALUES_MAX` values: only a dismissal ends such a mark. */
+const ANY_VALUE = '*';
+const ACCESSES_MAX = 100;
 
 const digestOf = ({ data }: SecretVersion): string => hash('sha256', JSON.stringify(data ?? null), 'base64');
+const dataOf = (versions: readonly SecretVersion[]): readonly unknown[] => versions.map(({ data }) => data);
+const accessesOf = (mark: ExposureMark | undefined): readonly number[] => mark?.accesses ?? (mark ? [mark.readMs] : []);
 
-const currentOf = async (tree: SecretTree, view: ReadableView, name: string): Promise<SecretVersion | undefined> =>
-  (await tree.take(view, name))?.versions.at(-1);
+const versionsOf = async ({ tree, name }: SecretRef, view: ReadableView): Promise<readonly SecretVersion[]> =>
+  (await tree.take(view, name))?.versions ?? [];
 
-const isFor = (mark: ExposureMark, current: SecretVersion | undefined): boolean =>
-  mark.version === current?.version &&
-  (mark.digest === undefined ? mark.createdMs === current.createdMs : mark.digest === digestOf(current));
+const isFor = (mark: ExposureMark, each: SecretVersion): boolean =>
+  mark.version === each.version &&
+  (mark.digest === undefined ? mark.createdMs === each.createdMs : mark.digest === digestOf(each));
 
-/** The mark of a secret, unless a new version has been written since. */
-export async function markOf(tree: SecretTree, view: ReadableView, name: string): Promise<ExposureMark | undefined> {
-  const mark = await marks.get(view, name);
-  return mark && isFor(mark, await currentOf(tree, view, name)) ? mark : undefined;
-}
+/** Tracks leaked values in KV secrets, under whatever key they are. */
+export class ExposureMarks {
+  readonly #key: KeyedHash;
+  readonly #nowMs: () => number;
 
-/** Whether a key has the same text or number in both. Any of them may be the credential. */
-function sharesValue(one: unknown, other: unknown): boolean {
-  // A list that grows, since clients choose how deep the data is.
-  const pairs = [[one, other]];
-  for (const [left, right] of pairs) {
-    if (isContainer(left) && isContainer(right))
-      for (const key of Object.keys(left)) pairs.push([left[key], Object.hasOwn(right, key) ? right[key] : null]);
-    else if (left === right && left !== null && left !== '' && typeof left !== 'boolean') return true;
+  constructor(key: KeyedHash, nowMs: () => number) {
+    this.#key = key;
+    this.#nowMs = nowMs;
   }
-  return false;
-}
 
-const isContainer = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;
+  /** The mark of a secret, while that holds a leaked value. */
+  async active(secret: SecretRef, view: ReadableView): Promise<ExposureMark | undefined> {
+    const mark = await marks.get(view, secret.name);
+    if (!mark) return undefined;
+    const versions = await versionsOf(secret, view);
+    return (await this.#present(await this.#valuesOf(mark, versions), versions)).size > 0 ? mark : undefined;
+  }
 
-/** A version that the leaked tokens wrote themselves replaces nothing. */
-export async function exposureOf(
-  tree: SecretTree,
-  view: ReadableView,
-  name: string,
-  { lastMs, version }: PathAccess,
-): Promise<Exposure> {
-  const versions = (await tree.take(view, name))?.versions ?? [];
-  const current = versions.at(-1);
-  if (!current) return 'not-found';
-  const mark = await marks.get(view, name);
-  if (mark && isFor(mark, current)) return 'exposed';
-  // The number decides where the clock of the node that logged the read was behind.
-  const leaked = versions.filter((each) => each.createdMs <= lastMs || each.version === version);
-  const latest = leaked.at(-1);
-  // A version that was destroyed cannot be compared.
-  if (latest === current || !latest?.data) return 'pending';
-  return leaked.some(({ data }) => sharesValue(data, current.data)) ? 'pending' : 'replaced';
-}
+  async assess(secret: SecretRef, view: ReadableView, { readMs, lastMs, version }: Leak): Promise<Assessment> {
+    const versions = await versionsOf(secret, view);
+    const current = versions.at(-1);
+    if (!current) return { exposure: 'not-found' };
+    const former = await marks.get(view, secret.name);
+    const known = former ? await this.#valuesOf(former, versions) : [];
+    const isMarked = (await this.#present(known, versions)).size > 0;
+    if (former?.accesses?.includes(lastMs))
+      return { exposure: isMarked ? 'exposed' : former.dismissed?.includes(lastMs) ? 'dismissed' : 'replaced' };
+    // The number decides where the clock of the node that logged the read was behind.
+    const leaked = versions.filter((each) => each.createdMs <= lastMs || each.version === version);
+    // A destroyed version cannot be compared: any later value may have been in it.
+    const found = await valueDigests(this.#key, dataOf(leaked.at(-1)?.data ? leaked : versions));
+    if (found.size === 0) return { exposure: 'not-found' };
+    const all = found.union(new Set(known));
+    const values = all.size > VALUES_MAX ? [ANY_VALUE] : [...all];
+    const isExposed = (await this.#present(values, versions)).size > 0;
+    const mark = {
+      readMs: Math.max(readMs, former?.readMs ?? 0),
+      version: isExposed ? current.version : 0,
+      createdMs: current.createdMs,
+      ...(current.createdMs === 0 && { digest: digestOf(current) }),
+      values,
+      accesses: [...accessesOf(former), lastMs].slice(-ACCESSES_MAX),
+      dismissed: former?.dismissed ?? [],
+    };
+    if (isExposed) return { exposure: isMarked ? 'exposed' : 'pending', mark };
+    return { exposure: current.data ? 'replaced' : 'not-found', mark };
+  }
 
-/** Marks the current version, if it is the one that leaked. */
-export async function markExposed(
-  tree: SecretTree,
-  view: StorageView,
-  name: string,
-  access: PathAccess,
-  markedMs: number,
-): Promise<Exposure> {
-  const exposure = await exposureOf(tree, view, name, access);
-  const current = exposure === 'pending' ? await currentOf(tree, view, name) : undefined;
-  if (!current) return exposure;
-  const { version, createdMs } = current;
-  const digest = createdMs === 0 ? { digest: digestOf(current) } : {};
-  marks.put(view, name, { readMs: access.readMs, markedMs, version, createdMs, ...digest });
-  return 'exposed';
-}
+  /** Also records values that have been replaced, in case of a rollback. */
+  async mark(secret: SecretRef, view: StorageView, leak: Leak): Promise<Exposure> {
+    const { exposure, mark } = await this.assess(secret, view, leak);
+    if (mark) marks.put(view, secret.name, { ...mark, markedMs: this.#nowMs() });
+    return exposure === 'pending' ? 'exposed' : exposure;
+  }
 
-/** Deletes the marks of a mount that no longer count. */
-export async function pruneMarks(tree: SecretTree, { context }: LiveMount): Promise<void> {
-  for await (const keys of keyPages(context.view, marks.prefix, PAGE))
-    await context.transact(async (view) => {
-      for (const name of keys.map((key) => key.slice(marks.prefix.length)))
-        if (!(await markOf(tree, view, name))) marks.delete(view, name);
-    });
-}
+  /** Accepts the leaked values that the secret holds now. The others still count. @returns false if there are none */
+  async dismiss(secret: SecretRef, view: StorageView): Promise<boolean> {
+    const mark = await marks.get(view, secret.name);
+    if (!mark) return false;
+    const versions = await versionsOf(secret, view);
+    const known = await this.#valuesOf(mark, versions);
+    const present = await this.#present(known, versions);
+    if (present.size === 0) return false;
+    const [accesses, values] = [accessesOf(mark), known.filter((value) => !present.has(value))];
+    marks.put(view, secret.name, { ...mark, version: 0, values, accesses, dismissed: accesses });
+    return true;
+  }
 
-/** The exposed secrets of a namespace by mount and name, each with its whole path. @param after such a path, or '' */
-export async function* exposedSecrets(
-  router: Router,
-  namespace: NamespaceRef,
-  after: string,
-): AsyncGenerator<readonly [path: string, mark: ExposureMark]> {
-  for (const mount of router.all(namespace).toSorted((one, other) => (one.prefix < other.prefix ? -1 : 1))) {
-    const { prefix, type, entry, context } = mount;
-    const isWithin = after.startsWith(prefix);
-    if (!type.secrets || entry.tainted || mount.unavailable !== undefined || (prefix < after && !isWithin)) continue;
-    const to = `${marks.prefix}\u{10ffff}`;
-    for (let last: string | undefined = marks.prefix + (isWithin ? after.slice(prefix.length) : ''); last;) {
-      const keys: readonly string[] = await context.view.keys({ from: `${last}\u0000`, to, limit: PAGE });
-      for (const name of keys.map((key) => key.slice(marks.prefix.length))) {
-        await loopShare();
-        const mark = await markOf(type.secrets, context.view, name);
-        if (mark) yield [prefix + name, mark];
+  /** The exposed secrets of a namespace by mount and name, each with its whole path. @param after such a path, or '' */
+  async *list(
+    router: Router,
+    namespace: NamespaceRef,
+    after: string,
+  ): AsyncGenerator<readonly [path: string, mark: ExposureMark]> {
+    for (const mount of router.all(namespace).toSorted((one, other) => (one.prefix < other.prefix ? -1 : 1))) {
+      const { prefix, type, entry, context } = mount;
+      const isWithin = after.startsWith(prefix);
+      if (!type.secrets || entry.tainted || mount.unavailable !== undefined || (prefix < after && !isWithin)) continue;
+      const to = `${marks.prefix}\u{10ffff}`;
+      for (let last: string | undefined = marks.prefix + (isWithin ? after.slice(prefix.length) : ''); last;) {
+        const keys: readonly string[] = await context.view.keys({ from: `${last}\u0000`, to, limit: PAGE });
+        for (const name of keys.map((key) => key.slice(marks.prefix.length))) {
+          await loopShare();
+          const mark = await this.active({ tree: type.secrets, name }, context.view);
+          if (mark) yield [prefix + name, mark];
+        }
+        last = keys.at(-1);
       }
-      last = keys.at(-1);
     }
+  }
+
+  /** A mark of release 0.3 names only a version. */
+  async #valuesOf(mark: ExposureMark, versions: readonly SecretVersion[]): Promise<readonly string[]> {
+    return mark.values ?? [...(await valueDigests(this.#key, dataOf(versions.filter((each) => isFor(mark, each)))))];
+  }
+
+  /** Looks at the newest readable version, and at later ones, which can be undeleted. */
+  async #present(values: readonly string[], versions: readonly SecretVersion[]): Promise<ReadonlySet<string>> {
+    if (values.length === 0) return new Set();
+    const nowMs = this.#nowMs();
+    const newest = versions.findLastIndex(({ data, deletedMs }) => data && (deletedMs === 0 || deletedMs > nowMs));
+    const held = await partDigests(this.#key, dataOf(versions.slice(Math.max(0, newest))));
+    return new Set(values.filter((value) => held.has(value) || (value === ANY_VALUE && held.size > 0)));
   }
 }

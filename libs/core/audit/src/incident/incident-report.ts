@@ -1,7 +1,11 @@
+import { loopShare } from '@coffer/kernel';
+import type { Unhandled } from './exposed-targets.ts';
 import type { Exposure } from './exposure-marks.ts';
 import type { Investigation } from './investigation.ts';
 import { redacted } from './redaction.ts';
 import { adviceOf, gapsOf } from './report-warnings.ts';
+import { stillExposed } from './still-exposed.ts';
+import type { ExposedRow } from './still-exposed.ts';
 import type { FamilyToken } from './token-family.ts';
 
 /** The state of an item; `error` comes with `failed`. */
@@ -12,7 +16,7 @@ export interface Result<Status extends string> {
 
 /**
  * `revoked`: by this response. `inactive`: it had expired or been revoked before. `unknown`: a token that may belong
- * to a parent namespace.
+ * to a parent namespace, or a credential that its mount does not store.
  */
 export type Revocation = Result<'active' | 'revoked' | 'inactive' | 'unknown'>;
 
@@ -21,7 +25,10 @@ interface InNamespace {
   readonly namespace: string;
 }
 
-export interface TokenRow extends Result<Revocation['status'] | 'irrevocable'> {
+/** `irrevocable`: a batch token that the logs do not identify. */
+export type TokenState = Result<Revocation['status'] | 'irrevocable'>;
+
+export interface TokenRow extends TokenState {
   readonly label: string;
   readonly parent: string;
   readonly type: string;
@@ -34,6 +41,17 @@ export interface TokenRow extends Result<Revocation['status'] | 'irrevocable'> {
 export interface LeaseRow extends InNamespace, Revocation {
   readonly lease_id: string;
   readonly token_label: string;
+}
+
+export interface CredentialRow extends InNamespace, Revocation {
+  readonly type: string;
+  /** That issued it. */
+  readonly path: string;
+  /** '' if its mount no longer has it. */
+  readonly id: string;
+  readonly token_label: string;
+  readonly issue_time: string;
+  readonly remedy?: string;
 }
 
 export interface RoleRow extends InNamespace, Result<'pending' | 'rotated' | 'manual'> {
@@ -68,12 +86,17 @@ interface NodeRow {
 export interface Findings {
   readonly tokens: readonly TokenRow[];
   readonly leases: readonly LeaseRow[];
+  readonly credentials: readonly CredentialRow[];
   readonly static_roles: readonly RoleRow[];
   readonly secrets: readonly SecretRow[];
+  readonly unhandled: readonly Unhandled[];
 }
 
-/** The report as clients get it. It has no secret value, token or accessor. */
-export interface IncidentReport extends Findings {
+/** The report as clients get it. It has no secret value, token or token accessor. */
+export interface IncidentReport extends Omit<Findings, 'unhandled'> {
+  /** It is complete, and all that is still exposed is a marked secret. */
+  readonly contained: boolean;
+  readonly still_exposed: readonly ExposedRow[];
   readonly generated_time: string;
   readonly subject_type: string;
   readonly device: string;
@@ -89,13 +112,10 @@ export interface IncidentReport extends Findings {
 export const timeOf = (ms: number): string => new Date(ms).toISOString();
 const optionalTime = (ms: number | undefined): string | null => (ms ? timeOf(ms) : null);
 
-/** @param result what the token store or the response says of a service token */
-export function tokenRow(token: FamilyToken, result: Revocation, nowMs: number): TokenRow {
+export function tokenRow(token: FamilyToken, state: TokenState): TokenRow {
   const { label, parent, type = '', displayName = '', entityId = '', issuedMs, ttlSeconds, stored } = token;
   // A service token may have been renewed since it was logged.
   const batchEndMs = type === 'batch' && issuedMs && ttlSeconds ? issuedMs + ttlSeconds * 1000 : undefined;
-  // The log has the issue time in whole seconds.
-  const mayBeValid = type === 'batch' && (batchEndMs ?? Infinity) + 1000 > nowMs;
   return {
     label,
     parent: parent?.label ?? '',
@@ -104,21 +124,24 @@ export function tokenRow(token: FamilyToken, result: Revocation, nowMs: number):
     entity_id: entityId,
     issue_time: optionalTime(issuedMs),
     expire_time: optionalTime(stored?.expiresMs ?? batchEndMs),
-    ...(mayBeValid ? { status: 'irrevocable' } : result),
+    ...state,
   };
 }
 
 /** The members of rows that may repeat a path. */
-const PATH_MEMBERS: ReadonlySet<string> = new Set(['path', 'lease_id', 'error']);
+const PATH_MEMBERS: ReadonlySet<string> = new Set(['path', 'lease_id', 'error', 'remedy']);
 
-function redactedRows<Row extends object>(rows: readonly Row[], investigation: Investigation): readonly Row[] {
-  return rows.map((row) => {
+async function redactedRows<Row extends object>(rows: readonly Row[], investigation: Investigation): Promise<Row[]> {
+  const shown: Row[] = [];
+  for (const row of rows) {
+    await loopShare();
     const texts = Object.entries(row).filter(([name]) => PATH_MEMBERS.has(name));
-    return {
+    shown.push({
       ...row,
       ...Object.fromEntries(texts.map(([name, text]) => [name, redacted(String(text), investigation)])),
-    };
-  });
+    });
+  }
+  return shown;
 }
 
 function requestRows({ requests }: Investigation): readonly RequestRow[] {
@@ -139,12 +162,12 @@ function requestRows({ requests }: Investigation): readonly RequestRow[] {
     }));
 }
 
-export function reportOf(
+export async function reportOf(
   investigation: Investigation,
   findings: Findings,
   nowMs: number,
   notes: readonly string[],
-): IncidentReport {
+): Promise<IncidentReport> {
   const { subject, scope, trail } = investigation;
   const gaps = gapsOf(investigation, findings);
   const nodes = [...trail.coverage].map(([nodeId, { responded, fromMs, toMs }]) => {
@@ -156,7 +179,10 @@ export function reportOf(
       end_time: isCovered ? timeOf(toMs) : null,
     };
   });
+  const exposed = stillExposed(findings);
   return {
+    contained: gaps.length === 0 && exposed.every(({ status }) => status === 'exposed'),
+    still_exposed: await redactedRows(exposed, investigation),
     generated_time: timeOf(nowMs),
     subject_type: subject.type,
     device: scope.device.path,
@@ -164,9 +190,10 @@ export function reportOf(
     warnings: [...gaps, ...notes, ...adviceOf(investigation, findings)],
     nodes: nodes.sort((one, other) => one.node_id.localeCompare(other.node_id)),
     tokens: findings.tokens,
-    leases: redactedRows(findings.leases, investigation),
-    static_roles: redactedRows(findings.static_roles, investigation),
-    secrets: redactedRows(findings.secrets, investigation),
-    requests: redactedRows(requestRows(investigation), investigation),
+    leases: await redactedRows(findings.leases, investigation),
+    credentials: await redactedRows(findings.credentials, investigation),
+    static_roles: await redactedRows(findings.static_roles, investigation),
+    secrets: await redactedRows(findings.secrets, investigation),
+    requests: await redactedRows(requestRows(investigation), investigation),
   };
 }

@@ -1,21 +1,22 @@
-import type { LeaseManager, NamespaceTree, Subrequest, TokenStore } from '@coffer/core-api';
-import { inParallel } from '@coffer/kernel';
-import type { Clock, Log } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
-import { targetsOf } from './exposed-targets.ts';
-import type { ReadRole, ReadSecret, TargetsDeps } from './exposed-targets.ts';
-import { exposureOf, markExposed, pruneMarks } from './exposure-marks.ts';
+import type { LeaseManager, Subrequest, TokenStore } from '@coffer/core-api';
+import { inParallel, loopShare } from '@coffer/kernel';
+import { collection } from '@coffer/sdk';
+import { attempt } from './attempt.ts';
+import { rotatePathOf, targetsOf } from './exposed-targets.ts';
+import type { ReadRole, ReadSecret } from './exposed-targets.ts';
+import type { ExposureMarks } from './exposure-marks.ts';
 import { timeOf, tokenRow } from './incident-report.ts';
-import type { Findings, LeaseRow, Result, Revocation, RoleRow, SecretRow } from './incident-report.ts';
+import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, TokenState } from './incident-report.ts';
 import type { FoundLease, Investigation } from './investigation.ts';
+import type { FoundCredential } from './issued-credentials.ts';
 import type { FamilyToken } from './token-family.ts';
+import type { TokenRevoker } from './token-revoker.ts';
 
-export interface ResponseDeps extends TargetsDeps {
-  readonly tokens: Pick<TokenStore, 'bySaltedId'>;
+export interface ResponseDeps {
+  readonly tokens: Pick<TokenStore, 'lookup'>;
   readonly leases: Pick<LeaseManager, 'get'>;
-  readonly namespaces: Pick<NamespaceTree, 'byId' | 'refuseClosed'>;
-  readonly clock: Clock;
-  readonly log: Log;
+  readonly marks: ExposureMarks;
+  readonly revoker: TokenRevoker;
 }
 
 /** What to do. Revocations and rotations are requests of the caller: its policies must allow each. */
@@ -29,67 +30,91 @@ export interface Actions {
 /** Tokens may be created while others are revoked: the logs are searched again after each round. */
 const ROUNDS_MAX = 3;
 const ROUND_SEARCH_MS = 10_000;
+const BATCH_TOKEN = /^(hv)?b\./;
+
+/** In a mount's storage, by static role: the leaked read after which a response last rotated it. */
+const rotations = collection<{ readonly readMs: number }>('exposed-role/');
 
 /** Acts on what an investigation found. Without actions it is the preview. One failure does not stop the rest. */
 export class IncidentResponse {
   readonly #deps: ResponseDeps;
   readonly #investigation: Investigation;
   readonly #actions: Actions | undefined;
-  readonly #revocations = new Map<FamilyToken, Revocation>();
+  readonly #revocations = new Map<FoundCredential, Result<'revoked'>>();
   /** Leases that existed before their tokens were revoked. */
-  readonly #activeLeases = new Set<string>();
+  readonly #activeLeases: Set<string>;
 
   constructor(deps: ResponseDeps, investigation: Investigation, actions?: Actions) {
     this.#deps = deps;
     this.#investigation = investigation;
     this.#actions = actions;
+    this.#activeLeases = new Set(actions?.revoke ? investigation.subject.leases.map(({ id }) => id) : []);
   }
 
-  /** Tokens come first, so that none of them can read what is rotated. */
+  /** Tokens and credentials come first, so that none of them can read what is rotated. */
   async run(): Promise<Findings> {
-    const { family, leases, accesses, scope } = this.#investigation;
-    if (this.#actions?.revoke) await this.#revokeTokens(this.#actions.subrequest);
-    const { secrets, roles } = await targetsOf(this.#deps, accesses.values(), scope.namespace);
+    const { family, leases, credentials } = this.#investigation;
+    if (this.#actions?.revoke) await this.#revokeAll(this.#actions.subrequest);
+    const { secrets, roles, unhandled } = await targetsOf(this.#investigation);
     const secretRows = await rowsOf(secrets, (secret) => this.#secretRow(secret));
     const roleRows = await rowsOf(roles, (role) => this.#roleRow(role));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
-    if (this.#actions?.mark) await this.#prune(secrets);
-    const nowMs = this.#deps.clock.nowMs();
+    const credentialRows = await rowsOf(credentials.values(), (credential) => this.#credentialRow(credential));
     return {
-      tokens: family.tokens.map((token) => tokenRow(token, this.#stateOf(token), nowMs)),
+      tokens: await rowsOf(family.tokens, async (token) => tokenRow(token, await this.#stateOf(token))),
       leases: sorted(leaseRows, (row) => row.namespace + row.lease_id),
+      credentials: sorted(credentialRows, (row) => row.namespace + row.path + row.issue_time),
       static_roles: sorted(roleRows, (row) => row.namespace + row.path),
       secrets: sorted(secretRows, (row) => row.namespace + row.path),
+      unhandled: sorted([...unhandled], (row) => `${row.namespace.path}${row.path} ${row.access.operation}`),
     };
   }
 
-  #stateOf(token: FamilyToken): Revocation {
-    const isValid = this.#investigation.family.isValid(token);
-    const tried = this.#revocations.get(token);
-    // A token whose own revocation failed may have gone with its parent.
-    if (tried) return isValid ? tried : { status: 'revoked' };
-    if (isValid) return { status: 'active' };
-    return { status: token.type !== 'batch' && this.#investigation.outsiders.has(token) ? 'unknown' : 'inactive' };
+  async #stateOf(token: FamilyToken): Promise<TokenState> {
+    const { subject, family, outsiders } = this.#investigation;
+    const isSubject = subject.type === 'token' && token === family.tokens[0];
+    // The text of a batch token says more than the log does.
+    if (isSubject && !subject.own && BATCH_TOKEN.test(subject.value.reveal()))
+      return { status: (await this.#deps.tokens.lookup(subject.value)) ? 'unknown' : 'inactive' };
+    const dependsOn = token.type === 'batch' && token.hasParent ? token.parent : undefined;
+    return outsiders.has(dependsOn ?? token) ? { status: 'unknown' } : this.#deps.revoker.stateOf(token);
   }
 
-  async #revokeTokens(subrequest: Subrequest): Promise<void> {
-    const { family, leases } = this.#investigation;
+  async #revokeAll(subrequest: Subrequest): Promise<void> {
+    const { family, leases, credentials } = this.#investigation;
     for (let round = 0; round < ROUNDS_MAX; round++) {
-      const waiting = family.tokens.filter((token) => family.isValid(token) && !this.#revocations.has(token));
-      if (waiting.length === 0 && round > 0) return;
+      const tokens = await activeOf(family.tokens, (token) => this.#stateOf(token));
+      const issued = await activeOf([...credentials.values()], (credential) => this.#credentialRow(credential));
+      if (tokens.length + issued.length === 0 && round > 0) return;
       for (const { namespace, id } of leases.values())
         if (await this.#deps.leases.get(namespace, id)) this.#activeLeases.add(id);
-      await inParallel(waiting, async (token) => {
-        const { stored } = token;
-        const result = await attempt('revoked', async () => {
-          if (!stored || !(await this.#deps.tokens.bySaltedId(stored.saltedId))) return;
-          const { namespace, accessor } = stored;
-          await subrequest({ namespace, path: 'auth/token/revoke-accessor' }, { accessor });
-        });
-        this.#revocations.set(token, result);
+      await inParallel(tokens, (token) => this.#deps.revoker.revoke(token, subrequest));
+      await inParallel(issued, async (credential) => {
+        const { kind, route, id = '' } = credential;
+        const { path, data } = kind.revocation(credentials.sourceOf(route), id);
+        const target = { namespace: route.mount.entry.namespace, path: route.mount.prefix + path };
+        this.#revocations.set(credential, await attempt('revoked', () => subrequest(target, data)));
       });
       await this.#investigation.run(ROUND_SEARCH_MS);
     }
+  }
+
+  async #credentialRow(credential: FoundCredential): Promise<CredentialRow> {
+    const { kind, route, issuance, id = '' } = credential;
+    const state = await this.#investigation.credentials.stateOf(credential);
+    const row = {
+      type: kind.type,
+      namespace: route.mount.entry.namespace.path,
+      path: route.spelledPath,
+      id,
+      token_label: issuance.token.label,
+      issue_time: timeOf(issuance.timeMs),
+      ...state,
+    };
+    const tried = this.#revocations.get(credential);
+    if (!tried) return row;
+    if (state.status === 'inactive') return { ...row, ...tried };
+    return { ...row, status: 'failed', error: tried.error ?? 'it is still valid after its revocation' };
   }
 
   async #leaseRow({ namespace, id, token }: FoundLease): Promise<LeaseRow> {
@@ -103,51 +128,49 @@ export class IncidentResponse {
     return { ...row, ...(await attempt('revoked', revoke)) };
   }
 
-  async #roleRow({ namespace, path, rotatePath, readMs }: ReadRole): Promise<RoleRow> {
+  async #roleRow({ namespace, path, name, mount, readMs }: ReadRole): Promise<RoleRow> {
     const row = { namespace: namespace.path, path, read_time: timeOf(readMs) };
-    if (rotatePath === undefined) return { ...row, status: 'manual' };
+    if (!mount) return { ...row, status: 'manual' };
+    if ((await rotations.get(mount.context.view, name))?.readMs === readMs) return { ...row, status: 'rotated' };
     if (!this.#actions?.rotate) return { ...row, status: 'pending' };
     const { subrequest } = this.#actions;
-    return { ...row, ...(await attempt('rotated', () => subrequest({ namespace, path: rotatePath }, {}))) };
+    const result = await attempt('rotated', async () => {
+      await subrequest({ namespace, path: mount.prefix + rotatePathOf(name) }, {});
+      await mount.context.transact((view) => rotations.put(view, name, { readMs }));
+    });
+    return { ...row, ...result };
   }
 
-  async #secretRow({ mount, tree, name, access }: ReadSecret): Promise<SecretRow> {
-    const { entry, context, unavailable } = mount;
-    const path = mount.prefix + name;
-    const row = { namespace: entry.namespace.path, path, read_time: timeOf(access.readMs) };
+  async #secretRow(secret: ReadSecret): Promise<SecretRow> {
+    const { namespace, path, readMs, stored } = secret;
+    const row = { namespace: namespace.path, path, read_time: timeOf(readMs) };
+    if (!stored) return { ...row, status: 'not-found' };
+    const { context, unavailable } = stored.mount;
     if (unavailable !== undefined) return { ...row, status: 'failed', error: unavailable };
-    let status = await exposureOf(tree, context.view, name, access);
-    if (status !== 'pending' || !this.#actions?.mark) return { ...row, status };
+    const { marks } = this.#deps;
+    const { exposure, mark } = await marks.assess(stored, context.view, secret);
+    let status = exposure;
+    if (!mark || !this.#actions?.mark) return { ...row, status };
     const result = await attempt('exposed', async () => {
-      await this.#deps.namespaces.refuseClosed({ namespace: entry.namespace, path });
-      status = await context.transact((view) => markExposed(tree, view, name, access, this.#deps.clock.nowMs()));
+      status = await context.transact((view) => marks.mark(stored, view, secret));
     });
     return { ...row, ...(result.status === 'failed' ? result : { status }) };
   }
-
-  /** Keeps listing cheap. A failure must not cost the report of what was done. */
-  async #prune(secrets: readonly ReadSecret[]): Promise<void> {
-    for (const [mount, tree] of new Map(secrets.map(({ mount, tree }) => [mount, tree])))
-      await pruneMarks(tree, mount).catch((error: unknown) => {
-        this.#deps.log.warn('failed to delete outdated exposure marks', { path: mount.prefix, error });
-      });
-  }
 }
 
-async function attempt<Status extends string>(status: Status, work: () => Promise<void>): Promise<Result<Status>> {
-  try {
-    await work();
-    return { status };
-  } catch (error) {
-    if (!(error instanceof RequestError)) throw error;
-    return { status: 'failed', error: error.message || error.code };
-  }
-}
-
+/** In the order of the items. */
 async function rowsOf<T, Row>(items: Iterable<T>, rowOf: (item: T) => Promise<Row>): Promise<Row[]> {
   const rows: Row[] = [];
-  await inParallel(items, async (item) => void rows.push(await rowOf(item)));
+  await inParallel([...items].entries(), async ([index, item]) => {
+    await loopShare();
+    rows[index] = await rowOf(item);
+  });
   return rows;
+}
+
+async function activeOf<T>(items: readonly T[], stateOf: (item: T) => Promise<Result<string>>): Promise<readonly T[]> {
+  const states = await rowsOf(items, stateOf);
+  return items.filter((_, index) => states[index]?.status === 'active');
 }
 
 const sorted = <Row>(rows: Row[], keyOf: (row: Row) => string): readonly Row[] =>

@@ -1,17 +1,25 @@
 import { OneAtATime, reauthorize } from '@coffer/core-api';
-import type { CoreRequestContext, KnownParts, Router } from '@coffer/core-api';
-import { badRequest } from '@coffer/sdk';
+import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
+import { KeyedHash, usingThenWipe } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import { NodeScans } from '../search/node-scans.ts';
 import type { NodeScansDeps } from '../search/node-scans.ts';
 import { searchableDevice } from '../search/searchable-device.ts';
+import { ExposureMarks } from './exposure-marks.ts';
 import { reportOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
 import { IncidentResponse } from './incident-response.ts';
 import type { Actions } from './incident-response.ts';
 import { Investigation } from './investigation.ts';
-import type { Subject } from './investigation.ts';
+import { scopeMounts } from './scope-mounts.ts';
+import { storedSubject } from './stored-subject.ts';
+import type { Subject } from './stored-subject.ts';
+import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
-export type IncidentDeps = NodeScansDeps & Pick<KnownParts, 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
+export type IncidentDeps = NodeScansDeps &
+  Pick<PartContext, 'barrier' | 'plugins'> &
+  Pick<KnownParts, 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
 
 /** What a client asks about. Times in milliseconds since 1970. */
 export interface IncidentQuery {
@@ -22,22 +30,25 @@ export interface IncidentQuery {
   readonly device: string | undefined;
 }
 
-/** Leaves time for the actions within `default_max_request_duration`. */
-const SEARCH_MS = 40_000;
-const OWN_TOKEN = 'your own token is among those to be revoked: respond with a token that does not descend from them';
+/** Of the time that `max_request_duration` leaves. The rest is for the actions. */
+const SEARCH_SHARE = 0.8;
+const BUSY = 'another incident report is in progress; try again';
 
 /** Reports what a leaked token and its descendants did, and contains the damage. Runs on the active node. */
 export class IncidentService {
   readonly router: Router;
+  readonly marks: ExposureMarks;
   readonly #deps: IncidentDeps;
   readonly #scans: NodeScans;
-  readonly #turns: OneAtATime;
+  /** By top-level namespace, while it has requests. */
+  readonly #queues = new Map<string, { readonly turns: OneAtATime; requests: number }>();
 
   constructor(deps: IncidentDeps) {
     this.#deps = deps;
     this.router = deps.router;
     this.#scans = new NodeScans(deps, 'audit-trace');
-    this.#turns = new OneAtATime('another incident report is in progress; try again', deps.clock);
+    const key = usingThenWipe(deps.barrier.derive('exposure-marks', 32).reveal(), (bytes) => new KeyedHash(bytes));
+    this.marks = new ExposureMarks(key, () => deps.clock.nowMs());
   }
 
   start(): void {
@@ -45,27 +56,55 @@ export class IncidentService {
   }
 
   /**
-   * Covers the namespace of the request and those below it.
+   * Covers the namespace of the request and those below it. The subject is revoked before anything is waited for.
    *
    * @param actions left out: nothing is changed
    * @throws RequestError `bad-request` without a searchable device, or if the caller would revoke itself
    */
-  handle(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
-    const { subject, sinceMs, untilMs } = query;
-    const { namespace, signal } = context.request;
-    return this.#turns.take(context.request, async () => {
-      const deps = { ...this.#deps, scans: this.#scans };
-      const device = await searchableDevice(deps.audit, query.device);
-      const investigation = new Investigation(deps, subject, { device, namespace, sinceMs, untilMs, signal });
-      await investigation.run(SEARCH_MS);
-      // A batch token ends with its parent.
-      const own = context.token?.type === 'batch' ? context.token.parent : context.token?.saltedId;
-      const isOwn = investigation.family.tokens.some(({ stored }) => stored && stored.saltedId === own);
-      if (isOwn && actions?.revoke) throw badRequest(OWN_TOKEN);
+  async handle(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
+    const { sinceMs, untilMs } = query;
+    const { namespace, signal, deadlineMs } = context.request;
+    const revoker = new TokenRevoker(this.#deps, context.token);
+    const deps = { ...this.#deps, scans: this.#scans, marks: this.marks, revoker };
+    const readSubject = async (): Promise<Investigation['subject']> => ({
+      ...query.subject,
+      ...(await storedSubject(deps, query.subject, namespace)),
+    });
+    const early = actions?.revoke ? await readSubject() : undefined;
+    const revoked = early && actions ? await revoker.revokeSubject(early, namespace, actions.subrequest) : 0;
+    const investigate = async (): Promise<IncidentReport> => {
+      const scope = { device: await searchableDevice(deps.audit, query.device), namespace, sinceMs, untilMs, signal };
+      const mounts = await scopeMounts(deps, namespace);
+      const investigation = new Investigation({ ...deps, mounts }, early ?? (await readSubject()), scope);
+      await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
       // The search took time: the caller may have lost its rights.
       await reauthorize(context);
       const findings = await new IncidentResponse(deps, investigation, actions).run();
-      return reportOf(investigation, findings, deps.clock.nowMs(), isOwn ? [OWN_TOKEN] : []);
-    });
+      const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
+      return reportOf(investigation, findings, deps.clock.nowMs(), [
+        ...(isOwn ? [OWN_TOKEN] : []),
+        ...revoker.warnings,
+      ]);
+    };
+    try {
+      return await this.#inTurn(context.request, investigate);
+    } catch (cause) {
+      if (revoked === 0 || !(cause instanceof RequestError)) throw cause;
+      const done = `${String(revoked)} tokens were revoked, but the response is unfinished`;
+      throw new RequestError(cause.code, `${done}: ${cause.message}`, { cause });
+    }
+  }
+
+  /** The root namespace and each tenant run one investigation at a time, and do not wait for each other. */
+  async #inTurn<T>(request: Request, work: () => Promise<T>): Promise<T> {
+    const [tenant = ''] = request.namespace.path.split('/');
+    const queue = this.#queues.get(tenant) ?? { turns: new OneAtATime(BUSY, this.#deps.clock), requests: 0 };
+    this.#queues.set(tenant, queue);
+    queue.requests++;
+    try {
+      return await queue.turns.take(request, work);
+    } finally {
+      if (--queue.requests === 0) this.#queues.delete(tenant);
+    }
   }
 }

@@ -1,9 +1,9 @@
-import { coreContext } from '@coffer/core-api';
+import { MountView, coreContext } from '@coffer/core-api';
+import type { ExposureMark, LiveMount, Router } from '@coffer/core-api';
 import { Secret, assert } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
-import { exposedSecrets, markOf } from './exposure-marks.ts';
-import type { ExposureMark } from './exposure-marks.ts';
+import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import type { SecretRef } from './exposure-marks.ts';
 import { timeOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
 import type { IncidentQuery, IncidentService } from './incident-service.ts';
@@ -49,6 +49,14 @@ const shownMark = ({ readMs, markedMs }: ExposureMark): Readonly<Record<string, 
   marked_time: timeOf(markedMs),
 });
 
+/** @throws RequestError `bad-request` */
+function secretAt(router: Router, namespace: NamespaceRef, path: string): SecretRef & { readonly mount: LiveMount } {
+  const mount = router.mount(namespace, path);
+  const tree = mount?.type.secrets;
+  if (!mount || !tree) throw badRequest(`path "${path}" is not in a KV mount of this namespace`);
+  return { mount, tree, name: path.slice(mount.prefix.length) };
+}
+
 /** `sys/incidents/…`. The subject comes in a body, since it may be a token. */
 export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   definePath('incidents/report', {
@@ -58,6 +66,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
       description: 'Searches the audit logs of all nodes, and previews sys/incidents/respond. Changes nothing.',
     },
     sudo: true,
+    effect: 'ordinary',
+    whileLocked: true,
     update: {
       summary: 'Report on a leaked token',
       handler: async (service: IncidentService, fields, context): Promise<Response> =>
@@ -67,7 +77,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   definePath('incidents/respond', {
     fields: {
       ...reportFields,
-      revoke: field.bool('Revoke the tokens and their leases.', { default: true }),
+      revoke: field.bool('Revoke the tokens, their leases and the credentials that they issued.', { default: true }),
       rotate: field.bool('Rotate the static roles whose credentials were read.', { default: true }),
       mark: field.bool('Mark the KV secrets that were read as exposed.', { default: true }),
     },
@@ -79,6 +89,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
         'report, with the result of each action.',
     },
     sudo: true,
+    effect: 'revocation',
     update: {
       summary: 'Respond to a leaked token',
       handler: (service: IncidentService, fields, context): Response => {
@@ -103,12 +114,13 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     },
     help: { synopsis: 'Lists the KV secrets of the namespace that are marked as exposed.' },
     sudo: true,
+    whileLocked: true,
     list: {
       summary: 'List exposed secrets',
-      handler: async ({ router }: IncidentService, { after, limit }, { request }): Promise<Response> => {
+      handler: async ({ router, marks }: IncidentService, { after, limit }, { request }): Promise<Response> => {
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
         const found = new Map<string, unknown>();
-        for await (const [path, mark] of exposedSecrets(router, request.namespace, after))
+        for await (const [path, mark] of marks.list(router, request.namespace, after))
           if (found.set(path, shownMark(mark)).size === limit) break;
         return { data: { keys: [...found.keys()], key_info: Object.fromEntries(found) } };
       },
@@ -116,16 +128,29 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   }),
   definePath('incidents/exposed/:path+', {
     fields: { path: field.name('Mount and name of the secret, such as secret/app/db.') },
-    help: { synopsis: 'Tells whether a KV secret is marked as exposed. A new version ends the mark.' },
+    help: {
+      synopsis: 'Reads or dismisses the exposure mark of a KV secret.',
+      description:
+        'A mark lasts while the secret holds a leaked value, under any key. Dismissing accepts those values.',
+    },
     sudo: true,
+    effect: 'ordinary',
+    whileLocked: true,
     read: {
       summary: 'Read the exposure mark of a secret',
-      handler: async ({ router }: IncidentService, { path }, { request }): Promise<Response> => {
-        const mount = router.mount(request.namespace, path);
-        const tree = mount?.type.secrets;
-        if (!mount || !tree) throw badRequest(`path "${path}" is not in a KV mount of this namespace`);
-        const mark = await markOf(tree, mount.context.view, path.slice(mount.prefix.length));
+      handler: async ({ router, marks }: IncidentService, { path }, { request }): Promise<Response> => {
+        const secret = secretAt(router, request.namespace, path);
+        const mark = await marks.active(secret, secret.mount.context.view);
         return { data: { exposed: mark !== undefined, ...(mark && shownMark(mark)) } };
+      },
+    },
+    delete: {
+      summary: 'Dismiss the exposure mark of a secret',
+      handler: async ({ router, marks }: IncidentService, { path }, context): Promise<Response | undefined> => {
+        const secret = secretAt(router, context.request.namespace, path);
+        const view = new MountView(coreContext(context).transaction, secret.mount.storagePrefix);
+        if (await marks.dismiss(secret, view)) return undefined;
+        return { warnings: [`nothing was dismissed: "${path}" is not marked as exposed`] };
       },
     },
   }),

@@ -1,27 +1,28 @@
 import { isWithin, namespaceIdOf } from '@coffer/core-api';
-import type { AuditLogs, LeasesByToken, NamespaceTree, TokenStore } from '@coffer/core-api';
-import type { Secret } from '@coffer/kernel';
+import type { AuditLogs, LeasesByToken, NamespaceTree } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
+import type { Callers } from '../search/callers.ts';
 import { loggedForms } from '../search/searchable-device.ts';
+import { IssuedCredentials } from './issued-credentials.ts';
+import { Lineage } from './lineage.ts';
 import { LogTrail } from './log-trail.ts';
 import type { FoundRequest, LogTrailDeps, Scope } from './log-trail.ts';
-import { storedTokens } from './stored-tokens.ts';
+import { PathAccesses } from './path-accesses.ts';
+import type { ScopeMounts } from './scope-mounts.ts';
+import type { StoredSubject, Subject } from './stored-subject.ts';
+import { descendantsOf, storedTokens } from './stored-tokens.ts';
+import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 import { TokenFamily } from './token-family.ts';
 import type { FamilyToken } from './token-family.ts';
 import { WrappedResponses } from './wrapped-responses.ts';
 
-export interface InvestigationDeps extends LogTrailDeps {
-  readonly audit: AuditLogs;
-  readonly tokens: Pick<TokenStore, 'all' | 'lookup'>;
-  readonly leases: LeasesByToken;
-  readonly namespaces: Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve'>;
-}
-
-/** What has leaked. */
-export interface Subject {
-  readonly type: 'token' | 'accessor' | 'entity';
-  readonly value: Secret<string>;
-}
+export type InvestigationDeps = LogTrailDeps &
+  StoredTokensDeps & {
+    readonly audit: AuditLogs;
+    readonly leases: LeasesByToken;
+    readonly namespaces: Pick<NamespaceTree, 'byId'>;
+    readonly mounts: ScopeMounts;
+  };
 
 export interface FoundLease {
   readonly namespace: NamespaceRef;
@@ -29,153 +30,155 @@ export interface FoundLease {
   readonly token: FamilyToken;
 }
 
-/** The writes of one path, and the reads that returned data. Times in milliseconds since 1970. */
-export interface PathAccess {
-  readonly namespace: NamespaceRef;
-  readonly mountAccessor: string;
-  /** Where the mount was at the time. */
-  readonly mountPoint: string;
-  /** Below the mount. */
-  readonly path: string;
-  /** 0 if it was only written. The destination of a copy counts as read. */
-  readMs: number;
-  /** Of the last read or write, with the version that it returned. */
-  lastMs: number;
-  version: number | undefined;
-}
-
-/** A report lists so many requests. Further ones still count for its tokens, leases, roles and secrets. */
+/** A report lists so many requests. Further ones still count for all its other lists. */
 export const REQUESTS_MAX = 10_000;
 /** Bounds the size of a cluster call. */
-const KEYS_PER_SEARCH = 2000;
+const KEYS_PER_SEARCH = 100_000;
 /** Allows for the clocks of other nodes, and for requests in flight. */
 const MARGIN_MS = 120_000;
-const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
 
-/** Follows a subject through the audit logs, generation by generation, until no new token turns up. */
+/**
+ * Follows a subject through the token store and the audit logs. One pass over the logs finds its requests. If they
+ * show further tokens, a second one resolves the lineage, and a third one finds the requests of all descendants.
+ */
 export class Investigation {
-  readonly subject: Subject;
+  readonly subject: Subject & StoredSubject;
   readonly scope: Scope;
+  readonly mounts: ScopeMounts;
   readonly family: TokenFamily;
   readonly trail: LogTrail;
   readonly wrappings: WrappedResponses;
+  readonly accesses: PathAccesses;
+  readonly credentials: IssuedCredentials;
   /** Tokens that may belong to a namespace outside of the scope, where they may be valid. */
   readonly outsiders = new Set<FamilyToken>();
   readonly requests: { readonly request: FoundRequest; readonly token: FamilyToken }[] = [];
   readonly leases = new Map<string, FoundLease>();
-  readonly accesses = new Map<string, PathAccess>();
   /** Requests beyond `REQUESTS_MAX`. */
   omitted = 0;
   /** A search ran out of time. */
   isCutShort = false;
   readonly #deps: InvestigationDeps;
-  /** Requests that involve a wrapping token of the family. Their callers may turn out to be of the family, too. */
+  readonly #entityId: string | undefined;
+  /** Requests that involve a token of the family. Their callers may turn out to be of the family, too. */
   readonly #ofOthers = new Set<FoundRequest>();
+  readonly #counted = new WeakSet<FoundRequest>();
   readonly #loggedLeases: FoundLease[] = [];
+  readonly #storedBatch: StoredToken[] = [];
   #lastRunMs: number | undefined;
+  #deadlineMs = 0;
 
-  constructor(deps: InvestigationDeps, subject: Subject, scope: Scope) {
+  constructor(deps: InvestigationDeps, subject: Subject & StoredSubject, scope: Scope) {
     this.#deps = deps;
     this.subject = subject;
     this.scope = scope;
+    this.mounts = deps.mounts;
     this.family = new TokenFamily((text) => loggedForms(deps.audit, scope.device, text));
     this.trail = new LogTrail(deps, scope);
     this.wrappings = new WrappedResponses(this.family);
+    this.accesses = new PathAccesses(!scope.device.options.exclude);
+    this.credentials = new IssuedCredentials(this, deps.clock);
+    const text = subject.value.reveal();
+    if (subject.type === 'entity') this.#entityId = text;
+    else if (subject.own) this.family.addStored(subject.own, [text]);
+    else this.family.add({ keys: [text], namespaceId: namespaceIdOf(text) });
+    for (const token of subject.tokens) this.#addStored(token);
   }
 
   /** Each further run adds what has happened since the one before. @param budgetMs for searching the logs */
   async run(budgetMs: number): Promise<void> {
     const { clock } = this.#deps;
-    const { family, subject } = this;
-    const entityId = subject.type === 'entity' ? subject.value.reveal() : undefined;
-    const previousMs = this.#lastRunMs;
+    const { family } = this;
+    const [entityId, previousMs] = [this.#entityId, this.#lastRunMs];
     this.#lastRunMs = clock.nowMs();
-    if (previousMs === undefined && entityId === undefined) await this.#addSubject();
+    this.#deadlineMs = clock.monotonicMs() + budgetMs;
     const searched = previousMs === undefined ? [] : family.keys;
-    await family.load(storedTokens(this.#deps, this.scope.namespace), entityId);
-    const deadlineMs = clock.monotonicMs() + budgetMs;
-    const search = async (keys: readonly string[], fromMs: number, entity?: string): Promise<void> => {
-      const isDone =
-        clock.monotonicMs() < deadlineMs &&
-        (await this.trail.search({ keys, entityId: entity }, fromMs - MARGIN_MS, deadlineMs, this.#visit));
-      this.isCutShort ||= !isDone;
-    };
+    await family.load(storedTokens(this.#deps, this.scope.namespace, this.mounts.fields.idFields), entityId);
+    const walked = new Set<string>();
+    await this.#extend(walked);
+    let sizeBefore = family.size;
     for (let at = 0; at < searched.length; at += KEYS_PER_SEARCH)
-      await search(searched.slice(at, at + KEYS_PER_SEARCH), previousMs ?? 0);
+      await this.#search({ keys: searched.slice(at, at + KEYS_PER_SEARCH) }, previousMs ?? 0);
     // The first search reads all lines, so that it finds where the coverage of each log begins.
-    if (previousMs === undefined) await search(family.takeUnsearched(KEYS_PER_SEARCH).keys, 0, entityId);
-    else if (entityId !== undefined) await search([], previousMs, entityId);
+    if (previousMs === undefined)
+      await this.#search({ keys: family.takeUnsearched(KEYS_PER_SEARCH).keys, entityId }, 0);
+    else if (entityId !== undefined) await this.#search({ keys: [], entityId }, previousMs);
     for (;;) {
+      if (family.size > sizeBefore) {
+        await this.#addLineage(previousMs ?? 0);
+        sizeBefore = Infinity;
+      }
+      await this.#extend(walked);
       const { keys, issuedMs } = family.takeUnsearched(KEYS_PER_SEARCH);
       if (keys.length === 0) break;
-      await search(keys, issuedMs);
+      await this.#search({ keys }, issuedMs);
     }
-    for (const request of this.#ofOthers) if (family.find(request.caller)) this.#visit(request);
+    this.wrappings.describeBatchTokens();
+    family.addStoredBatch(this.#storedBatch.splice(0));
     await this.#addLoggedLeases();
     await this.#addStoredLeases();
     await this.#findOutsiders();
   }
 
-  async #addSubject(): Promise<void> {
-    const { type, value } = this.subject;
-    const entry = type === 'token' ? await this.#deps.tokens.lookup(value) : undefined;
-    const keys = [value.reveal()];
-    if (!entry || !isWithin(entry.namespace, this.scope.namespace))
-      this.family.add({ keys, namespaceId: namespaceIdOf(value.reveal()) });
-    else if (entry.type === 'service') this.family.add({ keys: [...keys, entry.accessor] });
-    else {
-      const { displayName, entityId, createdMs: issuedMs, ttlSeconds } = entry;
-      this.family.add({
-        keys,
-        type: 'batch',
-        displayName,
-        entityId,
-        issuedMs,
-        ttlSeconds,
-        namespaceId: entry.namespace.id,
-      });
+  async #search(callers: Callers, fromMs: number, visit = this.#visit): Promise<void> {
+    const isDone =
+      this.#deps.clock.monotonicMs() < this.#deadlineMs &&
+      (await this.trail.search({ ...callers, ...this.mounts.fields }, fromMs - MARGIN_MS, this.#deadlineMs, visit));
+    this.isCutShort ||= !isDone;
+  }
+
+  async #addLineage(fromMs: number): Promise<void> {
+    const lineage = new Lineage();
+    const issuedMs = this.family.tokens.reduce((earliest, token) => Math.min(earliest, token.issuedMs ?? 0), Infinity);
+    await this.#search({ keys: [], lineage: true }, Math.max(fromMs, issuedMs), lineage.add);
+    lineage.extend(this.family);
+  }
+
+  /** Adds what follows without a search. @param walked salted IDs whose descendants have been added */
+  async #extend(walked: Set<string>): Promise<void> {
+    for (const request of this.#ofOthers) if (this.family.find(request.caller)) this.#visit(request);
+    await this.credentials.update();
+    for (const { stored } of this.family.tokens) {
+      if (!stored || walked.has(stored.saltedId)) continue;
+      walked.add(stored.saltedId);
+      for await (const token of descendantsOf(this.#deps, stored.saltedId, this.scope.namespace)) {
+        walked.add(token.saltedId);
+        this.#addStored(token);
+      }
     }
   }
 
+  #addStored(token: StoredToken): void {
+    if (token.type === 'batch') this.#storedBatch.push(token);
+    else this.family.addStored(token);
+  }
+
   readonly #visit = (request: FoundRequest): void => {
-    const { family, subject } = this;
-    const isOfEntity = subject.type === 'entity' && request.caller.entityId === subject.value.reveal();
-    const caller = isOfEntity || family.find(request.caller) ? family.add(request.caller) : undefined;
+    const { family } = this;
+    const { namespace, leaseId, path, presentedSecrets, issuedSecrets = [] } = request;
+    const issuer = family.holderOf(presentedSecrets);
+    // The caller of a completed login is the token that it returns.
+    const isLogin = issuer !== undefined && request.caller.type !== undefined;
+    const isOfEntity = this.#entityId !== undefined && request.caller.entityId === this.#entityId;
+    const caller =
+      isLogin || isOfEntity || family.find(request.caller) ? family.add(request.caller, issuer) : undefined;
     if (!caller) this.#ofOthers.add(request);
     else {
       this.#ofOthers.delete(request);
       if (this.requests.length < REQUESTS_MAX) this.requests.push({ request, token: caller });
       else this.omitted++;
     }
+    for (const token of request.obtained) if (family.find(token)) family.add(token);
     const token = this.wrappings.follow(request, caller);
-    if (!token || request.outcome !== 'fine') return;
-    const { namespace, leaseId, path } = request;
+    const holder = presentedSecrets ? issuer : token;
+    if (holder) for (const secret of issuedSecrets) family.addSecret(secret, holder);
+    if (!token || this.#counted.has(request)) return;
+    if (!caller) this.#counted.add(request);
     // A renewal names a lease, too, which may be somebody else's.
-    if (leaseId !== undefined && (leaseId.startsWith(path) || request.unwrapped))
+    if (request.outcome === 'fine' && leaseId !== undefined && (leaseId.startsWith(path) || request.unwrapped))
       this.#loggedLeases.push({ namespace, id: leaseId, token });
-    this.#noteAccess(request);
+    if (!request.unwrapped) this.accesses.add(request, token);
   };
-
-  #noteAccess({ namespace, mountAccessor, mountPoint, operation, timeMs, version, ...request }: FoundRequest): void {
-    if (mountAccessor === undefined || mountPoint === undefined) return;
-    // A device may leave out the data of responses.
-    const mayHaveData = request.hasData || request.isIndirect || Boolean(this.scope.device.options.exclude);
-    if (operation === 'read' ? !mayHaveData : !WRITES.has(operation)) return;
-    const path = request.path.slice(mountPoint.length);
-    const key = `${mountAccessor} ${path}`;
-    const access = this.accesses.get(key) ?? {
-      namespace,
-      mountAccessor,
-      mountPoint,
-      path,
-      readMs: 0,
-      lastMs: 0,
-      version,
-    };
-    this.accesses.set(key, access);
-    if (operation === 'read' || request.isIndirect) access.readMs = Math.max(access.readMs, timeMs);
-    if (timeMs > access.lastMs) Object.assign(access, { lastMs: timeMs, version });
-  }
 
   /** A response can be unwrapped through any namespace: the ID of a lease tells which one has it. */
   async #addLoggedLeases(): Promise<void> {
@@ -200,6 +203,10 @@ export class Investigation {
 
   /** The log lacks leases that are older than it, and those of wrapped responses. */
   async #addStoredLeases(): Promise<void> {
+    for (const { namespace, id, of } of this.subject.leases) {
+      const key = `${namespace.id} ${id}`;
+      if (!this.leases.has(key)) this.leases.set(key, { namespace, id, token: this.family.addStored(of) });
+    }
     for (const token of this.family.tokens) {
       if (!token.stored) continue;
       for await (const { namespace, id } of this.#deps.leases.ofToken(token.stored.saltedId)) {

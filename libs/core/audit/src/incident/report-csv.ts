@@ -1,5 +1,6 @@
 import { csvCell } from '@coffer/core-api';
 import type { IncidentReport } from './incident-report.ts';
+import { NEEDS_REVIEW } from './still-exposed.ts';
 
 const COLUMNS = [
   ...['record', 'time', 'end_time', 'node_id', 'token_label', 'parent', 'type', 'display_name', 'entity_id'],
@@ -7,6 +8,8 @@ const COLUMNS = [
 ] as const;
 
 type Row = Partial<Record<(typeof COLUMNS)[number], string | null | undefined>>;
+
+const detailOf = (...texts: readonly (string | undefined)[]): string => texts.filter(Boolean).join(': ');
 
 /** The whole report as one table (RFC 4180). The column `record` tells the kind of each row. */
 export function reportCsv(report: IncidentReport): string {
@@ -18,6 +21,11 @@ export function reportCsv(report: IncidentReport): string {
       status: report.complete ? 'complete' : 'incomplete',
       detail: `audit device ${report.device}`,
     },
+    ...report.still_exposed.map((row) => ({
+      ...row,
+      record: row.status === NEEDS_REVIEW ? 'needs_review' : 'still_exposed',
+      detail: detailOf(row.id, row.remedy),
+    })),
     ...report.warnings.map((detail) => ({ record: 'warning', detail })),
     ...report.nodes.map(({ node_id, responded, start_time: time, end_time }) => {
       return { record: 'node', node_id, time, end_time, status: responded ? 'responded' : 'no response' };
@@ -27,6 +35,12 @@ export function reportCsv(report: IncidentReport): string {
       return { ...row, record: 'token', token_label: label, time, end_time, detail };
     }),
     ...report.leases.map((row) => ({ ...row, record: 'lease', detail: row.error })),
+    ...report.credentials.map((row) => ({
+      ...row,
+      record: 'credential',
+      time: row.issue_time,
+      detail: detailOf(row.id, row.error),
+    })),
     ...report.static_roles.map((row) => ({ ...row, record: 'static_role', time: row.read_time, detail: row.error })),
     ...report.secrets.map((row) => ({ ...row, record: 'secret', time: row.read_time, detail: row.error })),
     ...report.requests.map((row) => ({ ...row, record: 'request', status: row.outcome })),

@@ -86,10 +86,12 @@ function traceGaps({ wrappings, scope, outsiders }: Investigation, { secrets }: 
 /** What a response leaves to the operator. */
 export function adviceOf(investigation: Investigation, findings: Findings): readonly string[] {
   const { subject, requests, wrappings } = investigation;
-  const { tokens, leases, static_roles: roles, secrets } = findings;
+  const { tokens, leases, credentials, static_roles: roles, secrets } = findings;
   const isUnknown = requests.length === 0 && tokens.every(({ type }) => type === '');
   const foreign = wrappings.foreignPaths().map((path) => `"${redacted(path, investigation)}"`);
-  const failures = [...tokens, ...leases, ...roles, ...secrets].filter(({ status }) => status === 'failed').length;
+  const failures = [...tokens, ...leases, ...credentials, ...roles, ...secrets].filter(
+    ({ status }) => status === 'failed',
+  ).length;
   return present([
     isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
     subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
@@ -98,9 +100,11 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
       `responses that other clients wrapped have leaked, from ${shortList(foreign, NAMES_MAX)}: ` +
         'change any credentials in them that this report does not list',
     tokens.some(({ status }) => status === 'irrevocable') &&
-      'batch tokens cannot be revoked: each is valid until it expires, its parent is revoked or its entity is disabled',
+      'batch tokens whose creation is not in the logs cannot be revoked from them: see still_exposed',
     roles.some(({ status }) => status === 'manual') &&
       'static roles without a rotate-role endpoint need manual rotation',
+    findings.unhandled.length > 0 &&
+      `a response does not undo the requests on ${String(findings.unhandled.length)} paths: review each`,
     failures > 0 && `${String(failures)} actions failed: see the error of each`,
   ]);
 }

@@ -1,28 +1,88 @@
-import type { NamespaceTree, TokenEntry, TokenStore } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-api';
+import type { NamespaceTree, TokenEntry, TokenLineage, TokenStore } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 
-/** What incident response keeps of a valid service token. */
-export type StoredToken = Pick<
+/** What incident response keeps of a token that the token store knows. */
+export interface StoredToken extends Pick<
   TokenEntry,
-  'saltedId' | 'accessor' | 'parent' | 'namespace' | 'displayName' | 'entityId' | 'createdMs' | 'expiresMs'
-> & { readonly type: 'service' | 'wrapping' };
+  'saltedId' | 'accessor' | 'namespace' | 'displayName' | 'entityId' | 'createdMs' | 'ttlSeconds' | 'expiresMs'
+> {
+  readonly type: 'service' | 'wrapping' | 'batch';
+  /** A salted ID, or ''. */
+  readonly creator: string;
+  /** When it was read. */
+  readonly isValid: boolean;
+  /** Of the credential that it logged in with. */
+  readonly credentialId?: string | undefined;
+}
 
 export interface StoredTokensDeps {
-  readonly tokens: Pick<TokenStore, 'all'>;
+  readonly tokens: Pick<TokenStore, 'all'> & Pick<TokenLineage, 'descendants' | 'formerCreators'>;
   readonly namespaces: Pick<NamespaceTree, 'childNames' | 'resolve'>;
 }
 
-/** The valid service tokens of a namespace and of those below it. */
-export async function* storedTokens(deps: StoredTokensDeps, within: NamespaceRef): AsyncGenerator<StoredToken> {
-  for await (const token of deps.tokens.all(within)) {
-    await loopShare();
-    const { saltedId, accessor, parent, namespace, displayName, entityId, createdMs, expiresMs } = token;
-    const type = token.wrapping ? 'wrapping' : 'service';
-    yield { saltedId, accessor, parent, namespace, displayName, entityId, createdMs, expiresMs, type };
+/** @param idFields see `IssuedCredential.loginField` */
+export function storedOf(token: TokenEntry, idFields: readonly string[] = []): StoredToken {
+  const {
+    saltedId,
+    accessor,
+    parent: creator,
+    namespace,
+    displayName,
+    entityId,
+    createdMs,
+    ttlSeconds,
+    expiresMs,
+  } = token;
+  return {
+    saltedId,
+    accessor,
+    creator,
+    namespace,
+    displayName,
+    entityId,
+    createdMs,
+    ttlSeconds,
+    expiresMs,
+    type: token.wrapping ? 'wrapping' : token.type,
+    isValid: true,
+    credentialId: idFields.map((name) => token.internal?.[name]).find((id) => typeof id === 'string'),
+  };
+}
+
+/** A namespace and those below it. */
+export async function* namespacesWithin(
+  namespaces: StoredTokensDeps['namespaces'],
+  within: NamespaceRef,
+): AsyncGenerator<NamespaceRef> {
+  yield within;
+  for (const name of await namespaces.childNames(within)) {
+    const { namespace } = await namespaces.resolve(within.path + name, '');
+    if (namespace.id !== '') yield* namespacesWithin(namespaces, namespace);
   }
-  for (const name of await deps.namespaces.childNames(within)) {
-    const { namespace } = await deps.namespaces.resolve(within.path + name, '');
-    if (namespace.id !== '') yield* storedTokens(deps, namespace);
-  }
+}
+
+/** The valid service tokens of a namespace and of those below it, and ended tokens that have descendants. */
+export async function* storedTokens(
+  { tokens, namespaces }: StoredTokensDeps,
+  within: NamespaceRef,
+  idFields: readonly string[] = [],
+): AsyncGenerator<StoredToken> {
+  for await (const token of tokens.formerCreators())
+    if (isWithin(token.namespace, within)) yield { ...token, isValid: false };
+  for await (const namespace of namespacesWithin(namespaces, within))
+    for await (const token of tokens.all(namespace)) {
+      await loopShare();
+      yield storedOf(token, idFields);
+    }
+}
+
+/** Children and orphans at any depth, creators first. Needs no audit log. */
+export async function* descendantsOf(
+  { tokens }: StoredTokensDeps,
+  saltedId: string,
+  within: NamespaceRef,
+): AsyncGenerator<StoredToken> {
+  for await (const token of tokens.descendants(saltedId)) if (isWithin(token.namespace, within)) yield token;
 }

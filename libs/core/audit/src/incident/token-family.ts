@@ -5,9 +5,9 @@ import type { StoredToken } from './stored-tokens.ts';
 export interface FamilyToken extends Omit<LoggedToken, 'keys'> {
   /** Names it within one report, such as `token-2`. */
   readonly label: string;
-  /** The token that created or unwrapped it. */
+  /** The token that created or unwrapped it, or the credential that it logged in with. */
   parent?: FamilyToken | undefined;
-  /** Set if it was valid at some point of the investigation. */
+  /** As the token store first showed it. */
   stored?: StoredToken;
 }
 
@@ -20,20 +20,27 @@ export interface Unsearched {
 
 const HMAC = /^hmac-sha256:[0-9a-f]{64}$/;
 
+/** A batch token has no accessor: this is all that the log and the store both know of it. */
+const likenessOf = (entityId = '', issuedMs = 0, ttlSeconds = 0): string =>
+  [entityId, Math.floor(issuedMs / 1000), ttlSeconds].join();
+
 /**
- * The tokens of an incident. The audit log knows those that have ended, and orphans; the token store knows those that
- * were created before the log begins. The HMAC of the accessor joins the two.
+ * The tokens of an incident. The audit log knows those that have ended; the token store knows those that were created
+ * before the log begins. The HMAC of the accessor joins the two.
  */
 export class TokenFamily {
   readonly tokens: FamilyToken[] = [];
   readonly #formsOf: (text: string) => readonly string[];
   /** By the HMAC of each key. */
   readonly #byHmac = new Map<string, FamilyToken>();
+  readonly #bySaltedId = new Map<string, FamilyToken>();
+  /** The token that obtained each login secret, by its HMAC. */
+  readonly #secretHolders = new Map<string, FamilyToken>();
   /** Every key as the log may have it. */
   readonly #keys = new Set<string>();
   readonly #unsearched = new Map<string, FamilyToken>();
   #storedByHmac = new Map<string, StoredToken>();
-  #storedByParent = new Map<string, readonly StoredToken[]>();
+  #storedByCredential = new Map<string, readonly StoredToken[]>();
 
   /** @param formsOf what a plaintext may look like in the log, its HMAC first */
   constructor(formsOf: (text: string) => readonly string[]) {
@@ -45,44 +52,90 @@ export class TokenFamily {
     return [...this.#keys];
   }
 
-  /** Adds a token, or what is new about a known one, with its valid descendants. */
-  add(logged: LoggedToken, parent?: FamilyToken): FamilyToken {
-    const token = this.#merge(logged, parent);
-    // A list that grows, since clients choose how deep a tree is.
-    const waiting = [token];
-    for (const next of waiting) {
-      const saltedId = next.stored?.saltedId ?? '';
-      const children = this.#storedByParent.get(saltedId) ?? [];
-      this.#storedByParent.delete(saltedId);
-      for (const child of children) waiting.push(this.#merge({ keys: [child.accessor] }, next));
-    }
+  /** How many tokens and login secrets it has. */
+  get size(): number {
+    return this.tokens.length + this.#secretHolders.size;
+  }
+
+  /** Adds a token, or what is new about a known one. */
+  add({ keys, ...facts }: LoggedToken, parent?: FamilyToken): FamilyToken {
+    const hmacs = keys.map((key) => this.hmacOf(key));
+    const known = hmacs.map((hmac) => this.#byHmac.get(hmac)).find(Boolean);
+    const token = known ?? { label: `token-${String(this.tokens.length + 1)}` };
+    if (!known) this.tokens.push(token);
+    if (parent !== token) token.parent ??= parent;
+    const stored = hmacs.map((hmac) => this.#storedByHmac.get(hmac)).find(Boolean);
+    if (stored) this.#join(token, stored);
+    for (const [name, fact] of Object.entries(facts))
+      if (token[name as keyof FamilyToken] === undefined) Object.assign(token, { [name]: fact });
+    for (const hmac of hmacs) this.#byHmac.set(hmac, token);
+    for (const key of keys) this.#addKey(key, token);
     return token;
   }
 
-  find(logged: LoggedToken | undefined): FamilyToken | undefined {
-    return logged?.keys.map((key) => this.#byHmac.get(this.#hmacOf(key))).find(Boolean);
+  /** @param keys besides its accessor */
+  addStored(stored: StoredToken, keys: readonly string[] = []): FamilyToken {
+    const { saltedId, accessor } = stored;
+    const token = this.#bySaltedId.get(saltedId) ?? this.add({ keys: accessor ? [...keys, accessor] : keys });
+    return this.#join(token, stored);
   }
 
-  /** Whether a text is a token or accessor of the family, or the accessor of any valid token. */
+  /** Call it after the search: those that the logs have shown are not added again. */
+  addStoredBatch(all: Iterable<StoredToken>): void {
+    const logged = Map.groupBy(
+      this.tokens.filter(({ type, stored, hasParent }) => type === 'batch' && !stored && !hasParent),
+      ({ entityId, issuedMs, ttlSeconds }) => likenessOf(entityId, issuedMs, ttlSeconds),
+    );
+    for (const stored of all) {
+      if (this.#bySaltedId.has(stored.saltedId)) continue;
+      const alike = logged.get(likenessOf(stored.entityId, stored.createdMs, stored.ttlSeconds))?.pop();
+      this.#join(alike ?? this.add({ keys: [] }), stored);
+    }
+  }
+
+  /** Logins with this secret belong to the family. */
+  addSecret(key: string, holder: FamilyToken): void {
+    this.#secretHolders.set(this.hmacOf(key), holder);
+    this.#addKey(key, holder);
+  }
+
+  holderOf(secrets: readonly string[] = []): FamilyToken | undefined {
+    return secrets.map((key) => this.#secretHolders.get(this.hmacOf(key))).find(Boolean);
+  }
+
+  /** Adds the valid service tokens that logged in with a credential. */
+  addLogins(credentialId: string, holder: FamilyToken): void {
+    for (const { accessor } of this.#storedByCredential.get(this.hmacOf(credentialId)) ?? [])
+      this.add({ keys: [accessor] }, holder);
+  }
+
+  find(logged: LoggedToken | undefined): FamilyToken | undefined {
+    return logged?.keys.map((key) => this.#byHmac.get(this.hmacOf(key))).find(Boolean);
+  }
+
+  /** Whether a text is a token, accessor or login secret of the family, or the accessor of any valid token. */
   isKnownKey(text: string): boolean {
-    const hmac = this.#hmacOf(text);
-    return this.#byHmac.has(hmac) || this.#storedByHmac.has(hmac);
+    const hmac = this.hmacOf(text);
+    return this.#byHmac.has(hmac) || this.#storedByHmac.has(hmac) || this.#secretHolders.has(hmac);
   }
 
   /** Takes in the token store as it is now. @param entityId all its tokens belong to the family */
   async load(all: AsyncIterable<StoredToken>, entityId: string | undefined): Promise<void> {
     const byHmac = new Map<string, StoredToken>();
-    for await (const stored of all) byHmac.set(this.#hmacOf(stored.accessor), stored);
+    const byCredential = new Map<string, StoredToken[]>();
+    for await (const stored of all) {
+      if (stored.accessor === '') continue;
+      const hmac = this.hmacOf(stored.accessor);
+      byHmac.set(hmac, stored);
+      if (this.#byHmac.has(hmac) || stored.entityId === entityId) this.addStored(stored);
+      if (stored.credentialId === undefined) continue;
+      const credential = this.hmacOf(stored.credentialId);
+      const logins = byCredential.get(credential) ?? [];
+      logins.push(stored);
+      byCredential.set(credential, logins);
+    }
     this.#storedByHmac = byHmac;
-    this.#storedByParent = Map.groupBy(byHmac.values(), ({ parent }) => parent);
-    this.#storedByParent.delete('');
-    for (const [hmac, stored] of byHmac)
-      if (this.#byHmac.has(hmac) || stored.entityId === entityId) this.add({ keys: [stored.accessor] });
-  }
-
-  /** Whether a token was valid when the store was last loaded. */
-  isValid({ stored }: FamilyToken): boolean {
-    return stored !== undefined && this.#storedByHmac.has(this.#hmacOf(stored.accessor));
+    this.#storedByCredential = byCredential;
   }
 
   /** Hands out up to `limit` keys, each once. */
@@ -93,28 +146,23 @@ export class TokenFamily {
     return { keys: taken.map(([key]) => key), issuedMs };
   }
 
-  #merge({ keys, ...facts }: LoggedToken, parent: FamilyToken | undefined): FamilyToken {
-    const hmacs = keys.map((key) => this.#hmacOf(key));
-    const known = hmacs.map((hmac) => this.#byHmac.get(hmac)).find(Boolean);
-    const token = known ?? { label: `token-${String(this.tokens.length + 1)}` };
-    if (!known) this.tokens.push(token);
-    if (parent !== token) token.parent ??= parent;
-    const stored = hmacs.map((hmac) => this.#storedByHmac.get(hmac)).find(Boolean);
-    if (stored) {
-      const { type, displayName, entityId, createdMs: issuedMs } = stored;
-      Object.assign(token, { stored, type, displayName, entityId, issuedMs });
-    }
-    for (const [name, fact] of Object.entries(facts))
-      if (token[name as keyof FamilyToken] === undefined) Object.assign(token, { [name]: fact });
-    for (const hmac of hmacs) this.#byHmac.set(hmac, token);
-    for (const form of keys.flatMap((key) => (HMAC.test(key) ? [key] : this.#formsOf(key)))) {
-      if (!this.#keys.has(form)) this.#unsearched.set(form, token);
-      this.#keys.add(form);
-    }
+  /** Of a plaintext, or of a key as the log has it. */
+  hmacOf(key: string): string {
+    return HMAC.test(key) ? key : (this.#formsOf(key)[0] ?? key);
+  }
+
+  #join(token: FamilyToken, stored: StoredToken): FamilyToken {
+    const { type, displayName, entityId, createdMs: issuedMs, saltedId, creator } = stored;
+    if (!token.stored) Object.assign(token, { stored, type, displayName, entityId, issuedMs });
+    token.parent ??= this.#bySaltedId.get(creator);
+    this.#bySaltedId.set(saltedId, token);
     return token;
   }
 
-  #hmacOf(key: string): string {
-    return HMAC.test(key) ? key : (this.#formsOf(key)[0] ?? key);
+  #addKey(key: string, token: FamilyToken): void {
+    for (const form of HMAC.test(key) ? [key] : this.#formsOf(key)) {
+      if (!this.#keys.has(form)) this.#unsearched.set(form, token);
+      this.#keys.add(form);
+    }
   }
 }

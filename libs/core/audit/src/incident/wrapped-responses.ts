@@ -1,3 +1,4 @@
+import type { Wrapped } from '../search/traced-request.ts';
 import type { FoundRequest } from './log-trail.ts';
 import type { FamilyToken, TokenFamily } from './token-family.ts';
 
@@ -34,11 +35,35 @@ export class WrappedResponses {
     if (!holder) return undefined;
     const opened = unwrapped && family.add(unwrapped.token, holder);
     if (opened) this.#lifeOf(opened).end = request;
-    if (wrapped) this.#lifeOf(family.add(wrapped.token, holder)).origin = request;
+    if (wrapped && !wrapped.isCredential) this.#lifeOf(family.add(wrapped.token, holder)).origin = request;
     // The caller of a renewal had the token before, and it may be anybody's.
     const isRenewal = (wrapped ?? (opened && this.#lifeOf(opened).origin?.wrapped))?.isRenewal;
     if (!isRenewal) for (const token of request.obtained) family.add(token, holder);
     return holder;
+  }
+
+  /** The request that returned the content of a wrapping token, after any rewrapping. */
+  unwrappingOf(wrapped: Wrapped | undefined): FoundRequest | undefined {
+    const chain = new Set([this.#family.find(wrapped?.token)]);
+    for (const token of chain) {
+      const end = token && this.#lives.get(token)?.end;
+      if (!end?.wrapped) return end;
+      chain.add(this.#family.find(end.wrapped.token));
+    }
+    return undefined;
+  }
+
+  /** Only the request that created a wrapped batch token shows its namespace, and whether it has a parent. */
+  describeBatchTokens(): void {
+    for (const { origin } of this.#lives.values()) {
+      if (!origin?.wrapped?.hidesToken || origin.unwrapped) continue;
+      const token = this.#family.find(this.unwrappingOf(origin.wrapped)?.obtained[0]);
+      const creator = this.#family.find(origin.caller);
+      if (!token || token === creator) continue;
+      const { namespaceId, hasParent, loggedMs } = origin.wrapped.token;
+      Object.assign(token, { namespaceId, hasParent: hasParent && creator !== undefined, loggedMs });
+      token.parent = creator ?? token.parent;
+    }
   }
 
   /** Wrapping tokens whose content is unknown. */
@@ -57,7 +82,7 @@ export class WrappedResponses {
       const hidesToken = origin.wrapped?.hidesToken === true;
       const isLost = end
         ? end.unwrapped?.isOpaque === true && (hidesToken || !this.#family.find(origin.caller))
-        : !token.stored && (hidesToken || !seesAll);
+        : !token.stored?.isValid && (hidesToken || !seesAll);
       return isLost ? [token] : [];
     });
   }

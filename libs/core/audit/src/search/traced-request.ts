@@ -11,8 +11,11 @@ export interface LoggedToken {
   readonly entityId?: string | undefined;
   readonly issuedMs?: number | undefined;
   readonly ttlSeconds?: number | undefined;
-  /** Known from the request that created it. */
+  /** This and the rest are known from the request that created it. */
   readonly namespaceId?: string | undefined;
+  /** False if it may be an orphan. */
+  readonly hasParent?: boolean | undefined;
+  readonly loggedMs?: number | undefined;
 }
 
 /** A wrapping token that a response carried. */
@@ -76,7 +79,7 @@ export interface TracedRequest {
 
 /** Other responses with a token, such as that of a renewal, give the caller none. */
 const CREATES_TOKEN = /^auth\/(token\/create(-orphan$|\/|$)|.+\/login(\/|$))|^sys\/mfa\/validate$/;
-const LOGS_IN = /^auth\/(?!token\/).+\/login(\/|$)|^sys\/mfa\/validate$/;
+const LOGS_IN = /^auth\/(?!token\/).+\/login\/?$|^sys\/mfa\/validate$/;
 const RENEWS_TOKEN = /^auth\/token\/renew/;
 const UNWRAPS = /^sys\/wrapping\/(unwrap|rewrap)$/;
 
@@ -109,26 +112,35 @@ function tokenOf(auth: unknown): LoggedToken {
   };
 }
 
-function obtainedBy({ request, response }: LogEntry): readonly LoggedToken[] {
+function creationOf({ time = '', request }: LogEntry): Omit<LoggedToken, 'keys'> {
+  const hasParent = request?.path === 'auth/token/create' && !memberOf(request.data, 'no_parent');
+  return { namespaceId: request?.namespace?.id, hasParent, loggedMs: Date.parse(time) };
+}
+
+function obtainedBy(entry: LogEntry): readonly LoggedToken[] {
+  const { request, response } = entry;
   const path = request?.path ?? '';
   if (!CREATES_TOKEN.test(path) && !UNWRAPS.test(path)) return [];
   const wrap = response?.wrap_info;
   // Other accessors than those of tokens are wrapped, too.
   const creationPath = textOf(memberOf(wrap, 'creation_path'));
   if (creationPath !== undefined && !CREATES_TOKEN.test(creationPath)) return [];
-  const place = CREATES_TOKEN.test(path) && { namespaceId: request?.namespace?.id };
-  return [tokenOf(response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
+  const place = CREATES_TOKEN.test(path) && creationOf(entry);
+  // The caller of a wrapped login is the token in it.
+  const isWrappedLogin = wrap !== undefined && place && !path.startsWith('auth/token/') && !entry.auth?.policy_results;
+  return [tokenOf(isWrappedLogin ? entry.auth : response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
     .filter(({ keys }) => keys.length > 0)
     .map((token) => ({ ...token, ...place }));
 }
 
-function wrappedBy({ time = '', request, response }: LogEntry): Wrapped | undefined {
+function wrappedBy(entry: LogEntry): Wrapped | undefined {
+  const { time = '', response } = entry;
   const wrap = response?.wrap_info;
   const keys = textsOf(wrap, 'token', 'accessor');
   if (keys.length === 0) return undefined;
   const creationPath = textOf(memberOf(wrap, 'creation_path')) ?? '';
   return {
-    token: { keys, issuedMs: Date.parse(time), namespaceId: request?.namespace?.id },
+    token: { keys, issuedMs: Date.parse(time), ...creationOf(entry) },
     hidesToken: CREATES_TOKEN.test(creationPath) && memberOf(wrap, 'wrapped_accessor') === undefined,
     isRenewal: RENEWS_TOKEN.test(creationPath),
     isCredential: memberOf(wrap, 'accessor') === '',
@@ -171,11 +183,13 @@ function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: Cre
   if (entry.error !== undefined || (operation !== 'update' && operation !== 'create')) return {};
   const issued = path.startsWith('auth/') || UNWRAPS.test(path) ? valuesOf(response?.data, loginFields) : undefined;
   const presented = LOGS_IN.test(path) ? valuesOf(data, loginFields) : undefined;
+  // A client may send an old token along with a login, which owes nothing to that token.
+  const isOtherLogin = entry.auth?.token_type === 'default' && !presented && !UNWRAPS.test(path);
   return {
     sentIds: valuesOf(data, idFields),
     returnedIds: valuesOf(response?.data, idFields),
     wrappedId: textOf(memberOf(response, 'wrap_info', 'wrapped_accessor')),
-    issuedSecrets: issued && Object.values(issued),
+    issuedSecrets: issued && !isOtherLogin ? Object.values(issued) : undefined,
     presentedSecrets: presented && Object.values(presented),
   };
 }

@@ -1,0 +1,298 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
+
+// What a leaked token created, changed or took is either handled or listed.
+
+type Rows = readonly Readonly<Record<'type' | 'namespace' | 'path' | 'id' | 'status', string>>[];
+interface Report extends Readonly<Record<'still_exposed' | 'credentials' | 'tokens' | 'secrets', Rows>> {
+  readonly contained: boolean;
+  readonly complete: boolean;
+  readonly warnings: readonly string[];
+}
+
+const ADMIN = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }';
+const UNWRAP = 'sys/wrapping/unwrap';
+const ORPHAN = 'auth/token/create-orphan';
+const folder = mkdtempSync(join(tmpdir(), 'coffer-exposure-'));
+let server: TestServer;
+
+const create = async (path: string, body = {}, token?: string): Promise<string> =>
+  (await server.write(path, body, token)).auth.client_token;
+const admin = (namespace = ''): Promise<string> => create(`${namespace}auth/token/create`, { policies: ['admin'] });
+const run = async (action: string, body: object, token?: string): Promise<Report> =>
+  (await server.write(`sys/incidents/${action}`, body, token)).data as unknown as Report;
+const respond = (token: string): Promise<Report> => run('respond', { token });
+const isValid = async (token: string): Promise<boolean> =>
+  (await server.call({ path: 'auth/token/lookup-self', token })).status === 200;
+const lines = (rows: Rows): readonly string[] => rows.map((row) => `${row.namespace}${row.path} ${row.status}`);
+const statuses = (rows: Rows): readonly string[] => rows.map(({ status }) => status);
+const wrap = async (path: string, token: string, body = {}): Promise<string> =>
+  (await server.must({ method: 'POST', path, body, token, headers: { 'x-vault-wrap-ttl': '1h' } })).wrap_info.token;
+const secretId = async (role: string, token: string): Promise<string> =>
+  (await server.write(`auth/approle/role/${role}/secret-id`, {}, token)).data.secret_id ?? '';
+const logIn = (role_id: string, secret_id = ''): Promise<string> =>
+  create('auth/approle/login', { role_id, secret_id }, '');
+const isExposed = async (path: string, namespace = ''): Promise<unknown> =>
+  (await server.must({ path: `${namespace}sys/incidents/exposed/${path}` })).data.exposed;
+
+/** A token that has read a new secret. */
+async function leak(path: string, data: object = { password: 'leaked-1' }): Promise<string> {
+  const token = await admin();
+  await server.write(path, { data });
+  await server.must({ path, token });
+  const readMs = Date.now();
+  await until('the clock advances', () => Date.now() > readMs);
+  return token;
+}
+
+beforeAll(async () => {
+  server = await TestServer.start();
+  await server.write('sys/namespaces/a');
+  for (const at of ['', 'a/']) {
+    await server.write(`${at}sys/policies/acl/admin`, { policy: ADMIN });
+    for (const type of ['kv-v2', 'pki']) await server.write(`${at}sys/mounts/${type.replace('-v2', '')}`, { type });
+    await server.write(`${at}kv/data/db`, { data: { password: 'p' } });
+    await server.write(`${at}pki/root/generate/internal`, { common_name: 'root', key_type: 'ec', ttl: '100h' });
+    const role = { allow_any_name: true, key_type: 'ec', ttl: '1h' };
+    await server.write(`${at}pki/roles/web`, role);
+    await server.write(`${at}pki/roles/unstored`, { ...role, no_store: true });
+    await server.write(`${at}sys/auth/approle`, { type: 'approle' });
+    for (const type of ['service', 'batch'])
+      await server.write(`${at}auth/approle/role/${type}`, {
+        role_id: type,
+        token_type: type,
+        token_policies: 'admin',
+      });
+  }
+});
+
+afterAll(async () => {
+  await server.stop();
+  rmSync(folder, { recursive: true });
+});
+
+describe('a secret ID', () => {
+  it.each(['service', 'batch'])(
+    'is destroyed, with the %s tokens of its logins and what those issued',
+    async (role) => {
+      const leaked = await admin();
+      const [first, innocent] = [await secretId(role, leaked), await secretId('service', ROOT_TOKEN)];
+      const login = await logIn(role, first);
+      const second = await logIn('service', await secretId('service', login));
+      const other = await logIn('service', innocent);
+      await server.must({ path: 'kv/data/db', token: second });
+      const report = await respond(leaked);
+      expect(statuses([...report.tokens, ...report.credentials])).toEqual(Array(5).fill('revoked'));
+      expect([lines(report.still_exposed), report.contained]).toEqual([['kv/db exposed'], true]);
+      expect(await Promise.all([login, second, other].map(isValid))).toEqual([false, false, true]);
+      await expect(logIn(role, first)).rejects.toThrow('invalid role or secret ID');
+      await logIn('service', innocent);
+      const again = await respond(leaked);
+      expect(statuses([...again.tokens, ...again.credentials])).toEqual(Array(5).fill('inactive'));
+      expect([again.still_exposed, again.contained]).toEqual([report.still_exposed, true]);
+    },
+  );
+
+  it('is followed through wrapping, and to a login that spelled it differently', async () => {
+    const leaked = await admin();
+    const { data } = await server.write(UNWRAP, {}, await wrap('auth/approle/role/batch/secret-id', leaked));
+    const wrappedLogin = await wrap('auth/approle/login', '', { role_id: 'batch', secret_id: data.secret_id });
+    const logins = [
+      await create(UNWRAP, {}, wrappedLogin),
+      await logIn('service', ` ${await secretId('service', leaked)}\n`),
+    ];
+    await wrap('auth/approle/role/service/secret-id', leaked);
+    const report = await respond(leaked);
+    expect([statuses(report.credentials), report.still_exposed]).toEqual([Array(3).fill('revoked'), []]);
+    expect(await Promise.all(logins.map(isValid))).toEqual([false, false]);
+  });
+});
+
+describe('a certificate', () => {
+  it("is revoked under the responder's rights, or needs review if it is not stored", async () => {
+    const leaked = await admin();
+    const body = { common_name: 'a' };
+    const issued = [
+      await server.write('pki/issue/web', body, leaked),
+      await server.write(UNWRAP, {}, await wrap('pki/issue/web', leaked, body)),
+      await server.write('pki/issue/web', body),
+    ].map(({ data }) => data.serial_number ?? '');
+    await server.write('pki/issue/unstored', body, leaked);
+    const areRevoked = (): Promise<boolean[]> =>
+      Promise.all(
+        issued.map(async (id) => Boolean((await server.must({ path: `pki/cert/${id}` })).data.revocation_time)),
+      );
+    await server.write('sys/policies/acl/narrow', { policy: `${ADMIN}\npath "pki/*" { capabilities = ["deny"] }` });
+    const denied = await run('respond', { token: leaked }, await create('auth/token/create', { policies: ['narrow'] }));
+    expect(denied.still_exposed.filter(({ status }) => status === 'failed').map(({ id }) => id)).toEqual(
+      issued.slice(0, 2),
+    );
+    expect(await areRevoked()).toEqual([false, false, false]);
+    const report = await respond(leaked);
+    expect([lines(report.still_exposed), report.contained]).toEqual([['pki/issue/unstored needs-review'], false]);
+    expect(await areRevoked()).toEqual([true, true, false]);
+  });
+});
+
+describe('review', () => {
+  it('is needed for writes, exports and snapshots, and not for look-ups or rejected requests', async () => {
+    await server.write('sys/mounts/transit', { type: 'transit' });
+    await server.write('transit/keys/k', { exportable: true });
+    const token = await admin();
+    await server.write('sys/policies/acl/planted', { policy: ADMIN }, token);
+    await server.must({ method: 'DELETE', path: 'kv/metadata/any', token });
+    await server.write('sys/capabilities-self', { path: 'a' }, token);
+    for (const path of ['pki/issue/none', 'pki/none', 'none']) await server.call({ method: 'POST', path, token });
+    const harmless = [
+      'auth/token/lookup-self',
+      'sys/internal/ui/mounts/kv',
+      'kv/metadata/db',
+      'transit/keys?list=true',
+    ];
+    for (const path of ['transit/export/encryption-key/k', 'sys/storage/raft/snapshot', 'pki/ca/pem', ...harmless])
+      expect((await server.call({ path, token })).status).toBe(200);
+    const { still_exposed: exposed, complete, contained } = await respond(token);
+    const paths = [
+      'kv/metadata/any',
+      'sys/policies/acl/planted',
+      'sys/storage/raft/snapshot',
+      'transit/export/encryption-key/k',
+    ];
+    expect([lines(exposed), complete, contained]).toEqual([paths.map((path) => `${path} needs-review`), true, false]);
+  });
+
+  it('is needed for a secret whose mount was disabled', async () => {
+    await server.write('sys/mounts/old', { type: 'kv-v2' });
+    const token = await leak('old/data/db');
+    await server.must({ method: 'DELETE', path: 'sys/mounts/old' });
+    await server.write('sys/mounts/old', { type: 'kv-v2' });
+    const report = await respond(token);
+    expect(lines([...report.secrets, ...report.still_exposed])).toEqual(['old/db not-found', 'old/db needs-review']);
+  });
+});
+
+describe('a mark', () => {
+  it.each([
+    ['renamed', { db_password: 'leaked-1' }],
+    ['nested', { db: [{ password: 'leaked-1' }] }],
+    ['embedded', { url: 'postgres://app:leaked-1@db' }],
+    ['retyped', { pin: '4711' }],
+    ['left', { password: 'new', pin: 4711 }],
+  ])('is set and lasts if a value is %s', async (name, data) => {
+    const token = await leak(`kv/data/${name}`, { password: 'leaked-1', pin: 4711 });
+    await server.write(`kv/data/${name}`, { data });
+    expect(statuses((await respond(token)).secrets)).toEqual(['exposed']);
+    await server.write(`kv/data/${name}`, { data: { ...data, note: 'unrelated' } });
+    await server.write(`kv/destroy/${name}`, { versions: [1, 2] });
+    expect(await isExposed(`kv/${name}`)).toBe(true);
+    await server.write(`kv/data/${name}`, { data: { password: 'new', note: 'unrelated' } });
+    expect([statuses((await respond(token)).secrets), await isExposed(`kv/${name}`)]).toEqual([['replaced'], false]);
+  });
+
+  it('returns with a rollback, and outlasts a deletion that can be undone', async () => {
+    const token = await leak('kv/data/back');
+    await server.write('kv/data/back', { data: { password: 'new' } });
+    expect(statuses((await respond(token)).secrets)).toEqual(['replaced']);
+    await server.write('kv/data/back', { data: { password: 'leaked-1' } });
+    for (const action of ['delete', 'undelete']) {
+      await server.write(`kv/${action}/back`, { versions: [3] });
+      expect(await isExposed('kv/back')).toBe(true);
+    }
+  });
+
+  it('follows a moved mount and a moved secret', async () => {
+    await server.write('sys/mounts/here', { type: 'kv-v2' });
+    const token = await leak('here/data/db');
+    await respond(token);
+    await server.write('sys/remount', { from: 'here', to: 'a/there' });
+    await until('the move ends', async () => (await server.call({ path: 'a/there/data/db' })).status === 200);
+    expect(lines((await run('report', { token })).secrets)).toEqual(['a/there/db exposed']);
+    await server.write('a/sys/secrets/move', { from: 'there/db', to: 'kv/moved' });
+    expect([await isExposed('there/db', 'a/'), await isExposed('kv/moved', 'a/')]).toEqual([false, true]);
+  });
+
+  it('is dismissed for the values that are left, and for that incident alone', async () => {
+    const data = { user: 'app', password: 'leaked-1' };
+    const [other, token] = [await leak('kv/data/known', data), await leak('kv/data/known', data)];
+    await respond(token);
+    await server.write('kv/data/known', { data: { ...data, password: 'new' } });
+    const path = 'sys/incidents/exposed/kv/known';
+    await server.must({ method: 'DELETE', path, headers: { 'x-test-label': 'dismissal' } });
+    expect(server.audited('dismissal').at(-1)?.request).toMatchObject({ operation: 'delete', path });
+    expect((await server.call({ method: 'DELETE', path })).text).toContain('nothing was dismissed');
+    expect(await respond(token)).toMatchObject({ secrets: [{ status: 'dismissed' }], still_exposed: [] });
+    expect(statuses((await run('report', { token: other })).secrets)).toEqual(['pending']);
+    await server.write('kv/data/known', { data });
+    expect(await isExposed('kv/known')).toBe(true);
+  });
+});
+
+describe('containment', () => {
+  it('revokes batch tokens, and spares those of others', async () => {
+    const [leaked, batch] = [await admin(), { type: 'batch', policies: ['admin'] }];
+    const tokens = [
+      await create(ORPHAN, batch, leaked),
+      await create('auth/token/create', batch, leaked),
+      await create(UNWRAP, {}, await wrap(ORPHAN, leaked, batch)),
+    ];
+    const other = await create(ORPHAN, batch);
+    for (const status of ['revoked', 'inactive']) {
+      const report = await respond(leaked);
+      expect(statuses(report.tokens.filter(({ type }) => type === 'batch'))).toEqual(Array(3).fill(status));
+      expect(report).toMatchObject({ contained: true, warnings: [] });
+    }
+    expect(await Promise.all([...tokens, other].map(isValid))).toEqual([false, false, false, true]);
+    for (const status of ['revoked', 'inactive']) expect(statuses((await respond(other)).tokens)).toEqual([status]);
+    expect(await isValid(other)).toBe(false);
+  });
+
+  it("revokes the orphan batch token of a disabled entity's revoked token", async () => {
+    await server.write('sys/auth/userpass', { type: 'userpass' });
+    await server.write('auth/userpass/users/ann', { password: 'p', token_policies: 'admin' });
+    const { client_token: token, entity_id } = (await server.write('auth/userpass/login/ann', { password: 'p' }, ''))
+      .auth;
+    const batch = await create(ORPHAN, { type: 'batch' }, token);
+    await server.write('auth/token/revoke', { token });
+    await server.write(`identity/entity/id/${entity_id}`, { disabled: true });
+    expect([(await run('respond', { entity_id })).contained, await isValid(batch)]).toEqual([true, false]);
+  });
+
+  it('revokes orphans that no log shows, of a subject that has ended', async () => {
+    const { client_token: token, accessor } = (await server.write('auth/token/create', { policies: ['admin'] })).auth;
+    const last = await create(ORPHAN, {}, await create(ORPHAN, {}, token));
+    await server.write('auth/token/revoke', { token });
+    await server.write('sys/audit/late', { type: 'file', options: { file_path: join(folder, 'late.log') } });
+    const report = await run('respond', { accessor, device: 'late' });
+    await server.must({ method: 'DELETE', path: 'sys/audit/late' });
+    expect(statuses(report.tokens)).toEqual(['inactive', 'revoked', 'revoked']);
+    expect([report.contained, await isValid(last)]).toEqual([false, false]);
+  });
+
+  it('revokes the subject although the search cannot begin', async () => {
+    const token = await admin();
+    const orphan = await create(ORPHAN, {}, token);
+    await expect(run('respond', { token, device: 'none' })).rejects.toThrow(
+      /400 .*2 tokens were revoked, but .*device/,
+    );
+    expect([await isValid(token), await isValid(orphan)]).toEqual([false, false]);
+  });
+
+  it('works from the parent of a locked namespace', async () => {
+    const token = await admin('a/');
+    await server.must({ path: 'a/kv/data/db', token });
+    await server.write('a/pki/issue/web', { common_name: 'a' }, token);
+    await server.write('a/auth/approle/role/service/secret-id', {}, token);
+    const batch = await create(`a/${ORPHAN}`, { type: 'batch' }, token);
+    const { data } = await server.write('sys/namespaces/api-lock/lock/a');
+    const report = await respond(token);
+    await server.write('sys/namespaces/api-lock/unlock/a', data);
+    expect(statuses([...report.tokens, ...report.credentials])).toEqual(Array(4).fill('revoked'));
+    expect([lines(report.still_exposed), await isValid(token), await isValid(batch)]).toEqual([
+      ['a/kv/db exposed'],
+      false,
+      false,
+    ]);
+  });
+});

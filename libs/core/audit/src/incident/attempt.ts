@@ -1,0 +1,16 @@
+import { RequestError } from '@coffer/sdk';
+import type { Result } from './incident-report.ts';
+
+/** One action of a response. Its failure goes into the report, and does not stop the others. */
+export async function attempt<Status extends string>(
+  status: Status,
+  work: () => Promise<void>,
+): Promise<Result<Status>> {
+  try {
+    await work();
+    return { status };
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    return { status: 'failed', error: error.message || error.code };
+  }
+}

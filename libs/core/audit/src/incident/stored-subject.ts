@@ -1,0 +1,62 @@
+import { isWithin } from '@coffer/core-api';
+import type { LeasesByToken, TokenStore, TokenTaker } from '@coffer/core-api';
+import type { Secret } from '@coffer/kernel';
+import type { NamespaceRef } from '@coffer/sdk';
+import { descendantsOf, storedOf, storedTokens } from './stored-tokens.ts';
+import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
+
+export type StoredSubjectDeps = StoredTokensDeps & {
+  readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
+  readonly leases: LeasesByToken;
+};
+
+/** What has leaked. */
+export interface Subject {
+  readonly type: 'token' | 'accessor' | 'entity';
+  readonly value: Secret<string>;
+}
+
+/** What the store knows of a subject. It is read first, since revocation deletes it. */
+export interface StoredSubject {
+  /** The subject's own valid token, unless it is an entity. */
+  readonly own?: StoredToken | undefined;
+  /** With their descendants, creators first. */
+  readonly tokens: readonly StoredToken[];
+  readonly leases: readonly { readonly namespace: NamespaceRef; readonly id: string; readonly of: StoredToken }[];
+}
+
+/** Bounds how long a large family delays the revocation of the subject. The investigation finds the rest. */
+const RECORDS_MAX = 10_000;
+
+/** Reads no audit log. */
+export async function storedSubject(
+  deps: StoredSubjectDeps,
+  { type, value }: Subject,
+  within: NamespaceRef,
+): Promise<StoredSubject> {
+  const tokens = new Map<string, StoredToken>();
+  let own: StoredToken | undefined;
+  if (type === 'entity') {
+    for await (const token of storedTokens(deps, within))
+      if (token.entityId === value.reveal()) tokens.set(token.saltedId, token);
+  } else {
+    const entry = await (type === 'token' ? deps.tokens.lookup(value) : deps.tokens.byAccessor(value.reveal()));
+    own = entry && isWithin(entry.namespace, within) ? storedOf(entry) : undefined;
+    if (own) tokens.set(own.saltedId, own);
+  }
+  const walked = new Set<string>();
+  for (const saltedId of type === 'token' && !own ? [deps.tokens.saltedIdOf(value)] : [...tokens.keys()]) {
+    if (walked.has(saltedId)) continue;
+    for await (const token of descendantsOf(deps, saltedId, within)) {
+      if (walked.add(token.saltedId).size > RECORDS_MAX) break;
+      tokens.set(token.saltedId, token);
+    }
+  }
+  const leases: StoredSubject['leases'][number][] = [];
+  for (const of of tokens.values())
+    for await (const { namespace, id } of deps.leases.ofToken(of.saltedId)) {
+      if (leases.length === RECORDS_MAX) break;
+      if (isWithin(namespace, within)) leases.push({ namespace, id, of });
+    }
+  return { own, tokens: [...tokens.values()], leases };
+}
