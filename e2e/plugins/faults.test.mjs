@@ -240,6 +240,21 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.match(await errorOf('POST', 'sys/mounts/steady/tune', builtIn), /^400 .*data differs/);
   });
 
+  it('an incident report lists what a token read from a plugin', async (t) => {
+    await must(server, 'POST', 'sys/audit/incident', {
+      type: 'file',
+      options: { file_path: join(server.folder, 'incident.log') },
+    });
+    t.after(() => must(server, 'DELETE', 'sys/audit/incident'));
+    const token = (await must(server, 'POST', 'auth/token/create', {})).auth.client_token;
+    await must({ url: server.url, token }, 'GET', 'steady/process');
+    const { data } = await must(server, 'POST', 'sys/incidents/respond', { token });
+    assert.deepEqual(
+      [data.contained, data.still_exposed.map(({ path, status }) => `${path} ${status}`)],
+      [false, ['steady/process needs-review']],
+    );
+  });
+
   it('wrap data of their own', async () => {
     const { token, ttl } = (await must(server, 'POST', 'steady/wrap', { color: 'red' })).data;
     assert.deepEqual(

@@ -279,6 +279,28 @@ describe('containment', () => {
     expect([await isValid(token), await isValid(orphan)]).toEqual([false, false]);
   });
 
+  it("does not wait for a tenant's search, and revokes before it waits in that tenant", async () => {
+    await server.write('sys/namespaces/b');
+    const [first, second, own] = [await admin('a/'), await admin('a/'), await admin()];
+    const tokens = server.node.services()?.tokens;
+    if (!tokens) throw new Error('the node is sealed');
+    const [entered, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const all = tokens.all.bind(tokens);
+    jest.spyOn(tokens, 'all').mockImplementationOnce(async function* (namespace) {
+      entered.resolve();
+      await released.promise;
+      yield* all(namespace);
+    });
+    const held = [server.write('a/sys/incidents/respond', { token: first })];
+    await entered.promise;
+    expect([(await respond(own)).contained, await isValid(first)]).toEqual([true, false]);
+    await server.write('b/sys/incidents/report', { accessor: 'any' });
+    held.push(server.write('a/sys/incidents/respond', { token: second }));
+    await until('the waiting response has revoked its subject', async () => !(await isValid(second)));
+    released.resolve();
+    await Promise.all(held);
+  });
+
   it('works from the parent of a locked namespace', async () => {
     const token = await admin('a/');
     await server.must({ path: 'a/kv/data/db', token });

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, Response } from '@coffer/sdk';
@@ -87,6 +90,7 @@ const type: EngineType<null> = {
     pathWith('more-fields', { moreFields: true }),
     pathWith('audit-public-fields', { auditPublicFields: ['note'] }),
     pathWith('secret-answer', { secretAnswer: true }),
+    pathWith('issues', { issues: 'lease' }),
     pathWith('hidden', { hidden: true }),
     pathWith('root-namespace-only', { rootNamespaceOnly: true }),
   ],
@@ -154,6 +158,17 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     expect(await statusOf('own-limit', 6000)).toBe(413);
     expect(await statusOf('unauthenticated', 6000)).toBe(200);
   },
+  issues: () =>
+    recorded(async (own) => {
+      const folder = mkdtempSync(join(tmpdir(), 'coffer-probe-'));
+      own.audit.files.push(join(folder, 'audit.log'));
+      const token = await own.tokenWith('path "probe/*" { capabilities = ["read"] }');
+      for (const path of ['probe/issues', 'probe/plain']) await own.ask('GET', path, undefined, { token });
+      const { data } = await own.ask('POST', 'sys/incidents/report', { token });
+      own.audit.files.length = 0;
+      rmSync(folder, { recursive: true });
+      expect(data?.still_exposed).toMatchObject([{ type: 'token' }, { path: 'probe/plain', status: 'needs-review' }]);
+    }),
   async optionalToken() {
     const stranger = { token: 'hvs.unknown' };
     expect((await node.ask('GET', 'probe/optional-token', undefined, nobody)).data).toMatchObject({ caller: 'nobody' });

@@ -1,3 +1,4 @@
+import { appendFileSync } from 'node:fs';
 import { createServer, request as httpRequest } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -82,7 +83,7 @@ export const probedNode = (...types: readonly Plugin[]) => probedNodeWith(undefi
 
 /** The same with a `compatibility` setting. */
 export async function probedNodeWith(compatibility: '0.3' | undefined, types: readonly Plugin[]) {
-  const audit = { lines: [] as string[], refuses: (line: string): boolean => line === '' };
+  const audit = { lines: [] as string[], files: [] as string[], refuses: (line: string): boolean => line === '' };
   const rounds = new Set<() => void>();
   const clock: Clock = {
     ...systemClock,
@@ -165,7 +166,11 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
   };
 }
 
-function memoryDevice(audit: { readonly lines: string[]; refuses: (line: string) => boolean }): AuditDeviceType {
+function memoryDevice(audit: {
+  readonly lines: string[];
+  readonly files: readonly string[];
+  refuses: (line: string) => boolean;
+}): AuditDeviceType {
   return {
     options: [],
     open: () =>
@@ -173,8 +178,10 @@ function memoryDevice(audit: { readonly lines: string[]; refuses: (line: string)
         write: (line) => {
           if (audit.refuses(line)) return Promise.reject(new Error('the device is full'));
           audit.lines.push(line);
+          for (const file of audit.files) appendFileSync(file, `${line.trimEnd()}\n`);
           return Promise.resolve();
         },
+        files: () => Promise.resolve(audit.files),
         reopen: () => Promise.resolve(),
         close: () => Promise.resolve(),
       }),

@@ -1,17 +1,18 @@
 import { appendFile } from 'node:fs/promises';
-import type { OffLoop, TokenEntry } from '@coffer/core-api';
+import type { OffLoop } from '@coffer/core-api';
 import { Secret, silentLog, systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { entryAt, logFolder, timeAt } from '../search/log-folder.fixture.ts';
 import { NodeScans } from '../search/node-scans.ts';
+import { targetsOf } from './exposed-targets.ts';
 import { reportOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
 import { Investigation, REQUESTS_MAX } from './investigation.ts';
 
 const TEAM: NamespaceRef = { id: 't-2', path: 'team/' };
-const NO_FINDINGS = { tokens: [], leases: [], static_roles: [], secrets: [] };
+const NO_FINDINGS = { tokens: [], leases: [], credentials: [], static_roles: [], secrets: [], unhandled: [] };
 const NO_LIMIT_MS = 3_600_000;
 const fileReads: OffLoop = { run: async (work, args) => work.run(...args), close: () => Promise.resolve() };
 const device = { path: 'file/', type: 'file', description: '', local: false, options: {}, salt: '' };
@@ -54,14 +55,20 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
     {
       ...{ audit, clock, leases: { ofToken: none } },
       scans: new NodeScans({ audit, otherNodes, fileReads, clock: systemClock, log: silentLog }, 'trace'),
-      tokens: { all: none, lookup: (): TokenEntry | undefined => undefined },
+      tokens: { all: none, descendants: none, formerCreators: none },
+      mounts: {
+        fields: { idFields: [], loginFields: [] },
+        routeOf: () => Promise.resolve(undefined),
+        serves: () => false,
+        keepsSecrets: () => Promise.resolve(false),
+      },
       namespaces: {
         byId: (id) => [ROOT_NAMESPACE, TEAM].find((known) => known.id === id),
         childNames: () => [],
         resolve: () => ({ namespace, path: '' }),
       },
     },
-    { type: 'accessor', value: new Secret('leaked') },
+    { type: 'accessor', value: new Secret('leaked'), tokens: [], leases: [] },
     { device, namespace, sinceMs: undefined, untilMs: undefined, signal: NEVER_ABORTED },
   );
 }
@@ -74,11 +81,11 @@ async function reportAfter(found: Investigation, budgetMs = NO_LIMIT_MS): Promis
 const flood = (count: number): readonly object[] =>
   Array.from({ length: count }, (_, at) => readBy('leaked', 100 + at));
 
-it('finds a child and its secret behind more requests than a report lists', async () => {
+it('finds a child and its write behind more requests than a report lists', async () => {
   await logs.append(
     'a.log',
     createdBy('leaked', 'child', 1),
-    readBy('child', 2, { path: 'secret/data/hidden' }),
+    readBy('child', 2, { operation: 'update', mount_point: 'sys/', path: 'sys/policies/acl/hidden' }),
     ...flood(REQUESTS_MAX),
   );
   const found = investigation();
@@ -88,15 +95,18 @@ it('finds a child and its secret behind more requests than a report lists', asyn
     false,
     [expect.stringMatching(/^2 requests beyond/)],
   ]);
-  expect([...found.accesses.values()].map(({ path }) => path)).toContain('data/hidden');
+  expect((await targetsOf(found)).unhandled.map(({ path }) => path)).toContain('sys/policies/acl/hidden');
 });
 
-it('follows a long chain of tokens that have ended', async () => {
-  const names = ['leaked', ...Array.from({ length: 50 }, (_, at) => `t${String(at)}`)];
-  const chain = names.slice(1).map((child, at) => createdBy(names[at] ?? '', child, at * 1000));
-  await logs.append('a.log', ...chain, readBy('t49', 60_000), readBy('other', 60_001));
-  const { requests, complete } = await reportAfter(investigation());
-  expect([requests.length, requests.at(-1)?.token_label, complete]).toEqual([51, 'token-51', true]);
+it('follows a chain of 600 tokens that have ended in three passes', async () => {
+  const names = ['leaked', ...Array.from({ length: 600 }, (_, at) => `t${String(at)}`)];
+  const chain = names.slice(1).map((child, at) => createdBy(names[at] ?? '', child, at * 10));
+  await logs.append('a.log', ...chain, readBy('t599', 60_000), readBy('other', 60_001));
+  const found = investigation();
+  const search = jest.spyOn(found.trail, 'search');
+  const { requests, complete } = await reportAfter(found);
+  expect(search).toHaveBeenCalledTimes(3);
+  expect([requests.length, requests.at(-1)?.token_label, complete]).toEqual([601, 'token-601', true]);
 });
 
 it('says how far back it came when its time ran out', async () => {
