@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
 import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
 
 // What a leaked token created, changed or took is either handled or listed.

@@ -1,4 +1,5 @@
 import { appendFile } from 'node:fs/promises';
+import { jest } from '@jest/globals';
 import type { OffLoop } from '@coffer/core-api';
 import { Secret, silentLog, systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';

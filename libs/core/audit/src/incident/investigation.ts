@@ -129,7 +129,10 @@ export class Investigation {
 
   async #addLineage(fromMs: number): Promise<void> {
     const lineage = new Lineage();
-    const issuedMs = this.family.tokens.reduce((earliest, token) => Math.min(earliest, token.issuedMs ?? 0), Infinity);
+    const issuedMs = this.family.tokens.reduce(
+      (earliest, token) => Math.min(earliest, token.issuedMs ?? token.loggedMs ?? 0),
+      Infinity,
+    );
     await this.#search({ keys: [], lineage: true }, Math.max(fromMs, issuedMs), lineage.add);
     lineage.extend(this.family);
   }

@@ -20,9 +20,17 @@ export interface Unsearched {
 
 const HMAC = /^hmac-sha256:[0-9a-f]{64}$/;
 
-/** A batch token has no accessor: this is all that the log and the store both know of it. */
-const likenessOf = (entityId = '', issuedMs = 0, ttlSeconds = 0): string =>
-  [entityId, Math.floor(issuedMs / 1000), ttlSeconds].join();
+/** Above the default `max_request_duration`. */
+const REQUEST_MS_MAX = 100_000;
+
+/** When a token may have been issued. Its own requests log the second; its creation, only when that ended. */
+export function issuePeriodOf({
+  issuedMs,
+  loggedMs,
+}: FamilyToken): readonly [fromMs: number, toMs: number] | undefined {
+  if (issuedMs !== undefined) return [issuedMs, Math.min(issuedMs + 999, loggedMs ?? Infinity)];
+  return loggedMs === undefined ? undefined : [loggedMs - REQUEST_MS_MAX, loggedMs];
+}
 
 /**
  * The tokens of an incident. The audit log knows those that have ended; the token store knows those that were created
@@ -80,16 +88,23 @@ export class TokenFamily {
     return this.#join(token, stored);
   }
 
-  /** Call it after the search: those that the logs have shown are not added again. */
-  addStoredBatch(all: Iterable<StoredToken>): void {
+  /** Call it after the search. A batch token has no accessor: entity, TTL and issue time join it with a logged one. */
+  addStoredBatch(all: readonly StoredToken[]): void {
     const logged = Map.groupBy(
-      this.tokens.filter(({ type, stored, hasParent }) => type === 'batch' && !stored && !hasParent),
-      ({ entityId, issuedMs, ttlSeconds }) => likenessOf(entityId, issuedMs, ttlSeconds),
+      this.tokens
+        .filter(({ type, stored, hasParent, isLogin }) => type === 'batch' && !stored && !hasParent && !isLogin)
+        .sort((one, other) => (other.loggedMs ?? 0) - (one.loggedMs ?? 0)),
+      ({ entityId = '', ttlSeconds }) => [entityId, ttlSeconds].join(),
     );
-    for (const stored of all) {
+    for (const stored of all.toSorted((one, other) => one.createdMs - other.createdMs)) {
       if (this.#bySaltedId.has(stored.saltedId)) continue;
-      const alike = logged.get(likenessOf(stored.entityId, stored.createdMs, stored.ttlSeconds))?.pop();
-      this.#join(alike ?? this.add({ keys: [] }), stored);
+      const alike = logged.get([stored.entityId, stored.ttlSeconds].join()) ?? [];
+      const at = alike.findLastIndex((token) => {
+        const [fromMs, toMs] = issuePeriodOf(token) ?? [Infinity, 0];
+        return fromMs <= stored.createdMs && stored.createdMs <= toMs;
+      });
+      const [match] = at === -1 ? [] : alike.splice(at, 1);
+      this.#join(match ?? this.add({ keys: [] }), stored);
     }
   }
 
@@ -142,7 +157,10 @@ export class TokenFamily {
   takeUnsearched(limit: number): Unsearched {
     const taken = this.#unsearched.entries().take(limit).toArray();
     for (const [key] of taken) this.#unsearched.delete(key);
-    const issuedMs = taken.reduce((earliest, [, token]) => Math.min(earliest, token.issuedMs ?? 0), Infinity);
+    const issuedMs = taken.reduce(
+      (earliest, [, token]) => Math.min(earliest, token.issuedMs ?? token.loggedMs ?? 0),
+      Infinity,
+    );
     return { keys: taken.map(([key]) => key), issuedMs };
   }
 

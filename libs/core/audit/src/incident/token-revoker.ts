@@ -9,6 +9,7 @@ import { timeOf } from './incident-report.ts';
 import type { Result, TokenState } from './incident-report.ts';
 import type { StoredSubject, Subject } from './stored-subject.ts';
 import type { StoredToken } from './stored-tokens.ts';
+import { issuePeriodOf } from './token-family.ts';
 import type { FamilyToken } from './token-family.ts';
 
 export interface TokenRevokerDeps {
@@ -21,10 +22,8 @@ export const OWN_TOKEN =
   'your own token is among those to be revoked: respond with a token that does not descend from them';
 const REVOKE_BATCH = 'auth/token/revoke-batch';
 const BY_LIKENESS =
-  'batch tokens that only the log shows were revoked by entity, second of issue and TTL: any others that share all ' +
-  'three were revoked, too';
-/** The log has the issue time in whole seconds. */
-const SECOND_END_MS = 999;
+  'batch tokens that only the log shows were revoked by entity, TTL and issue time: others of that entity and ' +
+  'TTL that were issued up to 100 seconds earlier may have been revoked, too';
 
 /** Revokes the tokens of one incident, and knows the state of each. */
 export class TokenRevoker {
@@ -67,14 +66,15 @@ export class TokenRevoker {
 
   /** For a token whose status is `active`. */
   async revoke(token: FamilyToken, subrequest: Subrequest): Promise<void> {
-    const { stored, label, entityId, issuedMs = 0, ttlSeconds = 0 } = token;
+    const { stored, label, entityId, ttlSeconds = 0 } = token;
     if (stored) return this.#revokeStored(stored, subrequest);
-    const namespace = await this.#deps.namespaces.byId(token.namespaceId ?? '');
-    if (!namespace || token.hasParent) return;
+    const namespace = await this.#deps.namespaces.byId(entityId ? namespaceIdOf(entityId) : (token.namespaceId ?? ''));
+    const period = issuePeriodOf(token);
+    if (!namespace || !period || token.hasParent) return;
     const data = {
       ...(entityId && { entity_id: entityId }),
-      issued_after: timeOf(issuedMs),
-      issued_before: timeOf(issuedMs + SECOND_END_MS),
+      issued_after: timeOf(period[0]),
+      issued_before: timeOf(period[1]),
       creation_ttl: ttlSeconds,
     };
     const result = await attempt('revoked', () => subrequest({ namespace, path: REVOKE_BATCH }, data));
@@ -84,7 +84,7 @@ export class TokenRevoker {
 
   /** Reads the store: a token whose own revocation failed may have gone with its parent. */
   async stateOf(token: FamilyToken): Promise<TokenState> {
-    const { stored, type, parent, hasParent, entityId = '', issuedMs, ttlSeconds } = token;
+    const { stored, type, parent, hasParent, entityId = '', ttlSeconds } = token;
     const tried = this.#results.get(stored?.saltedId ?? token.label);
     const stateIf = (isValid: boolean): TokenState => {
       if (!isValid) return { status: tried ? 'revoked' : 'inactive' };
@@ -93,16 +93,19 @@ export class TokenRevoker {
     };
     if (stored) return stateIf(await this.#isValid(stored));
     if (type !== 'batch') return { status: 'inactive' };
-    if (!issuedMs || !ttlSeconds) return { status: 'irrevocable' };
-    if (issuedMs + SECOND_END_MS + ttlSeconds * 1000 < this.#deps.clock.nowMs()) return stateIf(false);
+    const [fromMs, toMs] = issuePeriodOf(token) ?? [];
+    if (fromMs === undefined || toMs === undefined || !ttlSeconds) return { status: 'irrevocable' };
+    if (toMs + ttlSeconds * 1000 < this.#deps.clock.nowMs()) return stateIf(false);
     if (hasParent && parent?.type === 'service') return this.stateOf(parent);
     // Unless its creation was logged, it may be another issuer's JWT.
     if (hasParent !== false) return { status: 'irrevocable' };
     const namespace = await this.#deps.namespaces.byId(token.namespaceId ?? '');
     if (!namespace) return stateIf(false);
-    for (const createdMs of [issuedMs, Math.min(issuedMs + SECOND_END_MS, token.loggedMs ?? Infinity)])
-      if (!(await this.#deps.tokens.isBatchRevoked({ namespace, entityId, createdMs, ttlSeconds })))
-        return stateIf(true);
+    // Separate revocations may cover the two ends of the period.
+    for (let ms = fromMs; ms < toMs + 1000; ms += 1000) {
+      const facts = { namespace, entityId, createdMs: Math.min(ms, toMs), ttlSeconds };
+      if (!(await this.#deps.tokens.isBatchRevoked(facts))) return stateIf(true);
+    }
     return stateIf(false);
   }
 

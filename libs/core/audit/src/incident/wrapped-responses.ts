@@ -60,8 +60,8 @@ export class WrappedResponses {
       const token = this.#family.find(this.unwrappingOf(origin.wrapped)?.obtained[0]);
       const creator = this.#family.find(origin.caller);
       if (!token || token === creator) continue;
-      const { namespaceId, hasParent, loggedMs } = origin.wrapped.token;
-      Object.assign(token, { namespaceId, hasParent: hasParent && creator !== undefined, loggedMs });
+      const { namespaceId, hasParent, isLogin, loggedMs } = origin.wrapped.token;
+      Object.assign(token, { namespaceId, hasParent: hasParent && creator !== undefined, isLogin, loggedMs });
       token.parent = creator ?? token.parent;
     }
   }

@@ -15,6 +15,8 @@ export interface LoggedToken {
   readonly namespaceId?: string | undefined;
   /** False if it may be an orphan. */
   readonly hasParent?: boolean | undefined;
+  readonly isLogin?: boolean | undefined;
+  /** When that request ended. Its entry has no issue time. */
   readonly loggedMs?: number | undefined;
 }
 
@@ -114,7 +116,12 @@ function tokenOf(auth: unknown): LoggedToken {
 
 function creationOf({ time = '', request }: LogEntry): Omit<LoggedToken, 'keys'> {
   const hasParent = request?.path === 'auth/token/create' && !memberOf(request.data, 'no_parent');
-  return { namespaceId: request?.namespace?.id, hasParent, loggedMs: Date.parse(time) };
+  return {
+    namespaceId: request?.namespace?.id,
+    hasParent,
+    isLogin: !request?.path?.startsWith('auth/token/'),
+    loggedMs: Date.parse(time),
+  };
 }
 
 function obtainedBy(entry: LogEntry): readonly LoggedToken[] {
