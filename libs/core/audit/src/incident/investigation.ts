@@ -128,7 +128,7 @@ export class Investigation {
   }
 
   async #addLineage(fromMs: number): Promise<void> {
-    const lineage = new Lineage();
+    const lineage = new Lineage(this.wrappings.renewalKeys());
     const issuedMs = this.family.tokens.reduce(
       (earliest, token) => Math.min(earliest, token.issuedMs ?? token.loggedMs ?? 0),
       Infinity,

@@ -8,14 +8,19 @@ const EDGES_MAX = 250_000;
 type Obtained = readonly string[] | string;
 
 /**
- * Who obtained which token or login secret, for all clients. Logs are read backwards and node by node, so a chain of
+ * Who obtained which token or login secret, for all clients. Logs are not read in order of time, so a chain of
  * any length is resolved in memory after one pass.
  */
 export class Lineage {
   readonly #edges = new Map<string, Obtained[]>();
   /** Wrapping tokens of renewals: the token in them may be anybody's. */
-  readonly #renewals = new Set<string>();
+  readonly #renewals: Set<string>;
   #size = 0;
+
+  /** @param renewals those of earlier searches, whose requests are not returned again */
+  constructor(renewals: readonly string[]) {
+    this.#renewals = new Set(renewals);
+  }
 
   readonly add = (request: FoundRequest): void => {
     if (request.outcome !== 'fine') return;

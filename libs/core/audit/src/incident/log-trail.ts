@@ -135,7 +135,7 @@ export class LogTrail {
       const request = JSON.parse(text) as TracedRequest;
       // The secrets of a copy share the ID of its request, and so do the attempts of one that was retried.
       const key = [request.id, outcome, request.operation, request.namespace.id, request.path].join(' ');
-      if ((!lineage && this.#seen.has(key)) || !(await this.isInScope(request.namespace.id))) continue;
+      if (this.#seen.has(key) || !(await this.isInScope(request.namespace.id))) continue;
       if (!lineage) this.#seen.add(key);
       visit({ ...request, nodeId, timeMs, outcome });
     }

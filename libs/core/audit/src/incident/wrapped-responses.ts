@@ -66,6 +66,13 @@ export class WrappedResponses {
     }
   }
 
+  /** The keys of wrapping tokens that hold the response to a renewal. */
+  renewalKeys(): readonly string[] {
+    return [...this.#lives.values()].flatMap(({ origin }) =>
+      origin?.wrapped?.isRenewal ? origin.wrapped.token.keys : [],
+    );
+  }
+
   /** Wrapping tokens whose content is unknown. */
   withoutOrigin(): readonly FamilyToken[] {
     return this.#family.tokens.filter((token) => token.type === 'wrapping' && !this.#lives.get(token)?.origin);
