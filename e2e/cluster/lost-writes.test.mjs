@@ -270,7 +270,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
         [code, repeated, failed.length],
         [2, [], report.objects.filter(({ request }) => request).length],
       );
-      await a.refuses('DELETE', LOST, undefined, 403, /permission denied/, { token });
+      await a.refuses('DELETE', `${LOST}/all`, undefined, 403, /permission denied/, { token });
       await assert.rejects(repeat(a, b, made.root.client_token), /this token is one of those to revoke/);
       assert.equal(await isValid(b, made.root), true);
     });
@@ -361,7 +361,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
       for (const { id, type } of second.objects) if (type !== 'token') await a.must('DELETE', `${LOST}/${id}`);
       await switchOver(b, a);
       assert.deepEqual([(await repeat(a, a)).code, await isValid(a, token)], [0, false]);
-      await a.must('DELETE', LOST);
+      await a.must('DELETE', `${LOST}/all`);
       assert.equal(await statusOf(a, LOST), 404);
     });
 
@@ -379,7 +379,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
     if (!isLong) return;
 
     it('finds revocations that a compacted log lacks, and says that it is incomplete', async () => {
-      await a.must('DELETE', LOST);
+      await a.must('DELETE', `${LOST}/all`);
       await a.kill();
       a.cluster.nodes[0].storageLines = '  trailing_logs = 16\n  snapshot_threshold = 16\n';
       a.cluster.configure(a.cluster.nodes[0]);

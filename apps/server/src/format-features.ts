@@ -97,7 +97,11 @@ const NEW_STREAMS = /^(?:stderr$|\/+proc\/|(?!\/dev\/(?:stdout|null)$)\/+dev\/+(
 
 const FORMAT_5: readonly Feature[] = [
   { types: SYSTEM, path: /^config\/credential-moves$/ },
-  { types: SYSTEM, path: /^replication\/dr\/secondary\/lost-writes/, when: ({ operation }) => operation === 'delete' },
+  {
+    types: SYSTEM,
+    path: /^replication\/dr\/secondary\/lost-writes\//,
+    when: ({ operation }) => operation === 'delete',
+  },
   { types: SYSTEM, path: /^config\/control-group$/, when: ({ namespace }) => namespace.path !== '' },
   { types: SYSTEM, path: /^plugins\/(?:catalog|pins)\/[^/]+\/[^/]+\/./ },
   { types: SYSTEM, path: /^auth\//, values: { type: /^aws-ec2$/i } },

@@ -75,13 +75,14 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
     definePath('replication/dr/secondary/lost-writes', {
       fields: operationTokenField,
       help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
-      sudo: ['delete'],
       read,
       update: read,
-      delete: { summary: 'Discard the report', handler: () => operate(available, discard) },
     }),
     definePath('replication/dr/secondary/lost-writes/:id', {
-      fields: { ...operationTokenField, id: field.string('The ID of an object in the report.') },
+      fields: {
+        ...operationTokenField,
+        id: field.string('The ID of an object in the report. Deleting "all" discards the report.'),
+      },
       help: { synopsis: 'One object of the report of lost writes.' },
       sudo: ['delete'],
       read: {
@@ -96,6 +97,7 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
         summary: 'Dismiss a lost object',
         handler: (_: unknown, { id = '' }): Response =>
           operate(available, async (site, replication) => {
+            if (id === 'all') return discard(site, replication);
             const key = dismissalKey((await objectOf(replication, id)).id);
             await site.context.update(() => ({ ops: [replication.deps.barrier.ownOp(key, Uint8Array.of(1))] }));
           }),

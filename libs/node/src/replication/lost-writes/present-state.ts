@@ -62,7 +62,7 @@ export class PresentState {
     const ciphertext = await raft.get(key);
     if (!ciphertext) {
       if (digest === '') return 'open';
-      // What was disabled can come back enabled once its record is gone.
+      // A disabled object can come back enabled once its record is gone.
       return impact === 'access' && !object.resolvedBy ? 'resolved' : 'changed';
     }
     if (await this.#isRepeated(object)) return 'resolved';
