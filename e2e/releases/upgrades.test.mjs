@@ -84,7 +84,9 @@ async function automated(t, release) {
 async function oneSite(t, release, role) {
   const sites = {};
   for (const name of ['primary', 'secondary']) {
-    sites[name] = await Site.start({ ...(await optionsFor(release)), nodes: isLong ? 3 : 1 });
+    // Only a cluster can be restarted under load without failing a request.
+    const nodes = isLong || (name === 'primary' && role === 'primary') ? 3 : 1;
+    sites[name] = await Site.start({ ...(await optionsFor(release)), nodes });
     t.after(() => sites[name].stop());
     await allHealthyVoters(sites[name].cluster);
   }

@@ -246,9 +246,12 @@ describe('two nodes on an etcd that others write to', () => {
     const range = { key: encoded(`${PREFIX}data/`), range_end: encoded(`${PREFIX}data0`) };
     const { kvs: old } = await ask('range', range);
     assert.equal((await cluster.request(node, 'POST', 'auth/token/revoke', { body: { token: revoked } })).status, 204);
-    const left = new Set((await ask('range', range)).kvs.map(({ key }) => key));
-    const gone = old.filter(({ key }) => !left.has(key));
-    assert.notEqual(gone.length, 0);
+    // If the leader changes once the token is marked as revoked, the next leader deletes its records.
+    const gone = await eventually('the records of the token are deleted', async () => {
+      const left = new Set((await ask('range', range)).kvs.map(({ key }) => key));
+      const deleted = old.filter(({ key }) => !left.has(key));
+      return deleted.length > 0 && deleted;
+    });
     for (const { key, value } of gone) await ask('put', { key, value });
     const names = gone.map(({ key }) => Buffer.from(key, 'base64').toString().slice(`${PREFIX}data/`.length));
     await tell((first) => JSON.stringify({ id: 'x', first, batches: [names] }));
