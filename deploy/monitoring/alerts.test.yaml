@@ -13,6 +13,7 @@ tests:
       - { series: 'vault_core_active{job="vault",instance="b"}', values: 0x70 }
       - { series: 'vault_autopilot_failure_tolerance{job="vault",instance="a"}', values: 1x70 }
       - { series: 'vault_core_leadership_lost_count{instance="a"}', values: 0x20 1x50 }
+      - { series: 'vault_runtime_event_loop_stalls{instance="a"}', values: 0x20 1x50 }
       - { series: 'vault_core_response_status_code{instance="a",type="2xx"}', values: 0+60x70 }
       - { series: 'vault_core_response_status_code{instance="a",type="5xx"}', values: 0+1x70 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="0.1"}', values: 0+60x70 }
@@ -29,6 +30,7 @@ tests:
       - { eval_time: 30m, alertname: CofferWithoutActiveNode }
       - { eval_time: 30m, alertname: CofferCannotLoseANode }
       - { eval_time: 30m, alertname: CofferLeadershipLost }
+      - { eval_time: 30m, alertname: CofferEventLoopStalls }
       - { eval_time: 30m, alertname: CofferFails }
       - { eval_time: 30m, alertname: CofferSlow }
       - { eval_time: 30m, alertname: CofferCertificateExpires }
@@ -44,6 +46,7 @@ tests:
       - { series: 'vault_autopilot_failure_tolerance{job="vault",instance="b"}', values: 0x10 }
       - { series: 'vault_raft_peers{job="vault",instance="b"}', values: 3x10 }
       - { series: 'vault_core_leadership_lost_count{instance="a"}', values: 0 0 3x10 }
+      - { series: 'vault_runtime_event_loop_stalls{instance="a"}', values: 0 0 3x10 }
       - { series: 'vault_core_response_status_code{instance="a",type="2xx"}', values: 0+60x10 }
       - { series: 'vault_core_response_status_code{instance="a",type="5xx"}', values: 0+60x10 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="2.5"}', values: 0x10 }
@@ -130,6 +133,13 @@ tests:
             exp_annotations:
               summary: 2 rotations or other mount tasks are failing. The log of b names them
               runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
+      - eval_time: 10m
+        alertname: CofferEventLoopStalls
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: a stalls repeatedly. Its log names the requests in progress
+              runbook: docs/operations/runbooks.md#frequent-leader-elections
       - eval_time: 10m
         alertname: CofferLeadershipLost
         exp_alerts:

@@ -65,6 +65,13 @@ groups:
           summary: '{{ $labels.instance }} lost leadership {{ $value | humanize }} times within an hour'
           runbook: docs/operations/runbooks.md#frequent-leader-elections
 
+      - alert: CofferEventLoopStalls
+        expr: increase(vault_runtime_event_loop_stalls[15m]) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} stalls repeatedly. Its log names the requests in progress'
+          runbook: docs/operations/runbooks.md#frequent-leader-elections
+
       - alert: CofferClockWrong
         expr: abs(vault_raft_storage_clock_skew_ms) > 5000 or abs(vault_storage_clock_skew_ms) > 5000
         for: 1m

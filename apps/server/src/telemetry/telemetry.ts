@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
+import type { OnApplicationBootstrap, OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { prefixOf } from '@coffer/core-api';
 import type { AnsweredRequest, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
@@ -15,13 +15,15 @@ import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
 import type { OpenTelemetry } from './otlp/open-telemetry.ts';
+import { StallMonitor } from './stall-monitor.ts';
 import { StatsdSender } from './statsd-sender.ts';
 
 /** Times requests, and sends what is measured to the collectors that are configured. */
 @Injectable()
-export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationShutdown {
+export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationBootstrap, OnApplicationShutdown {
   readonly #metrics: Metrics;
   readonly #history: RequestHistory;
+  readonly #stalls: StallMonitor;
   readonly #ends: (() => void)[];
   readonly #startOtlp: () => Promise<OpenTelemetry | undefined>;
   #otlp: OpenTelemetry | undefined;
@@ -37,7 +39,9 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
     this.#history = node.introspection.history;
     for (const status of new Set([200, 204, ...Object.values(ERRORS).map(({ status }) => status)]))
       metrics.begin('core.response_status_code', statusLabels(status));
+    this.#stalls = new StallMonitor(systemClock, metrics, log);
     this.#ends = [
+      () => this.#stalls.stop(),
       watchGarbage(metrics),
       timeLeads(ha, systemClock, metrics),
       this.#history.start(),
@@ -61,6 +65,10 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
     this.#otlp = await this.#startOtlp();
   }
 
+  onApplicationBootstrap(): void {
+    this.#stalls.start();
+  }
+
   answered(answered: AnsweredRequest): void {
     const { isLogin, mount, operation, status, tookMs } = answered;
     // A healthy standby answers health checks with 429, which is no error.
@@ -69,6 +77,7 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
     if (mount) {
       const path = mount.namespace.path + prefixOf(mount);
       this.#metrics.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
+      this.#stalls.served(answered, path);
     }
     this.#otlp?.recordRequest(answered);
   }

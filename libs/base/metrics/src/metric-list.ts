@@ -276,6 +276,7 @@ export const COUNTERS = {
     labels: ['namespace', 'auth_method', 'mount_point', 'creation_ttl', 'token_type'],
     ofCluster: true,
   },
+  'runtime.event_loop_stalls': { help: 'Event loop delays of 500 ms or more.' },
   process_cpu_seconds_total: { help: 'CPU time used, in seconds.', isBare: true },
 } as const satisfies Record<string, MetricDeclaration>;
 
@@ -353,6 +354,7 @@ export const SUMMARIES = {
     help: 'Duration of the periodic tasks of a mount, in milliseconds; on the active node.',
     labels: ['mount'],
   },
+  'runtime.event_loop_delay': { help: 'Event loop delay, sampled ten times a second, in milliseconds.' },
   'runtime.gc_pause_ns': { help: 'Duration of a garbage collection pause, in nanoseconds.' },
   'seal.encrypt.time': { help: 'Duration of an encrypt call to the auto-unseal provider, in milliseconds.' },
   'seal.decrypt.time': { help: 'Duration of a decrypt call to the auto-unseal provider, in milliseconds.' },
