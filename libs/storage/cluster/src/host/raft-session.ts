@@ -16,7 +16,7 @@ import { RaftDriver } from './driver/raft-driver.ts';
 import type { RaftWatch } from './driver/raft-times.ts';
 import type { ReadRounds } from './requests/read-rounds.ts';
 import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
-import { ELECTION_TICKS, HEARTBEAT_TICKS, type Timing } from './timing.ts';
+import { HEARTBEAT_TICKS, electionTicks, type Timing } from './timing.ts';
 
 /** The bytes of one append, and of one group of proposals. */
 const GROUP_BYTES_MAX = 4 << 20;
@@ -99,7 +99,7 @@ export class RaftSession {
     const raft = createRaft(
       {
         id: identity.peer,
-        electionTicks: ELECTION_TICKS,
+        electionTicks: electionTicks(timing.tickMs),
         heartbeatTicks: HEARTBEAT_TICKS,
         appendBytesMax: GROUP_BYTES_MAX,
         inflightMax: INFLIGHT_MAX,
@@ -127,7 +127,7 @@ export class RaftSession {
     const { peer: self, clusterId } = identity;
     this.snapshots = new SnapshotExchange({ disk, driver, transport, log, self, clusterId });
     links.tell(self, disk.members);
-    driver.start(timing.tickMs, watchPauses(clock, log, timing, this.#tick.bind(this)));
+    driver.start(timing.tickMs, () => this.#tick());
     if (isOnly(disk.members, self)) driver.act(() => raft.campaign());
   }
 
@@ -410,21 +410,4 @@ export class RaftSession {
       this.#log.warn('the disk has recovered');
     }
   }
-}
-
-/**
- * A process that is paused, or gets no processor, finds its disk stuck and its clock wrong afterwards. The log names
- * the pause, so that nobody looks at disk and clock first.
- *
- * @returns `tick`, which first tells of a pause that is long enough for that
- */
-function watchPauses(clock: Clock, log: Log, { stuckMs }: Timing, tick: () => void): () => void {
-  let tickedMs = clock.monotonicMs();
-  return () => {
-    const nowMs = clock.monotonicMs();
-    const pauseMs = Math.round(nowMs - tickedMs);
-    tickedMs = nowMs;
-    if (pauseMs > stuckMs) log.warn('the process stalled: it was paused, starved of CPU or busy', { pauseMs });
-    tick();
-  };
 }

@@ -1,4 +1,3 @@
-import { systemClock } from '@coffer/kernel';
 import { recordingLog } from '../../transport/test-transport.fixture.ts';
 import { TestCluster, until } from '../test-cluster.fixture.ts';
 
@@ -22,21 +21,6 @@ async function watched(): Promise<() => unknown> {
     return [line?.level, line?.fields?.['why']];
   };
 }
-
-it('the log names a pause of the process', async () => {
-  const { log, lines } = recordingLog();
-  let pausedMs = 0;
-  cluster.log = log;
-  cluster.clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + pausedMs };
-  await cluster.of('a');
-  pausedMs = 3_600_000;
-  const told = (): boolean =>
-    lines.some(
-      ({ message, fields }) => message.includes('the process stalled') && Number(fields?.['pauseMs']) >= pausedMs,
-    );
-  await until(told);
-  expect(told()).toBe(true);
-});
 
 describe('the log says why a node is no longer active', () => {
   it('and warns where nobody wanted that', async () => {

@@ -3,11 +3,14 @@ import type { PeerId } from 'raft-ts';
 import type { Unreachability } from '../../cluster.ts';
 import type { RaftDriver } from '../driver/raft-driver.ts';
 
-/** A standby waits this long and a random part more, so that two of them seldom campaign at once. */
+/**
+ * A standby waits this long and a random part more, so that two of them seldom campaign at once. The wait doubles with
+ * each attempt: a new campaign cancels one whose votes are still being written to a slow disk.
+ */
 const CAMPAIGN_MS_MIN = 10;
 const CAMPAIGN_MS_RANDOM = 60;
 /** The others may not have noticed yet and refuse the pre-vote: so often it is tried, until the timeout takes over. */
-const CAMPAIGNS_MAX = 4;
+const CAMPAIGNS_MAX = 5;
 
 /**
  * A connection to the leader that is refused is a hint that its process died: it shortens the wait before a pre-vote.
@@ -35,7 +38,8 @@ export class LeaderHints {
 
   #campaignSoon(lost: PeerId, attempt: number): void {
     this.#waiting = true;
-    this.#clock.after(CAMPAIGN_MS_MIN + this.#random.below(CAMPAIGN_MS_RANDOM), () => {
+    const waitMs = (CAMPAIGN_MS_MIN + this.#random.below(CAMPAIGN_MS_RANDOM)) * 2 ** (attempt - 1);
+    this.#clock.after(waitMs, () => {
       this.#waiting = false;
       const driver = this.#driver();
       if (driver === undefined) return;

@@ -197,7 +197,7 @@ describe('a roster', () => {
 
   it('replaces a member that lost its disk in one change, so that no failure between leaves the node out', async () => {
     const world = new World([{ peer: 1 }, { peer: 2 }, { peer: 3 }]);
-    world.silentTicks = 100;
+    world.silentTicks = 110;
     const { nodeId, apiAddress, clusterAddress } = world.member({ peer: 3 });
     await world.manager.admit({ nodeId, apiAddress, clusterAddress }, false);
     expect(world.proposed).toEqual([
@@ -219,7 +219,7 @@ describe('a roster', () => {
     await new Promise(setImmediate);
     world.nowMs += 60_000;
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
-    world.silentTicks = 100;
+    world.silentTicks = 110;
     await admission;
   });
 

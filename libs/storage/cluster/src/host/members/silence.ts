@@ -4,14 +4,13 @@ import type { PeerId } from 'raft-ts';
 import type { Member, Members } from '../../disk/members.ts';
 import { MembershipError } from '../../membership.ts';
 import type { MembershipHost } from './membership-manager.ts';
-import { ELECTION_TICKS } from '../timing.ts';
+import { electionTicks } from '../timing.ts';
 
 /**
- * A member that was silent for so long is gone, in milliseconds and at least in elections: a node of its name may
+ * A member that was silent for so many election timeouts is gone: a node of its name may
  * replace it, and nobody counts on its vote. One that is only busy would be out of the cluster.
  */
-const GONE_MS_MIN = 2000;
-const GONE_ELECTIONS_MIN = 2;
+const GONE_ELECTIONS = 2;
 
 /** On the leader: who of the others is gone, and who only said nothing for a moment. */
 export class Silence {
@@ -63,11 +62,11 @@ export class Silence {
   }
 
   get #electionMs(): number {
-    return ELECTION_TICKS * this.#host.tickMs;
+    return electionTicks(this.#host.tickMs) * this.#host.tickMs;
   }
 
   get #goneMs(): number {
-    return Math.max(GONE_MS_MIN, GONE_ELECTIONS_MIN * this.#electionMs);
+    return GONE_ELECTIONS * this.#electionMs;
   }
 
   /** Resolves once the member was silent for long enough. @throws StorageError `conflict` as soon as it is heard */
