@@ -1,4 +1,5 @@
 /* What the other sites confirm at the time of a promotion. */
+import { sleep } from '@coffer/kernel';
 import { ANNOUNCE_MS, answerOf, otherSites } from './announcer.ts';
 import { claimOf } from './claims.ts';
 import { lacksPromotion } from './fencing.ts';
@@ -10,6 +11,8 @@ import type { Announcement } from './messages.ts';
 import type { Peer, Records } from './records.ts';
 import { asSecondary } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
+
+const RETRY_MS = 100;
 
 /** The response of one site. */
 export interface SiteResponse {
@@ -29,11 +32,22 @@ async function poll(context: SiteContext, peer: Peer, withinMs: number): Promise
   return { peer, isRejected: reply === 'rejected', announcement, claim: await claimOf(context, peer.id, announcement) };
 }
 
+/** An election or one failed connection must not turn a switchover into a disaster. */
+async function pollDemoted(context: SiteContext, peer: Peer): Promise<SiteResponse> {
+  const { clock, signal } = context;
+  const endMs = clock.monotonicMs() + SILENCE_MS_MAX;
+  for (;;) {
+    const response = await poll(context, peer, SILENCE_MS_MAX);
+    if (response.announcement || response.isRejected || clock.monotonicMs() >= endMs) return response;
+    await sleep(clock, RETRY_MS, signal);
+  }
+}
+
 /** Calls the other sites. A confirmed handover needs no third site: one that is down must not prolong the outage. */
 export async function pollSites(context: SiteContext): Promise<readonly SiteResponse[]> {
   const records = context.store.records();
   const { primary } = asSecondary(records);
-  const demoted = primary && records.position?.isFinal ? await poll(context, primary, SILENCE_MS_MAX) : undefined;
+  const demoted = primary && records.position?.isFinal ? await pollDemoted(context, primary) : undefined;
   if (demoted && confirmsHandover(context.store.records(), demoted)) return [demoted];
   return Promise.all(
     otherSites(context).map(async (peer) =>

@@ -24,6 +24,8 @@ const SILENCE_MS: Partial<Record<CallName, number>> = {
   checksum: 30 * 60_000,
 };
 const CONNECT_MS_MAX = 3000;
+/** A site's only address may be a load balancer, which sends each connection to another node. */
+const BALANCER_RETRIES = 9;
 
 const EXPLAINED: Readonly<Record<string, string>> = {
   ERR_SSL_TLSV1_UNRECOGNIZED_NAME: 'the cluster there is not part of this replication set',
@@ -86,12 +88,13 @@ export class LinkClient implements SiteLink {
     return decodeReply(await readBody(received(response), REPLY_BYTES_MAX)) as Reply;
   }
 
-  /** Tries each address once, and the active node first where a standby names it. */
+  /** Tries each address, and the active node first where a standby names it. */
   async #send(name: CallName, body: object, signal: AbortSignal): Promise<IncomingMessage> {
     const { id, clusterAddresses } = this.#peer();
     const addresses = new Set([...(this.#active === undefined ? [] : [this.#active]), ...clusterAddresses]);
     const waiting = [...addresses];
     const reasons: string[] = [];
+    let retries = clusterAddresses.length === 1 ? BALANCER_RETRIES : 0;
     for (let address = waiting.shift(); address !== undefined && !this.#isClosed; address = waiting.shift()) {
       try {
         const response = await this.#post(address, name, JSON.stringify(body), signal);
@@ -102,6 +105,7 @@ export class LinkClient implements SiteLink {
         const { message, activeAddress } = parseObject((await readBody(response, 1 << 16)).toString()) as Failure;
         if (response.statusCode === REJECTED) throw rejected(message);
         reasons.push(`${address}: ${message}`);
+        if (response.statusCode === MISDIRECTED && !activeAddress && retries-- > 0) waiting.push(address);
         if (response.statusCode !== MISDIRECTED || !activeAddress || addresses.has(activeAddress)) continue;
         addresses.add(activeAddress);
         waiting.unshift(activeAddress);
@@ -112,7 +116,10 @@ export class LinkClient implements SiteLink {
       }
     }
     this.#active = undefined;
-    throw new ReplicationError('unreachable', `cannot reach the site "${id}" (${reasons.sort().join('; ')})`);
+    throw new ReplicationError(
+      'unreachable',
+      `cannot reach the site "${id}" (${[...new Set(reasons)].sort().join('; ')})`,
+    );
   }
 
   async #post(address: string, name: CallName, body: string, signal: AbortSignal): Promise<IncomingMessage> {

@@ -195,6 +195,13 @@ describe('a promotion', () => {
     expect(b.records.set?.config.strict).toBe(true);
   });
 
+  it('is lossless although the demoted site holds an election', async () => {
+    await demote(a);
+    stop(a);
+    world.clock.after(1000, () => world.down.clear());
+    expect((await promote(b)).dataLoss).toBe('none');
+  });
+
   it.each([
     ['unknown', false],
     ['certain', true],
