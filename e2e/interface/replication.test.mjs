@@ -80,6 +80,18 @@ describe('the Replication page', () => {
     await assertAccessible(a.page, 'primary');
   });
 
+  it('shows a conflict with another primary, and how to settle it', async () => {
+    const path = 'sys/replication/dr/status';
+    const { data } = await must(a, 'GET', path);
+    const json = { data: { ...data, conflicting_primaries: ['far'] } };
+    await a.page.route(`**/${path}`, (route) => route.fulfill({ json }));
+    const alert = a.page.getByRole('alert').filter({ hasText: /This cluster and far.*update-primary/ });
+    await alert.waitFor();
+    await assertAccessible(a.page, 'conflict');
+    await a.page.unroute(`**/${path}`);
+    await alert.waitFor({ state: 'detached' });
+  });
+
   it('shows a drill, revokes its secondary, and links it again', async () => {
     const { token } = sites[0];
     await must({ url: b.url, token }, 'POST', 'sys/replication/dr/secondary/disable', {});

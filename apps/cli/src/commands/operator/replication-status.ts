@@ -13,6 +13,7 @@ interface Peer {
   readonly cluster_address: string;
   readonly connection_status: string;
   readonly lag_seconds?: number;
+  readonly lag_known?: boolean;
   readonly lag_bytes?: number;
 }
 
@@ -23,6 +24,7 @@ export interface ReplicationStatus {
   readonly site_id?: string;
   readonly last_wal?: number;
   readonly last_remote_wal?: number;
+  readonly conflicting_primaries?: readonly string[];
   readonly state?: string;
   readonly paused?: string;
   readonly secondaries?: readonly Peer[];
@@ -30,8 +32,10 @@ export interface ReplicationStatus {
   readonly secondary_id?: string;
   readonly connection_state?: string;
   readonly lag_seconds?: number;
+  readonly lag_known?: boolean;
   readonly ready_to_promote?: boolean;
   readonly not_ready_reasons?: readonly string[];
+  readonly diverged?: boolean;
   readonly demoted?: boolean;
   readonly primary_demoted?: boolean;
 }
@@ -49,6 +53,7 @@ const ROWS: readonly (readonly [string, string])[] = [
   ['State', 'state'],
   ['Paused', 'paused'],
   ['Cluster ID', 'cluster_id'],
+  ['Site ID', 'site_id'],
   ['Secondary ID', 'secondary_id'],
   ['Generation', 'generation'],
   ['Connection', 'connection_state'],
@@ -68,29 +73,38 @@ const ALARMS: readonly (readonly [string, string])[] = [
   ['Has Lost Writes', 'has_lost_writes'],
 ];
 
-const secondsText = (seconds: number | undefined): string => (seconds === undefined ? 'n/a' : `${seconds.toFixed(1)}s`);
+const CONFLICT =
+  'WARNING! Two clusters were primaries at the same time. Choose the one to keep. On the other, write\n' +
+  `${DR}/primary/demote if it is still a primary, and then ${DR}/secondary/update-primary.`;
+
+function lagText({ lag_seconds: seconds, lag_known: isKnown }: Peer | ReplicationStatus): string {
+  if (seconds === undefined) return 'n/a';
+  return `${seconds.toFixed(1)}s${isKnown === false ? ' or more (unknown)' : ''}`;
+}
 
 function statusText(status: ReplicationStatus): string {
   const fields = new Map<string, unknown>(Object.entries(status));
-  if (status.lag_seconds !== undefined) fields.set('lag_seconds', secondsText(status.lag_seconds));
+  if (status.lag_seconds !== undefined) fields.set('lag_seconds', lagText(status));
   const shown = [
     ...ROWS.filter(([, field]) => (fields.get(field) ?? '') !== ''),
     ...ALARMS.filter(([, field]) => fields.get(field) === true),
   ];
   const rows = [
     ...shown.map(([title, field]) => [title, goValue(fields.get(field))]),
+    ...(status.conflicting_primaries ?? []).map((id) => ['Conflicting Primary', id]),
     ...(status.not_ready_reasons ?? []).map((reason) => ['Not Ready Because', reason]),
   ];
   const secondaries = (status.secondaries ?? []).map((peer) => [
     peer.node_id,
     peer.cluster_address || 'n/a',
     peer.connection_status,
-    secondsText(peer.lag_seconds),
+    lagText(peer),
     peer.lag_bytes === undefined ? 'n/a' : bytesText(peer.lag_bytes),
   ]);
   const tables = [titledTable(['Key', 'Value'], rows)];
   if (secondaries.length > 0)
     tables.push(titledTable(['Secondary', 'Address', 'Connection', 'Lag', 'Unreplicated'], secondaries));
+  if (status.conflicting_primaries?.length) tables.push(CONFLICT);
   return tables.join('\n\n');
 }
 

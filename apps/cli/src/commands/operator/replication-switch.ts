@@ -26,12 +26,21 @@ async function siteAt({ client: { settings } }: CommandContext, address: string)
 
 const unchanged = (reason: string): CommandError => new CommandError(`Nothing was changed: ${reason}`);
 
+const follows = ({ primaries }: ReplicationStatus, { status }: Site): boolean =>
+  primaries?.[0]?.node_id === status.site_id;
+
 /** @throws CommandError unless `to` can take over from `from`, or has done so */
 function checkRoles(from: Site, to: Site): void {
   for (const { address, status } of [from, to])
     if (status.mode === 'disabled') throw unchanged(`DR replication is not enabled on ${address}`);
   if (from.status.cluster_id !== to.status.cluster_id)
     throw unchanged(`${from.address} and ${to.address} do not replicate to each other`);
+  for (const { address, status } of [from, to]) {
+    if (status.conflicting_primaries?.length)
+      throw unchanged(`${address} is in conflict with another primary. See "operator replication status" there`);
+    if (status.diverged === true)
+      throw unchanged(`${address} is fenced or has diverged. Write sys/replication/recover there to replace its data`);
+  }
   if (to.status.mode === 'primary') {
     if (from.status.mode === 'primary')
       throw unchanged(`${to.address} is a primary, too. Give the address of a secondary`);
@@ -44,6 +53,7 @@ function checkRoles(from: Site, to: Site): void {
   if (to.status.ready_to_promote !== true)
     throw unchanged(`${to.address} is not ready to be promoted: ${(to.status.not_ready_reasons ?? []).join('; ')}`);
   if (to.status.connection_state !== 'ready') throw unchanged(`${to.address} is not connected to the primary`);
+  if (!follows(to.status, from)) throw unchanged(`${to.address} replicates from another cluster than ${from.address}`);
 }
 
 /** A token that could demote and not promote would leave no primary. @throws CommandError */
@@ -78,11 +88,12 @@ async function handOver(from: Site, to: Site, timeoutMs: number): Promise<void> 
   // With several secondaries, another one may have confirmed first.
   if (confirmed.length > 0 && (await reaches(to, timeoutMs, (status) => status.primary_demoted === true))) return;
   const late = `${to.address} did not confirm the last write in time`;
-  await withErrorPrefix(
+  const undone = await withErrorPrefix(
     `${late}. ${nextSteps(from, to)}\n\nError promoting ${from.address} again`,
     from.client.send({ method: 'POST', path: PROMOTE, body: {} }),
   );
-  throw new CommandError(`${late}. ${from.address} is the primary again, and no write was lost.`);
+  const outcome = `${late}. ${from.address} is the primary again, with all of its writes.`;
+  throw new CommandError([outcome, ...(undone?.warnings ?? [])].join('\n* '));
 }
 
 /** Whether the status of a site passes the test in time. A site that does not respond has not passed yet. */
@@ -125,9 +136,16 @@ async function run(context: CommandContext): Promise<number> {
       to.client.send({ method: 'POST', path: PROMOTE, body: {} }),
     );
     if (promoted?.warnings?.length) print.warnings(promoted);
+    if (promoted?.data?.lossless !== true)
+      throw new CommandError(
+        `${to.address} is the primary: send clients there. But ${from.address} did not confirm the handover, so ` +
+          'writes may be lost. Check "operator replication status" on both clusters.',
+      );
   }
   print.line(`Success! ${to.address} is the primary. Send clients there.`);
-  if (!(await reaches(from, timeoutMs, (status) => status.state === 'stream-wals' && status.demoted !== true)))
+  const isFollowing = (status: ReplicationStatus): boolean =>
+    status.state === 'stream-wals' && status.demoted !== true && status.primary_demoted !== true && follows(status, to);
+  if (!(await reaches(from, timeoutMs, isFollowing)))
     throw new CommandError(
       `${from.address} does not replicate from it yet. "operator replication status" there shows the reason.`,
     );

@@ -10,6 +10,7 @@ export interface Peer {
   readonly cluster_address: string;
   readonly connection_status: string;
   readonly lag_seconds?: number;
+  readonly lag_known?: boolean;
   readonly lag_bytes?: number;
 }
 
@@ -26,6 +27,8 @@ export interface ReplicationStatus {
   readonly secondary_id?: string;
   readonly connection_state?: string;
   readonly lag_seconds?: number;
+  readonly lag_known?: boolean;
+  readonly conflicting_primaries?: readonly string[];
   readonly last_error?: string;
   readonly ready_to_promote?: boolean;
   readonly not_ready_reasons?: readonly string[];
@@ -44,7 +47,11 @@ declare module '../../api/ask.ts' {
     'POST sys/replication/dr/primary/revoke-secondary': undefined;
     'POST sys/replication/dr/secondary/enable': { readonly warnings: readonly string[] | null };
     'POST sys/replication/dr/secondary/promote': {
-      readonly data: { readonly lossless: boolean; readonly data_age_seconds: number };
+      readonly data: {
+        readonly lossless: boolean;
+        readonly data_age_seconds: number;
+        readonly data_age_known?: boolean;
+      };
     };
     'POST sys/replication/dr/resume': undefined;
   }
@@ -62,5 +69,5 @@ export const useReplication = (enabled = true): UseQueryResult<ReplicationStatus
     enabled,
   });
 
-export const lagText = (seconds: number | undefined): string =>
-  seconds === undefined ? 'unknown' : `${seconds.toFixed(1)} s`;
+export const lagText = (seconds: number | undefined, isKnown = true): string =>
+  seconds === undefined || !isKnown ? 'unknown' : `${seconds.toFixed(1)} s`;

@@ -6,6 +6,7 @@ import { ActForm } from '../../parts/act-form.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { say } from '../../parts/said.tsx';
+import { Conflict } from './conflict.tsx';
 import { EnableReplication } from './enable-replication.tsx';
 import { DR, useReplication } from './replication-api.ts';
 import { Secondaries } from './secondaries.tsx';
@@ -47,6 +48,7 @@ export function Replication(): ReactElement {
     <>
       <PageHead title="Replication">{status && <p>{SUMMARIES[status.mode]}</p>}</PageHead>
       {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
+      {status && <Conflict status={status} />}
       {status?.paused ? <Paused reason={status.paused} /> : undefined}
       {status?.mode === 'disabled' && <EnableReplication />}
       {status?.mode === 'primary' && <Secondaries status={status} />}

@@ -76,7 +76,7 @@ const Row = ({ peer, revoke }: RowProps): ReactElement => (
     <th scope="row">{peer.node_id}</th>
     <td className="wide">{peer.cluster_address}</td>
     <td className={peer.connection_status === 'connected' ? '' : 'warn'}>{peer.connection_status}</td>
-    <td>{lagText(peer.lag_seconds)}</td>
+    <td>{lagText(peer.lag_seconds, peer.lag_known)}</td>
     <td className="wide">{peer.lag_bytes === undefined ? 'unknown' : sizeOf(peer.lag_bytes)}</td>
     <td className="n">
       {revoke && (

@@ -6,6 +6,7 @@ import { ActForm } from '../../parts/act-form.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Gate } from '../gate/gate.tsx';
+import { Conflict } from './conflict.tsx';
 import { lagText } from './replication-api.ts';
 import type { ReplicationStatus } from './replication-api.ts';
 
@@ -29,9 +30,8 @@ function Promote(): ReactElement {
       },
       { namespace: '' },
     );
-    const loss = data.lossless
-      ? 'No write was lost.'
-      : `Writes of the last ${lagText(data.data_age_seconds)} may be lost.`;
+    const period = data.data_age_known === false ? 'an unknown period' : `the last ${lagText(data.data_age_seconds)}`;
+    const loss = data.lossless ? 'No write was lost.' : `Writes of ${period} may be lost.`;
     say(`This cluster is the primary. ${loss}`);
     await queries.invalidateQueries();
   };
@@ -74,7 +74,7 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
       'Primary',
       (status.primaries ?? []).map((peer) => `${peer.cluster_address} (${peer.connection_status})`).join(', '),
     ],
-    ['Lag', lagText(status.lag_seconds)],
+    ['Lag', lagText(status.lag_seconds, status.lag_known)],
     ['Last error', status.last_error ?? ''],
     [
       'Ready to promote',
@@ -84,6 +84,7 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
   return (
     <Gate title="This cluster is a DR secondary">
       <p>It holds a copy of the primary&apos;s data, and serves no clients. Sign in on the primary.</p>
+      <Conflict status={status} />
       <table>
         <caption className="hide">Replication status</caption>
         <tbody>
