@@ -77,6 +77,8 @@ class Schedule {
   async #abortSwitchovers(successor: SimCluster): Promise<void> {
     const { world } = this;
     const from = this.#lastPrimary();
+    await world.attempt(from.site?.configure({ strict: true }));
+    world.isolated.clear();
     if (world.random.below(2) === 0) world.isolated.add(from);
     for (let rounds = 1 + world.random.below(3); rounds > 0; rounds--) {
       await world.attempt(from.site?.demote(300));
@@ -107,7 +109,6 @@ class Schedule {
     const { world } = this;
     const { clock, random, isolated } = world;
     await world.link();
-    await world.operate(world.clusters[0], (site) => site.configure({ strict: true }));
     const writers = Promise.all([this.#write(), this.#write(), this.#write()]);
     let operation: Promise<unknown> | undefined;
     const operate = (work: () => Promise<unknown> | undefined): void => {

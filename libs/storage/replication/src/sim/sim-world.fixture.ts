@@ -162,6 +162,8 @@ export class SimWorld {
       fail('the copy is not the state that the primary had at its position');
     if (site.isCorrupted) fail('the hashes differ');
     const before = this.#positions.get(cluster);
+    // Entries of the site's own may lie between a backup and the snapshot that replaces the copy.
+    if (before?.wal === position.wal) return;
     if (before && before.backups === cluster.backups.length && position.wal < before.wal)
       fail('the position went back');
     this.#positions.set(cluster, { wal: position.wal, backups: cluster.backups.length });
