@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
 
 // What a leaked token created, changed or took is either handled or listed.
@@ -111,6 +112,32 @@ describe('a secret ID', () => {
   });
 });
 
+it('follows a login with a secret ID through its second factor', async () => {
+  await server.write('auth/approle/role/mfa', { role_id: 'mfa', token_type: 'batch' });
+  const { entity_id } = (
+    await server.write('auth/approle/login', { role_id: 'mfa', secret_id: await secretId('mfa', ROOT_TOKEN) }, '')
+  ).auth;
+  const { method_id = '' } = (await server.write('identity/mfa/method/totp', { issuer: 'test' })).data;
+  const { url } = (await server.write('identity/mfa/method/totp/admin-generate', { method_id, entity_id })).data;
+  await server.write('identity/mfa/login-enforcement/app', {
+    mfa_method_ids: [method_id],
+    identity_entity_ids: [entity_id],
+  });
+  await server.write('sys/mounts/totp', { type: 'totp' });
+  await server.write('totp/keys/app', { url });
+  const leaked = await admin();
+  const { auth } = await server.write(
+    'auth/approle/login',
+    { role_id: 'mfa', secret_id: await secretId('mfa', leaked) },
+    '',
+  );
+  const { mfa_request_id } = (auth as unknown as { mfa_requirement: { mfa_request_id: string } }).mfa_requirement;
+  const mfa_payload = { [method_id]: [(await server.must({ path: 'totp/code/app' })).data.code] };
+  const token = await create('sys/mfa/validate', { mfa_request_id, mfa_payload }, '');
+  const { tokens, still_exposed: exposed } = await respond(leaked);
+  expect([statuses(tokens), exposed, await isValid(token)]).toEqual([['revoked', 'revoked'], [], false]);
+});
+
 describe('a certificate', () => {
   it("is revoked under the responder's rights, or needs review if it is not stored", async () => {
     const leaked = await admin();
@@ -200,6 +227,17 @@ describe('a mark', () => {
     for (const action of ['delete', 'undelete']) {
       await server.write(`kv/${action}/back`, { versions: [3] });
       expect(await isExposed('kv/back')).toBe(true);
+    }
+  });
+
+  it('of release 0.3 lasts while the values of its version do', async () => {
+    const { data } = await server.write('kv/data/older', { data: { password: 'leaked-1' } });
+    const mark = { readMs: 1, markedMs: 2, version: 1, createdMs: Date.parse(data.created_time ?? '') };
+    const mount = server.node.services()?.router.mount(ROOT_NAMESPACE, 'kv/');
+    await mount?.context.transact((view) => view.putJson('exposed/older', mark));
+    for (const password of ['leaked-1', 'new']) {
+      await server.write('kv/data/older', { data: { password, note: 'added' } });
+      expect(await isExposed('kv/older')).toBe(password !== 'new');
     }
   });
 

@@ -23,7 +23,7 @@ export const issuedActivation = (replication: NodeReplication | undefined): Issu
     const { usedBy, isRevoked } = activation;
     if (usedBy === undefined) return { status: isRevoked || activation.expiresMs <= nowMs ? 'inactive' : 'active' };
     const isLinked = set?.sites.some((one) => one.id === id && one.clusterId === usedBy);
-    const isCurrent = activation === namesakes.at(-1) && id !== site?.id;
+    const isCurrent = activation === namesakes.at(-1) && usedBy !== site?.clusterId;
     return { status: isLinked && isCurrent ? 'active' : 'inactive', remedy: USED };
   },
   revocation: (_, id) => ({ path: 'replication/dr/primary/revoke-secondary', data: { id } }),

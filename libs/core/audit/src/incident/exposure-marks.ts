@@ -77,7 +77,7 @@ export class ExposureMarks {
     // A destroyed version cannot be compared: any later value may have been in it.
     const found = await valueDigests(this.#key, dataOf(leaked.at(-1)?.data ? leaked : versions));
     if (found.size === 0) return { exposure: 'not-found' };
-    const all = found.union(new Set(known));
+    const all = new Set([...found, ...known]);
     const values = all.size > VALUES_MAX ? [ANY_VALUE] : [...all];
     const isExposed = (await this.#present(values, versions)).size > 0;
     const mark = {

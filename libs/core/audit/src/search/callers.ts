@@ -3,7 +3,7 @@ import type { LogEntry } from './log-entry.ts';
 import { tracedOf } from './traced-request.ts';
 import type { CredentialFields } from './traced-request.ts';
 
-/** Whose requests an incident report looks for. */
+/** The clients whose requests an incident report looks for. */
 export interface Callers extends CredentialFields {
   /** Tokens, accessors and login secrets, as the lines have them. */
   readonly keys: readonly string[];
