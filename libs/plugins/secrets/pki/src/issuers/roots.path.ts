@@ -152,22 +152,24 @@ const withSubjectOf = <T extends SentSubject>({ subject }: CertificateRequest, s
   serial_number: sent.serial_number || subject.serialNumber,
 });
 
+const intermediateFields = {
+  ...authorityFields,
+  ...usageFields,
+  skid: field.string('Subject key identifier in hex. Default: derived from the public key.', { default: '' }),
+  issuer_name: field.string('Ignored.', { noEffect: 'name the issuer in the mount that imports the certificate' }),
+  csr: field.string('CSR of the intermediate CA, in PEM format.'),
+  enforce_leaf_not_after_behavior: field.bool(
+    "Apply the issuer's leaf_not_after_behavior. Otherwise the intermediate CA may outlive the issuer.",
+    { default: false },
+  ),
+  use_csr_values: field.bool('Take the subject, SANs and other extensions from the CSR.', { default: false }),
+  issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
+};
+
 /** Signs the certificate of an authority below the issuer. */
 const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_ref/sign-intermediate') =>
   definePath(pattern, {
-    fields: {
-      ...authorityFields,
-      ...usageFields,
-      skid: field.string('Subject key identifier in hex. Default: derived from the public key.', { default: '' }),
-      issuer_name: field.string('Ignored.', { noEffect: 'name the issuer in the mount that imports the certificate' }),
-      csr: field.string('CSR of the intermediate CA, in PEM format.'),
-      enforce_leaf_not_after_behavior: field.bool(
-        "Apply the issuer's leaf_not_after_behavior. Otherwise the intermediate CA may outlive the issuer.",
-        { default: false },
-      ),
-      use_csr_values: field.bool('Take the subject, SANs and other extensions from the CSR.', { default: false }),
-      issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
-    },
+    fields: intermediateFields,
     issues: issuedCertificate,
     help: { synopsis: 'Signs the CSR of an intermediate CA.' },
     effect: 'ordinary',
