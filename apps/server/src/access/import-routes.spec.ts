@@ -91,8 +91,7 @@ describe('the import routes of engines and auth methods', () => {
 });
 
 it('sends the event of a static role that is imported', async () => {
-  const events = node.services()?.events;
-  if (!events) throw new Error('the node is sealed');
+  const events = await node.asRoot((services) => Promise.resolve(services.events));
   const sent = jest.spyOn(events, 'send');
   const connection = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://db.invalid/a' };
   await write('database/import/config/pg', connection);
