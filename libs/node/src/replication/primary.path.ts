@@ -78,7 +78,7 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
   definePath('replication/dr/config', {
     legacySudo: { rule: 'new-paths', operations: ['update'] },
     fields: {
-      wait: field.string('Which writes wait for a secondary: none, keys (those that cannot be repeated) or all.'),
+      wait: field.string('Which writes wait for a secondary: none, keys (new keys, withdrawn access) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
       wait_timeout: field.duration('How long a write waits for a secondary.'),
       spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
