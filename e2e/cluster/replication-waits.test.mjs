@@ -1,5 +1,6 @@
 /** What a primary acknowledges, rejects and postpones while the link to its secondary is down. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import pg from 'pg';
 import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
@@ -87,16 +88,20 @@ describe('a primary whose secondary is unreachable', () => {
 
   it('in strict mode, withdraws access locally and acknowledges none of it', async (t) => {
     t.after(heal);
+    await post('sys/audit/file', { type: 'file', options: { file_path: join(a.cluster.folder, 'audit.log') } });
     for (const mount of ['kept', 'gone']) await post(`sys/auth/${mount}`, { type: 'userpass' });
     for (const user of ['kept/users/ann', 'kept/users/bob', 'gone/users/cy'])
       await post(`auth/${user}`, { password: 'p' });
     for (const name of ['locked', 'deleted']) await post(`sys/namespaces/${name}`);
+    const { auth: leaked } = await post('locked/auth/token/create', { policies: ['default'] });
     await post('kv-v2/data/s', { data: { value: 1 } });
     const [ann, bob, cy] = [await logIn('kept', 'ann'), await logIn('kept', 'bob'), await logIn('gone', 'cy')];
     await cut({ strict: true });
 
     const lock = await a.request('POST', 'sys/namespaces/api-lock/lock/locked');
     assert.equal(lock.status, 503);
+    const response = await a.request('POST', 'sys/incidents/respond', { token: leaked.client_token });
+    assert.deepEqual([response.status, response.body.data?.tokens.length], [503, 1]);
     const withdrawals = [
       ['DELETE', 'auth/kept/users/ann'],
       ['POST', 'auth/kept/users/bob/password', { password: 'q' }],
@@ -118,6 +123,9 @@ describe('a primary whose secondary is unreachable', () => {
 
     assert.match(lock.body.data.unlock_key, /^\w+$/);
     await post('sys/namespaces/api-lock/unlock/locked', lock.body.data);
+    await a.refuses('GET', 'auth/token/lookup-self', undefined, 403, /permission denied/, {
+      token: leaked.client_token,
+    });
     await post('kv-v2/data/s', { data: { value: 2 } });
     await post('transit/encrypt/k', { plaintext: 'AA==' });
   });
