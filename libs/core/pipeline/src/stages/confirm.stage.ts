@@ -4,7 +4,7 @@ import type { WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import { isEmpty } from '../render.ts';
-import type { CallerRun, LocatedRun } from '../run.ts';
+import type { AtLeast, CallerRun, LocatedRun } from '../run.ts';
 import { payingToken } from './use.stage.ts';
 
 const declaredEffect = ({ path, request }: LocatedRun): WriteEffect | undefined =>
@@ -18,7 +18,7 @@ const isOrdinary = (effect: WriteEffect | undefined): boolean => effect === unde
  * @throws RequestError as `serve`, and as the gate in strict mode
  */
 export async function serveReplicated(
-  run: CallerRun,
+  run: AtLeast<CallerRun>,
   gate: ReplicationGate,
   serve: () => Promise<Outcome>,
 ): Promise<Outcome> {
