@@ -276,7 +276,9 @@ print(json.dumps({one.findtext('*[@name="path"]'): one.find('*[@name="data"]') i
 
   it('ends with a line of its own, and a warning in the log', async () => {
     assert.equal((await ask('DELETE', 'sys/audit/main')).status, 204);
-    assert.deepEqual({ ...entries().at(-1), time: undefined }, { time: undefined, type: 'disabled', device: 'main/' });
+    const { chain, ...last } = entries().at(-1);
+    assert.deepEqual({ ...last, time: undefined }, { time: undefined, type: 'disabled', device: 'main/' });
+    assert.equal(chain.last, true);
     assert.match(server.process.log, /WARN.*audit device was disabled by a request.*main\//);
   });
 });

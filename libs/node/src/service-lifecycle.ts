@@ -1,3 +1,4 @@
+import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { timed } from '@coffer/metrics';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
@@ -13,8 +14,9 @@ import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { PeerFormats } from './peer-formats.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
+import { knownSites } from './replication/known-sites.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
-import { notifyRestored, rotateRestored } from './snapshots/restoring.ts';
+import { isRestoreMark, notifyRestored, rotateRestored } from './snapshots/restoring.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
 
@@ -170,6 +172,7 @@ export class ServiceLifecycle {
       // First: the rotation removes the mark of the restore.
       await this.compatibility.update();
       await notifyRestored(this.#deps.parts.backend, services.events, log);
+      if (isRestoreMark(await this.#deps.parts.backend.get(RESTORED_KEY))) await services.audit.recordRestore();
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(isPaused);
       await this.formats.start();
@@ -198,6 +201,7 @@ export class ServiceLifecycle {
       offLoop,
       activeNode: this.#calls,
       otherNodes: this.#calls,
+      sites: knownSites(() => parts.cluster?.clusterId?.(), this.replication),
       clusterId: () => this.#info?.id ?? '',
       raftClusterId: () => parts.cluster?.clusterId?.(),
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),

@@ -10,6 +10,7 @@ import type {
   OtherNodes,
   PluginSettings,
   PluginSource,
+  Sites,
 } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
@@ -29,6 +30,7 @@ export interface ServiceDeps {
   readonly effects?: ExternalEffects | undefined;
   readonly activeNode: ActiveNode;
   readonly otherNodes: OtherNodes;
+  readonly sites: Sites;
   readonly plugins: PluginSource;
   /** Mounts that no part of the core declares. */
   readonly builtIn: readonly BuiltInMount[];
@@ -105,6 +107,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     effects: deps.effects,
     activeNode: deps.activeNode,
     otherNodes: deps.otherNodes,
+    sites: deps.sites,
     isActive: () => ha.state().role === 'active',
   });
   return {

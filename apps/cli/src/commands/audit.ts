@@ -4,6 +4,7 @@ import { UsageError } from '../flags.ts';
 import { parseKeyValues, textsOf } from '../key-values.ts';
 import { titledTable } from '../output/table.ts';
 import { auditSearch } from './audit-search.ts';
+import { auditVerify } from './audit-verify.ts';
 import { mountPath, withSlash } from './generic.ts';
 
 const auditList: Command = {
@@ -89,4 +90,4 @@ const auditDisable: Command = {
   },
 };
 
-export const auditCommands: readonly Command[] = [auditList, auditEnable, auditDisable, auditSearch];
+export const auditCommands: readonly Command[] = [auditList, auditEnable, auditDisable, auditSearch, auditVerify];

@@ -8,6 +8,7 @@ export type { ImportSource } from './source/open-source.ts';
 export { SourceError } from './source/source-error.ts';
 export { SnapshotSource } from './source/snapshot-source.ts';
 export type { AuditEvaluation } from './verify/audit-findings.ts';
+export { linesOf } from './verify/audit-lines.ts';
 export { compareServers } from './verify/compare-servers.ts';
 export type { Comparison } from './verify/comparison.ts';
 export { evaluateAuditLog } from './verify/evaluate-audit-log.ts';

@@ -1,5 +1,6 @@
-import type { MaybePromise } from '@coffer/kernel';
+import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
+import type { AuditCoverage, ChainHead } from './audit-coverage.ts';
 import type { AuditDeviceRecord } from './cluster-record.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { Decision } from './policies.ts';
@@ -66,4 +67,10 @@ export interface AuditLogs {
   hash(path: string, text: string): string;
   /** Files with the lines of a device; undefined for one that keeps none, or does not work here. */
   files(path: string): Promise<readonly string[] | undefined>;
+  /** The chain that this node is writing to a device, if any. Entries up to the head are no longer in flight. */
+  head(path: string): Promise<ChainHead | undefined>;
+  /** A copy of the key of the hash chains, for the caller to wipe. */
+  chainKey(): Secret<Uint8Array>;
+  /** On the active node; undefined until the cluster has data format 5 and a device. @throws StorageError */
+  coverage(): Promise<AuditCoverage | undefined>;
 }

@@ -23,6 +23,8 @@ export * from './external-plugins.ts';
 export * from './policies.ts';
 export * from './approvals.ts';
 export * from './audit.ts';
+export * from './audit-coverage.ts';
+export type * from './sites.ts';
 export * from './authorizer.ts';
 export * from './client-id.ts';
 export * from './shown-mount.ts';

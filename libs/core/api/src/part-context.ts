@@ -11,6 +11,7 @@ import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
 import type { PluginSource } from './plugin-source.ts';
 import type { ExternalEffects } from './replication.ts';
+import type { Sites } from './sites.ts';
 
 /** The node's settings, as far as parts look at them. */
 export interface PartSettings {
@@ -62,6 +63,7 @@ export interface PartContext {
   readonly apiAddress: string;
   readonly activeNode: ActiveNode;
   readonly otherNodes: OtherNodes;
+  readonly sites: Sites;
   /** Left out where the storage cannot be replicated. */
   readonly effects?: ExternalEffects | undefined;
   /** Whether this node leads. */

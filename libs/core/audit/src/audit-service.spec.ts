@@ -161,7 +161,13 @@ describe('AuditService', () => {
     await audit.request(event());
     // What it lacks, then what it has.
     expect(device('one').lines.map((line) => JSON.parse(line) as unknown)).toEqual([
-      { time: expect.any(String), type: 'gap', since: expect.any(String), missing_lines: 2 },
+      {
+        time: expect.any(String),
+        type: 'gap',
+        since: expect.any(String),
+        missing_lines: 2,
+        chain: expect.objectContaining({ seq: 4 }),
+      },
       expect.objectContaining({ type: 'request' }),
     ]);
     expect(measured['audit.entries_missed']).toBe(4);

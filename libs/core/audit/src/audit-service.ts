@@ -1,13 +1,15 @@
-import { SerialQueue, asFolder } from '@coffer/kernel';
-import type { CancelTimer, Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import { SerialQueue, asFolder, usingThenWipe } from '@coffer/kernel';
+import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
 import type {
   AuditBroker,
+  AuditCoverage,
   AuditDeviceRecord,
   AuditEvent,
   AuditLogs,
+  ChainHead,
   ClusterRecord,
   Meter,
   PluginSource,
@@ -25,13 +27,18 @@ import {
   readStoredDevices,
 } from './audit-records.ts';
 import type { AuditedHeaders, StoredDevices } from './audit-records.ts';
+import { ChainKey } from './chain/chain-key.ts';
+import { ChainRegistration, concernCoverage } from './chain/chain-registration.ts';
+import type { ChainRegistrationDeps } from './chain/chain-registration.ts';
+import { CoverageStore } from './chain/coverage-store.ts';
 import { checkOptions } from './device-options.ts';
 import type { EntryType } from './entry-group.ts';
 import { EntryWaits } from './entry-waits.ts';
 import { Digests } from './hasher.ts';
 import { OpenDevice } from './open-device.ts';
 
-export interface AuditServiceDeps {
+export interface AuditServiceDeps extends ChainRegistrationDeps {
+  readonly chainKey: AuditLogs['chainKey'];
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly plugins: Pick<PluginSource, 'auditDevice'>;
@@ -75,10 +82,16 @@ export class AuditService implements AuditBroker, AuditLogs {
   #retryMs = FIRST_RETRY_MS;
   readonly #waits: EntryWaits;
   #cancelMeasuring: CancelTimer | undefined;
+  readonly #chainKey: ChainKey;
+  readonly #coverage: CoverageStore;
+  readonly #registration: ChainRegistration;
 
   constructor(deps: AuditServiceDeps) {
     this.#deps = deps;
     this.#waits = new EntryWaits(deps.clock, deps.meter);
+    this.#chainKey = usingThenWipe(deps.chainKey().reveal(), (key) => new ChainKey(key));
+    this.#coverage = new CoverageStore(deps);
+    this.#registration = new ChainRegistration(deps, this.#coverage, () => [...this.#devices.values()]);
   }
 
   get enabled(): boolean {
@@ -104,13 +117,16 @@ export class AuditService implements AuditBroker, AuditLogs {
     this.#unsubscribe = this.#deps.backend.subscribe((batch) => this.#applied(batch));
     this.#cancelMeasuring = this.#deps.clock.every(MEASURE_MS, () => {
       for (const device of this.#devices.values()) void device.measure();
+      void this.#registration.sync();
     });
+    this.#registration.start();
     await this.#turns.take(() => this.#reload());
   }
 
   async stop(): Promise<void> {
     this.#unsubscribe?.();
     this.#cancelMeasuring?.();
+    this.#registration.stop();
     await this.#turns.take(async () => {
       this.#retry?.();
       this.#retry = undefined;
@@ -123,6 +139,25 @@ export class AuditService implements AuditBroker, AuditLogs {
   /** When the node has become the active one. @throws StorageError */
   async activate(): Promise<void> {
     await this.#turns.take(() => this.#mendRecords());
+    this.#coverage.activate();
+    await this.#registration.update();
+  }
+
+  /** On the node that becomes active on a restored state. @throws StorageError */
+  recordRestore(): Promise<void> {
+    return this.#coverage.recordRestore();
+  }
+
+  coverage(): Promise<AuditCoverage | undefined> {
+    return this.#coverage.confirmed();
+  }
+
+  async head(path: string): Promise<ChainHead | undefined> {
+    return this.#devices.get(path)?.head();
+  }
+
+  chainKey(): Secret<Uint8Array> {
+    return this.#deps.chainKey();
   }
 
   /**
@@ -157,7 +192,9 @@ export class AuditService implements AuditBroker, AuditLogs {
     const written = devices.map((device) =>
       device.write(type, begunMs, (formatter) => formatter.format(type, event, this.#headers, digests)),
     );
-    return this.#waits.recorded(type, begunMs, devices, written);
+    const recorded = this.#waits.recorded(type, begunMs, devices, written);
+    const { pending } = this.#registration;
+    return pending ? recorded.then(() => pending) : recorded;
   }
 
   list(): readonly AuditDeviceRecord[] {
@@ -185,6 +222,7 @@ export class AuditService implements AuditBroker, AuditLogs {
         await this.#deps.transactor.run(async (tx) => {
           await this.#list(tx, (devices) => new Map([...devices, [clean, record]]));
           tx.put(AUDIT_RECORDS + clean, encodeJson(record));
+          await this.#coverage.enable(tx, record);
         });
       } catch (error) {
         await device.close();
@@ -267,6 +305,7 @@ export class AuditService implements AuditBroker, AuditLogs {
 
   /** Another state makes other services: nothing of it concerns these. */
   #applied({ everything, keys }: AppliedBatch): void {
+    if (!everything && this.enabled && concernCoverage(keys)) void this.#registration.sync();
     if (everything || !concernAudit(keys)) return;
     this.#turns
       .take(async () => {
@@ -328,13 +367,16 @@ export class AuditService implements AuditBroker, AuditLogs {
   }
 
   #deviceOf(record: AuditDeviceRecord, standing: AuditDeviceContext['standing']): OpenDevice {
-    const { version, clock, log, meter } = this.#deps;
+    const { version, clock, log, meter, random } = this.#deps;
     return new OpenDevice({
       record,
       version,
       clock,
       log,
       meter,
+      random,
+      chainKey: this.#chainKey,
+      chainBegan: () => void this.#registration.update(),
       open: () => this.#openType(record, standing),
       failed: () => {
         if (!this.works) log.error('all audit devices are failing: this node rejects requests that must be audited');

@@ -65,6 +65,17 @@ export async function settled(): Promise<void> {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
+/** What the service needs for its hash chains, on a node without others. */
+export const LONE_NODE = {
+  chainKey: () => new Secret(new Uint8Array(32).fill(7)),
+  sites: { own: () => ({ id: '' }), others: () => [] },
+  otherNodes: { nodeId: 'n1', list: () => [] },
+  activeNode: { serve: () => undefined, ask: () => Promise.resolve() },
+  apiAddress: 'https://n1',
+  isActive: () => true,
+  othersWrite: false,
+};
+
 /** A store that several nodes share, each with an audit service of its own. */
 export function world() {
   const store = new Store();
@@ -110,6 +121,7 @@ export function world() {
       return { count: note, took: note } as unknown as Omit<Meter, 'times'>;
     };
     const audit: AuditService = new AuditService({
+      ...LONE_NODE,
       backend: store,
       transactor,
       plugins: { auditDevice: (name) => (name === 'fake' ? type : undefined) },

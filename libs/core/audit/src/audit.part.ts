@@ -6,8 +6,11 @@ import { auditPaths } from './audit.path.ts';
 export const audit = definePart({
   name: 'audit',
   needs: [],
-  create: ({ barrier, transactor, plugins, clock, random, log, meter, settings }) =>
+  create: ({ barrier, transactor, plugins, clock, random, log, meter, settings, ...context }) =>
     new AuditService({
+      ...context,
+      chainKey: () => barrier.derive('audit-chain', 32),
+      othersWrite: settings.othersWrite,
       backend: barrier,
       transactor,
       plugins,

@@ -4,6 +4,7 @@ import type { AuditDeviceType } from '@coffer/sdk';
 import { servedPaths } from '@coffer/core-api';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { AuditService } from './audit-service.ts';
+import { LONE_NODE } from './audit-world.fixture.ts';
 import { auditPaths } from './audit.path.ts';
 
 async function world() {
@@ -18,6 +19,7 @@ async function world() {
     },
   };
   const audit = new AuditService({
+    ...LONE_NODE,
     backend: store,
     transactor,
     plugins: { auditDevice: (name) => (name === 'file' ? device : undefined) },

@@ -123,7 +123,7 @@ describe('the list of audit devices', () => {
       [other.device('one').lines, other.told],
     ] as const) {
       expect(lines.map((line) => JSON.parse(line) as unknown)).toEqual([
-        { time: expect.any(String), type: 'disabled', device: 'one/' },
+        { time: expect.any(String), type: 'disabled', device: 'one/', chain: expect.objectContaining({ last: true }) },
       ]);
       expect(log).toEqual(['warn an audit device was disabled by a request']);
     }

@@ -5,6 +5,9 @@ async function waiting() {
   const all = await started();
   const { audit } = all;
   await all.enable('a');
+  // The first entry also waits for the registration of its chain.
+  await audit.request(event());
+  for (const name of Object.keys(all.measured)) Reflect.deleteProperty(all.measured, name);
   const write = Promise.withResolvers<undefined>();
   all.device('a').together = write.promise;
   const waits = (['request', 'request', 'response', 'request', 'response'] as const).map((type) =>
@@ -37,7 +40,7 @@ describe('entries that a device writes together', () => {
     expect(measured).toMatchObject({ 'audit.log_request_failure': 3, 'audit.{device}.log_response_failure': 2 });
     device('a').together = undefined;
     await audit.request(event());
-    expect(JSON.parse(device('a').lines[0] ?? '')).toMatchObject({ type: 'gap', missing_lines: 5 });
+    expect(JSON.parse(device('a').lines[1] ?? '')).toMatchObject({ type: 'gap', missing_lines: 5 });
   });
 
   it('are over with their write, also where the device gives its promise again', async () => {

@@ -4,5 +4,7 @@ export * from './audit.path.ts';
 export * from './audit.part.ts';
 export * from './incident/incidents.part.ts';
 export * from './search/log-search.part.ts';
+export * from './verify/verify.part.ts';
+export type { LogVerifier } from './verify/log-verifier.ts';
 export type { LogSearch } from './search/log-search.ts';
 export type { IncidentService } from './incident/incident-service.ts';

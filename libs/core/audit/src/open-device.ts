@@ -1,9 +1,12 @@
-import type { AuditDeviceRecord, Meter } from '@coffer/core-api';
-import type { Clock, Log } from '@coffer/kernel';
+import type { AuditDeviceRecord, ChainHead, Meter } from '@coffer/core-api';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice } from '@coffer/sdk';
 import { inertJson } from './audit-line.ts';
-import { isTrue } from './device-options.ts';
+import { JSONX_FIELD, JSON_FIELD } from './chain/chain-field.ts';
+import type { ChainKey } from './chain/chain-key.ts';
+import { END_PATH, HashChain } from './chain/hash-chain.ts';
+import { isJsonx, isTrue } from './device-options.ts';
 import { DeviceRoom } from './device-room.ts';
 import { EntryFormatter } from './entry-formatter.ts';
 import { EntryGroup } from './entry-group.ts';
@@ -36,6 +39,10 @@ export interface OpenDeviceDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: Meter | undefined;
+  readonly random: Random;
+  readonly chainKey: ChainKey;
+  /** A new chain is about to get its first entry. */
+  readonly chainBegan: () => void;
   /** Opens the device. @throws RequestError */
   readonly open: () => Promise<AuditDevice>;
   /** It stopped working; called once until it works again. */
@@ -52,6 +59,8 @@ export class OpenDevice {
   /** Known before the device is open. */
   #form: LineForm | undefined;
   #device: AuditDevice | undefined;
+  #chain: HashChain | undefined;
+  #lastWrite: Promise<void> = Promise.resolve();
   #closed = false;
   #failing = false;
   /** Lines that it did not take since it failed; the log says how many. */
@@ -109,6 +118,46 @@ export class OpenDevice {
     return this.#device?.files?.();
   }
 
+  /** Undefined until its first entry. */
+  get chain(): HashChain | undefined {
+    return this.#chain;
+  }
+
+  /** Resolves once each entry up to the head is written, or has failed. */
+  async head(): Promise<ChainHead | undefined> {
+    const head = this.#chain?.head;
+    await Promise.allSettled([this.#lastWrite]);
+    return head;
+  }
+
+  #currentChain(): HashChain {
+    if (this.#chain) return this.#chain;
+    const { chainKey, random, clock, chainBegan } = this.#deps;
+    const format = isJsonx(this.record.options) ? JSONX_FIELD : JSON_FIELD;
+    this.#chain = new HashChain(chainKey, format, random, clock.nowMs());
+    chainBegan();
+    return this.#chain;
+  }
+
+  /** Numbers a line in the turn in which the device gets it, so that the log is in sequence. */
+  #append(device: AuditDevice, line: string, isLast = false): Promise<void> {
+    const chained = this.#currentChain().append(line, this.#deps.clock.nowMs(), isLast);
+    if (isLast) this.#chain = undefined;
+    return (this.#lastWrite = device.write(chained));
+  }
+
+  /**
+   * Proves that nothing was cut off the chain's end. The entry has the shape of a request's, which every consumer of
+   * the log accepts. Never rejects.
+   */
+  async endChain(): Promise<void> {
+    if (!this.#chain) return;
+    const request = { id: this.#deps.random.uuid(), operation: 'update', namespace: { id: 'root' }, path: END_PATH };
+    const written = this.#writeNote({ type: 'request', auth: { token_type: 'default' }, request }, true);
+    this.#chain = undefined;
+    await this.#last(written);
+  }
+
   /** @throws RequestError */
   open(): Promise<void> {
     const seconds = String(STUCK_MS / 1000);
@@ -148,6 +197,7 @@ export class OpenDevice {
       lines.entries.add(type, begunMs);
       return lines.written;
     } catch (error) {
+      this.#currentChain().advance(this.#deps.clock.nowMs());
       const entries = new EntryGroup();
       entries.add(type, begunMs);
       this.#miss(entries, error);
@@ -163,7 +213,14 @@ export class OpenDevice {
   #take(line: string): Promise<void> {
     const device = this.#device;
     if (!device) throw new Error('the device could not be opened');
-    return this.#failing ? this.#fillGap().then(() => device.write(line)) : device.write(line);
+    if (!this.#failing) return this.#append(device, line);
+    return this.#fillGap().then(
+      () => this.#append(device, line),
+      (error: unknown) => {
+        this.#chain?.advance(this.#deps.clock.nowMs());
+        throw error;
+      },
+    );
   }
 
   #linesOf(taken: Promise<void>): Lines {
@@ -229,10 +286,10 @@ export class OpenDevice {
     this.#deps.log.info('audit device recovered', { path: this.record.path, missingLines: missed });
   }
 
-  async #writeNote(note: Readonly<Record<string, unknown>>): Promise<void> {
+  async #writeNote(note: Readonly<Record<string, unknown>>, isLast = false): Promise<void> {
     if (!this.#device) throw new Error('the device could not be opened');
     const time = new Date(this.#deps.clock.nowMs()).toISOString();
-    await this.#device.write(this.#lineOf(inertJson({ time, ...note })));
+    await this.#append(this.#device, this.#lineOf(inertJson({ time, ...note })), isLast);
   }
 
   /** Tries to get a device going that does not work. @returns whether it works now */
@@ -257,13 +314,14 @@ export class OpenDevice {
 
   /** A request disabled it: its log says so at its end. */
   async end(): Promise<void> {
-    await this.#last(this.#writeNote({ type: 'disabled', device: this.record.path }));
+    await this.#last(this.#writeNote({ type: 'disabled', device: this.record.path }, true));
     await this.close();
   }
 
   async close(): Promise<void> {
     this.#closed = true;
-    if (this.#device) await this.#last(this.#device.close());
+    const device = this.#device;
+    if (device) await this.#last(this.endChain().then(() => device.close()));
   }
 
   async #last(work: Promise<void>): Promise<void> {

@@ -1,5 +1,5 @@
 import { activity } from '@coffer/core-activity';
-import { audit, auditSearch, incidents } from '@coffer/core-audit';
+import { audit, auditSearch, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
@@ -25,6 +25,7 @@ export const CORE_PARTS = [
   activity,
   audit,
   auditSearch,
+  auditVerify,
   authorizer,
   capabilities,
   controlGroups,

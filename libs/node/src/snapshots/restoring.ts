@@ -11,6 +11,9 @@ export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecor
   return [RESTORED_KEY, Uint8Array.of(1, Layout === undefined ? 1 : 0)];
 }
 
+/** A promotion asks for a key rotation under the same storage key, with one byte. */
+export const isRestoreMark = (mark: Uint8Array | undefined): boolean => mark?.[1] !== undefined;
+
 /** Reads the value of `restoreMark`. Undefined without a restore, and after one by a release before 0.4.0. */
 export function wasSavedByLegacyRelease(mark: Uint8Array | undefined): boolean | undefined {
   return mark?.[1] === undefined ? undefined : mark[1] === 1;
@@ -23,8 +26,7 @@ export async function notifyRestored(
   log: Log,
 ): Promise<void> {
   try {
-    // The mark of a promotion has one byte.
-    if ((await storage.get(RESTORED_KEY))?.[1] !== undefined) await events.invalidateWebhooks();
+    if (isRestoreMark(await storage.get(RESTORED_KEY))) await events.invalidateWebhooks();
   } catch (error) {
     if (error instanceof AssertionFailure) throw error;
     log.warn('failed to notify webhooks of a restore', { error });

@@ -4,7 +4,8 @@ import { KeyedHash, usingThenWipe } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { NodeScans } from '../search/node-scans.ts';
-import type { NodeScansDeps } from '../search/node-scans.ts';
+import { NodeStreams } from '../search/node-streams.ts';
+import type { NodeStreamsDeps } from '../search/node-streams.ts';
 import { searchableDevice } from '../search/searchable-device.ts';
 import { ExposureMarks } from './exposure-marks.ts';
 import { reportOf } from './incident-report.ts';
@@ -17,7 +18,7 @@ import { storedSubject } from './stored-subject.ts';
 import type { Subject } from './stored-subject.ts';
 import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
-export type IncidentDeps = NodeScansDeps &
+export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'plugins'> &
   Pick<KnownParts, 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
 
@@ -40,6 +41,7 @@ export class IncidentService {
   readonly marks: ExposureMarks;
   readonly #deps: IncidentDeps;
   readonly #scans: NodeScans;
+  readonly #streams: NodeStreams;
   /** By top-level namespace, while it has requests. */
   readonly #queues = new Map<string, { readonly turns: OneAtATime; requests: number }>();
 
@@ -47,12 +49,14 @@ export class IncidentService {
     this.#deps = deps;
     this.router = deps.router;
     this.#scans = new NodeScans(deps, 'audit-trace');
+    this.#streams = new NodeStreams(deps, 'audit-trace-stream');
     const key = usingThenWipe(deps.barrier.derive('exposure-marks', 32).reveal(), (bytes) => new KeyedHash(bytes));
     this.marks = new ExposureMarks(key, () => deps.clock.nowMs());
   }
 
   start(): void {
     this.#scans.start();
+    this.#streams.start();
   }
 
   /**
@@ -65,7 +69,7 @@ export class IncidentService {
     const { sinceMs, untilMs } = query;
     const { namespace, signal, deadlineMs } = context.request;
     const revoker = new TokenRevoker(this.#deps, context.token);
-    const deps = { ...this.#deps, scans: this.#scans, marks: this.marks, revoker };
+    const deps = { ...this.#deps, scans: this.#scans, streams: this.#streams, marks: this.marks, revoker };
     const readSubject = async (): Promise<Investigation['subject']> => ({
       ...query.subject,
       ...(await storedSubject(deps, query.subject, namespace)),

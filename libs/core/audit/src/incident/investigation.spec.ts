@@ -1,12 +1,13 @@
 import { appendFile } from 'node:fs/promises';
 import { jest } from '@jest/globals';
 import type { OffLoop } from '@coffer/core-api';
-import { Secret, silentLog, systemClock } from '@coffer/kernel';
+import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { entryAt, logFolder, timeAt } from '../search/log-folder.fixture.ts';
 import { NodeScans } from '../search/node-scans.ts';
+import { NodeStreams } from '../search/node-streams.ts';
 import { targetsOf } from './exposed-targets.ts';
 import { reportOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
@@ -42,6 +43,7 @@ async function* none(): AsyncGenerator<never> {
 /** Of the accessor `leaked`, on one node without valid tokens. */
 function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): Investigation {
   const audit = {
+    ...logs.chained,
     list: () => [device],
     hash: (_: string, text: string) => hmac(text),
     files: () => Promise.resolve([logs.path('a.log')]),
@@ -55,6 +57,10 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
   return new Investigation(
     {
       ...{ audit, clock, leases: { ofToken: none } },
+      streams: new NodeStreams(
+        { audit, otherNodes, fileReads, clock: systemClock, log: silentLog, random: systemRandom },
+        'trace',
+      ),
       scans: new NodeScans({ audit, otherNodes, fileReads, clock: systemClock, log: silentLog }, 'trace'),
       tokens: { all: none, descendants: none, formerCreators: none },
       mounts: {
@@ -117,7 +123,8 @@ it('says how far back it came when its time ran out', async () => {
   const { requests, nodes, complete, warnings } = await reportAfter(investigation(ROOT_NAMESPACE, clock), 1500);
   expect([complete, warnings[0]]).toEqual([false, expect.stringContaining('ran out of time')]);
   expect(requests.length).toBeLessThan(6000);
-  expect(nodes[0]?.start_time).toBe(requests[0]?.time);
+  // No file was read to its end.
+  expect(nodes[0]?.start_time).toBe(nodes[0]?.end_time);
 });
 
 it('adds in a second run what has happened since, and nothing twice', async () => {
@@ -134,13 +141,14 @@ it('adds in a second run what has happened since, and nothing twice', async () =
 });
 
 it('reports gaps and damaged lines once, however often it reads them', async () => {
-  await logs.append('a.log', createdBy('leaked', 'child', 1), { time: timeAt(2), type: 'gap', missing_lines: 7 });
+  await logs.append('a.log', createdBy('leaked', 'child', 1));
+  await logs.append('deleted.log', readBy('leaked', 2));
   await appendFile(logs.path('a.log'), '{"time":"2026\n');
   await logs.append('a.log', readBy('child', 3));
   const { complete, warnings } = await reportAfter(investigation());
   expect([complete, warnings]).toEqual([
     false,
-    [expect.stringContaining('missed 7 '), expect.stringContaining('has 1 damaged')],
+    [expect.stringContaining('missing audit entry 2 '), expect.stringContaining('damaged')],
   ]);
 });
 

@@ -1,16 +1,24 @@
+import { hash } from 'node:crypto';
 import { isWithin } from '@coffer/core-api';
-import type { AuditDeviceRecord, NamespaceTree } from '@coffer/core-api';
+import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Callers } from '../search/callers.ts';
+import type { EntryFilter } from '../search/entry-filter.ts';
 import type { Outcome } from '../search/log-entry.ts';
 import { WORK_MS } from '../search/node-scans.ts';
 import type { NodeScans } from '../search/node-scans.ts';
-import type { LogPlace, Scan } from '../search/scan-logs.work.ts';
+import { continues } from '../search/node-streams.ts';
+import type { NodePage, NodeStreams } from '../search/node-streams.ts';
+import type { LogPlace } from '../search/scan-logs.work.ts';
 import type { TracedRequest } from '../search/traced-request.ts';
+import { noEvidence } from '../verify/line-checker.ts';
+import { Verification, silentNode } from '../verify/verification.ts';
 
 export interface LogTrailDeps {
+  readonly audit: Pick<AuditLogs, 'coverage'>;
+  readonly streams: Pick<NodeStreams, 'pages'>;
   readonly scans: Pick<NodeScans, 'scanAll'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly clock: Clock;
@@ -39,24 +47,23 @@ export interface NodeCoverage {
   /** Absent where it has no log. */
   fromMs?: number | undefined;
   toMs?: number;
-  /** Its log has entries before `fromMs`. */
+  /** Its log may have entries before `fromMs`. */
   skipsEntries?: boolean;
-  /** Entries that the device missed, lines that are damaged, and files that could not be read. */
-  missed: number;
-  damaged: number;
-  unread: number;
 }
 
 const PAGE = 5000;
+const GAPS_MAX = 20;
 
-/** Finds all requests of some callers in the audit logs of all nodes, each once, and notes what the logs cover. */
+/** Finds all requests of some callers in the audit logs of all nodes, each once, and proves what the logs cover. */
 export class LogTrail {
   /** By node ID. */
   readonly coverage = new Map<string, NodeCoverage>();
   readonly #deps: LogTrailDeps;
   readonly #scope: Scope;
-  /** A token is searched under several keys, and nodes on one machine may share a file. */
+  /** Digests of requests: a token is searched under several keys, and nodes on one machine may share a file. */
   readonly #seen = new Set<string>();
+  #record: Promise<AuditCoverage | undefined> | undefined;
+  readonly #verified: { readonly verification: Verification; readonly sinceMs: number }[] = [];
 
   constructor(deps: LogTrailDeps, scope: Scope) {
     this.#deps = deps;
@@ -64,6 +71,9 @@ export class LogTrail {
   }
 
   /**
+   * One pass over each node's log, in no order of time. Unless it is for `lineage`, it also verifies the hash chains:
+   * a file may go missing between two searches.
+   *
    * @param fromMs nothing earlier can be of these callers
    * @param deadlineMs on the monotonic clock
    * @returns false if the deadline came first
@@ -74,67 +84,103 @@ export class LogTrail {
     deadlineMs: number,
     visit: (request: FoundRequest) => void,
   ): Promise<boolean> {
-    const { scans, clock } = this.#deps;
+    const { audit, streams, clock } = this.#deps;
     const { device, namespace, sinceMs = 0, untilMs, signal } = this.#scope;
     const period = { sinceMs: Math.max(sinceMs, fromMs), ...(untilMs === undefined ? {} : { untilMs }) };
     const filter = { type: 'response', namespacePath: namespace.path, callers, ...period } as const;
+    const record = await (this.#record ??= audit.coverage());
+    const start = record?.devices.find(({ path }) => path === device.path);
     const toMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
+    const verification = callers.lineage ? undefined : new Verification(record, device.path);
     // A silent node is not waited for again.
-    const places = new Map<string, LogPlace | null>();
-    for (const [nodeId, { responded }] of this.coverage) if (!responded) places.set(nodeId, null);
-    const faults = new Map<string, Pick<Scan, 'missed' | 'damaged'>>();
-    for (;;) {
+    const rounds = record
+      ? streams.pages(device.path, { filter, ...period, verifies: verification !== undefined }, this.#silent)
+      : this.#pagesDuringUpgrade(filter, toMs);
+    for await (const pages of rounds) {
       signal.throwIfAborted();
-      const page = await scans.scanAll(
-        { device: device.path, untilMs: toMs, nodes: Object.fromEntries(places) },
-        (from) => ({ device: device.path, order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS } }),
-      );
-      for (const nodeId of page.silent) {
-        this.#coverageOf(nodeId).responded = false;
-        places.set(nodeId, null);
-      }
       const isLate = clock.monotonicMs() >= deadlineMs;
-      for (const { nodeId, scan } of page.scans) {
-        places.set(nodeId, scan.next ?? null);
-        const { missed = 0, damaged = 0 } = faults.get(nodeId) ?? {};
-        const sums = { missed: missed + scan.missed, damaged: damaged + scan.damaged };
-        faults.set(nodeId, sums);
-        this.#note(nodeId, { ...scan, ...sums }, toMs, isLate);
-        await this.#visitAll(nodeId, scan, callers, visit);
+      for (const page of pages) {
+        if (page.page) verification?.addPage(page);
+        this.#note(page, start, toMs, isLate);
+        await this.#visitAll(page, callers, visit);
       }
-      if (page.scans.every(({ scan }) => !scan.next)) return true;
-      if (isLate) return false;
+      if (isLate && pages.some(continues)) return false;
     }
+    if (verification) this.#verified.push({ verification, sinceMs: period.sinceMs });
+    return true;
   }
 
-  #coverageOf(nodeId: string): NodeCoverage {
-    const known = this.coverage.get(nodeId) ?? { responded: true, missed: 0, damaged: 0, unread: 0 };
+  /**
+   * Warnings for all that keeps the logs from being proven whole.
+   *
+   * @param fromMs when the subject came to exist; undefined: unknown
+   */
+  gaps(fromMs: number | undefined): readonly string[] {
+    const silent = this.#silent.map((nodeId) => silentNode(nodeId).message);
+    if (this.#verified.length === 0)
+      return [...silent, 'the search ran out of time before the audit logs were verified'];
+    const found = this.#verified.flatMap(({ verification, sinceMs }, pass) => {
+      const result = verification.result(sinceMs > (fromMs ?? 0) ? sinceMs : fromMs, this.#scope.untilMs);
+      // The first search has the whole period.
+      return result.problems.filter(({ type }) => pass === 0 || type !== 'uncovered');
+    });
+    const problems = [...new Set(found.map(({ message }) => message))];
+    const more = problems.length - GAPS_MAX;
+    return [
+      ...silent,
+      ...problems.slice(0, GAPS_MAX),
+      ...(more > 0 ? [`the audit logs have ${String(more)} more problems: "coffer audit verify" lists them`] : []),
+    ];
+  }
+
+  get #silent(): readonly string[] {
+    return [...this.coverage].flatMap(([nodeId, { responded }]) => (responded ? [] : [nodeId]));
+  }
+
+  /** Nodes of data format 4 can only scan backwards, and verify nothing. */
+  async *#pagesDuringUpgrade(filter: EntryFilter, untilMs: number): AsyncGenerator<readonly NodePage[], void> {
+    const device = this.#scope.device.path;
+    const places = new Map<string, LogPlace | null>(this.#silent.map((nodeId) => [nodeId, null]));
+    do {
+      const { scans, silent } = await this.#deps.scans.scanAll(
+        { device, untilMs, nodes: Object.fromEntries(places) },
+        (from) => ({ device, order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS } }),
+      );
+      places.forEach((_, nodeId) => places.set(nodeId, null));
+      for (const nodeId of silent) places.set(nodeId, null);
+      for (const { nodeId, scan } of scans) places.set(nodeId, scan.next ?? null);
+      const pages = scans.map(({ nodeId, scan: { found, oldestMs, disabledMs, reachedMs, next } }) => ({
+        nodeId,
+        page: { found, oldestMs: disabledMs ?? oldestMs, reachedMs, ...(!next && { evidence: noEvidence() }) },
+      }));
+      yield [...pages, ...silent.map((nodeId) => ({ nodeId }))];
+    } while (places.values().some((place) => place !== null));
+  }
+
+  #note({ nodeId, page }: NodePage, start: DeviceCoverage | undefined, toMs: number, isLate: boolean): void {
+    const known = this.coverage.get(nodeId) ?? { responded: true };
     this.coverage.set(nodeId, known);
-    return known;
-  }
-
-  /** Searches read the same lines again: faults are not added up across them. */
-  #note(nodeId: string, scan: Scan, toMs: number, isLate: boolean): void {
-    const known = this.#coverageOf(nodeId);
-    for (const fault of ['missed', 'damaged', 'unread'] as const) known[fault] = Math.max(known[fault], scan[fault]);
-    if (scan.oldestMs === undefined) return;
-    const stoppedMs = isLate && scan.next ? (scan.reachedMs ?? toMs) : 0;
-    const { sinceMs = 0 } = this.#scope;
-    known.fromMs = Math.max(known.fromMs ?? 0, scan.oldestMs, scan.disabledMs ?? 0, stoppedMs, sinceMs);
-    known.skipsEntries = known.fromMs > scan.oldestMs;
+    known.responded &&= page !== undefined;
+    // Entries from before the device was enabled have other HMACs; those from before an upgrade can be searched.
+    const oldestMs = start?.reason === 'enabled' ? undefined : page?.oldestMs;
+    const startMs = Math.min(start?.sinceMs ?? Infinity, oldestMs ?? Infinity);
+    if (!page || startMs === Infinity) return;
+    const stoppedMs = isLate && !page.evidence ? (page.reachedMs ?? toMs) : 0;
+    known.fromMs = Math.max(known.fromMs ?? 0, startMs, stoppedMs, this.#scope.sinceMs ?? 0);
+    known.skipsEntries = known.fromMs > Math.min(startMs, page.oldestMs ?? Infinity);
     known.toMs ??= toMs;
   }
 
   async #visitAll(
-    nodeId: string,
-    { found }: Scan,
+    { nodeId, page }: NodePage,
     { lineage }: Callers,
     visit: (request: FoundRequest) => void,
   ): Promise<void> {
-    for (const { text, timeMs, outcome } of found) {
+    for (const { text, timeMs, outcome } of page?.found ?? []) {
       const request = JSON.parse(text) as TracedRequest;
       // The secrets of a copy share the ID of its request, and so do the attempts of one that was retried.
-      const key = [request.id, outcome, request.operation, request.namespace.id, request.path].join(' ');
+      const parts = [request.id, outcome, request.operation, request.namespace.id, request.path];
+      const key = hash('sha256', parts.join(' '), 'binary');
       if (this.#seen.has(key) || !(await this.isInScope(request.namespace.id))) continue;
       if (!lineage) this.#seen.add(key);
       visit({ ...request, nodeId, timeMs, outcome });

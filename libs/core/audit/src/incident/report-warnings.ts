@@ -21,18 +21,9 @@ export function gapsOf(investigation: Investigation, findings: Findings): readon
   return [...logGaps(investigation), ...periodGaps(investigation), ...traceGaps(investigation, findings)];
 }
 
-function logGaps({ trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
-  const ofNodes = [...trail.coverage].flatMap(([nodeId, { responded, fromMs, missed, damaged, unread }]) =>
-    present([
-      !responded && 'did not respond: requests that it served are missing',
-      responded && fromMs === undefined && 'has no audit log entries',
-      missed > 0 && `missed ${String(missed)} audit entries while its device was failing`,
-      damaged > 0 && `has ${String(damaged)} damaged audit log lines`,
-      unread > 0 && `could not read ${String(unread)} audit log files`,
-    ]).map((text) => `node "${nodeId}" ${text}`),
-  );
+function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
-    ...ofNodes,
+    ...trail.gaps(subject.type === 'entity' ? undefined : family.tokens[0]?.issuedMs),
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
     Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
     omitted > 0 &&

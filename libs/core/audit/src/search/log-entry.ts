@@ -29,6 +29,16 @@ export interface LogEntry {
   };
 }
 
+/** Undefined for a text that is not JSON. */
+export function parsed(text: string): LogEntry | undefined {
+  try {
+    return JSON.parse(text) as LogEntry;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
 /** The caller; undefined without a good token, where lines have an `auth` that says so, or none. */
 const callerOf = ({ auth }: LogEntry): LogEntry['auth'] => (auth?.token_type === 'default' ? undefined : auth);
 

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { gunzipSync, constants as zlib } from 'node:zlib';
 
 /**
  * A file of an audit log. It keeps its `id` when it is renamed or copied, since the first line never changes: so a
@@ -11,6 +12,7 @@ export interface LogFile {
   /** Time of its first line, in milliseconds since 1970. */
   readonly firstMs: number;
   readonly size: number;
+  readonly isGzip: boolean;
 }
 
 /** A line whose beginning was found. */
@@ -37,14 +39,41 @@ export const openLog = (path: string): number =>
 export function identify(path: string, file: number): LogFile | undefined {
   const found = fstatSync(file);
   if (!found.isFile()) return undefined;
-  const read = textAt(file, 0, HEAD_BYTES);
+  const inflated = isGzip(file) ? inflatedStart(file) : undefined;
+  const read = inflated?.slice(0, HEAD_BYTES) ?? textAt(file, 0, HEAD_BYTES);
   const end = read.indexOf('\n');
   if (end === -1 && read.length < HEAD_BYTES) return undefined;
   const head = end === -1 ? read : read.slice(0, end);
   // The first line may have been torn off: then the next one tells the time.
-  const firstMs = timeOf(FIRST_TIME.exec(read)) ?? lineBehind(file, 0)?.timeMs;
+  const firstMs =
+    timeOf(FIRST_TIME.exec(read)) ??
+    (inflated === undefined ? lineBehind(file, 0)?.timeMs : timeOf(NEXT_TIME.exec(inflated)));
   if (firstMs === undefined) return undefined;
-  return { path, id: hash('sha256', Buffer.from(head, 'latin1'), 'hex').slice(0, 16), firstMs, size: found.size };
+  return {
+    path,
+    id: hash('sha256', Buffer.from(head, 'latin1'), 'hex').slice(0, 16),
+    firstMs,
+    size: found.size,
+    isGzip: inflated !== undefined,
+  };
+}
+
+export const isGzip = (file: number): boolean => textAt(file, 0, 2) === '\x1f\x8b';
+
+/** 8 KiB of gzip inflate to 8 MiB at most. @throws an error of zlib */
+const inflatedStart = (file: number): string =>
+  gunzipSync(bytesAt(file, 0, 8192), { finishFlush: zlib.Z_SYNC_FLUSH }).toString('latin1');
+
+type NamedFile = { readonly path: string; readonly id: string | undefined };
+
+/** While gzip is at work, or with `--keep`, a file is there twice. */
+export const isCompressedCopy = ({ path, id }: NamedFile, all: readonly NamedFile[]): boolean =>
+  path.endsWith('.gz') && all.some((other) => (id === undefined || other.id === id) && `${other.path}.gz` === path);
+
+/** The code of an error of the file system or zlib. @throws any other error */
+export function codeOf(error: unknown): string {
+  if (error instanceof Error && 'code' in error) return String(error.code);
+  throw error;
 }
 
 /**
@@ -69,11 +98,15 @@ export function newestFirst(paths: readonly string[]): { readonly files: readonl
       if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) unread++;
     }
   }
-  return { files: files.sort((one, other) => other.firstMs - one.firstMs), unread };
+  const distinct = files.filter((file) => !isCompressedCopy(file, files));
+  return { files: distinct.sort((one, other) => other.firstMs - one.firstMs), unread };
 }
 
 /** Bytes as Latin-1: fast to search, and no character is lost. */
-export function textAt(file: number, at: number, bytes: number): string {
+export const textAt = (file: number, at: number, bytes: number): string => bytesAt(file, at, bytes).toString('latin1');
+
+/** Fewer at the end of the file. */
+export function bytesAt(file: number, at: number, bytes: number): Buffer {
   const buffer = Buffer.allocUnsafe(bytes);
   let length = 0;
   while (length < bytes) {
@@ -81,7 +114,7 @@ export function textAt(file: number, at: number, bytes: number): string {
     if (read === 0) break;
     length += read;
   }
-  return buffer.toString('latin1', 0, length);
+  return buffer.subarray(0, length);
 }
 
 function timeOf(match: RegExpExecArray | null): number | undefined {

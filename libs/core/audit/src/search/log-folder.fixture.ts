@@ -1,7 +1,13 @@
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { AuditCoverage } from '@coffer/core-api';
+import { Secret, systemRandom } from '@coffer/kernel';
 import { inertJson } from '../audit-line.ts';
+import { JSON_FIELD } from '../chain/chain-field.ts';
+import { ChainKey } from '../chain/chain-key.ts';
+import { HashChain } from '../chain/hash-chain.ts';
+import { emptyCoverage } from '../chain/coverage-changes.ts';
 
 /** An entry of a request that began so many seconds after 2026 did. */
 export function entryAt(
@@ -35,10 +41,30 @@ export const timeAt = (second: number): string => new Date(Date.UTC(2026, 0, 1, 
 export async function logFolder() {
   const folder = await mkdtemp(join(tmpdir(), 'coffer-audit-search-'));
   const path = (name: string): string => join(folder, name);
+  const chainKey = (): Secret<Uint8Array> => new Secret(new Uint8Array(32));
+  const chain = new HashChain(new ChainKey(chainKey().reveal()), JSON_FIELD, systemRandom, 0);
+  const coverage: AuditCoverage = {
+    ...emptyCoverage({ id: '' }, 0),
+    devices: [{ path: 'file/', id: '', sinceMs: Date.parse(timeAt(0)), reason: 'enabled' }],
+  };
   return {
+    /** The part of `AuditLogs` that describes the chain of the appended entries. */
+    chained: {
+      chainKey,
+      head: () => Promise.resolve(chain.head.seq === 0 ? undefined : chain.head),
+      coverage: () => Promise.resolve(coverage),
+    },
     path,
     append: (name: string, ...entries: readonly object[]): Promise<void> =>
-      appendFile(path(name), entries.map((entry) => `${inertJson(entry)}\n`).join('')),
+      appendFile(
+        path(name),
+        entries
+          .map(
+            (entry) =>
+              `${chain.append(inertJson(entry), Date.parse((entry as { time?: string }).time ?? timeAt(0)))}\n`,
+          )
+          .join(''),
+      ),
     close: (): Promise<void> => rm(folder, { recursive: true }),
   };
 }

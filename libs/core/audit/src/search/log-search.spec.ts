@@ -26,6 +26,7 @@ function cluster(names: readonly string[], records = devices(), away = new Set<s
   const searches = names.map((nodeId) => {
     const search = new LogSearch({
       audit: {
+        ...logs.chained,
         list: () => records,
         hash: (_, text) => `hmac-sha256:${text}`,
         files: async (path) => Promise.resolve(path === 'file/' ? [logs.path(`${nodeId}.log`)] : undefined),

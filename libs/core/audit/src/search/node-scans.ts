@@ -1,5 +1,5 @@
 import type { AuditLogs, OffLoop, OtherNodes } from '@coffer/core-api';
-import { within } from '@coffer/kernel';
+import { SerialQueue, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import type { Cursor } from './cursor.ts';
 import type { NodeScan } from './merge-scans.ts';
@@ -20,17 +20,25 @@ interface NodeQuestion {
   readonly order: ScanOrder;
 }
 
+type QuestionFor = (from: ScanOrder['from'], untilMs: number | undefined) => NodeQuestion;
+
+interface AllScans {
+  readonly scans: readonly NodeScan[];
+  readonly silent: readonly string[];
+}
+
 /** How long each node reads for a page. What it has not reached then is for the next one. */
 export const WORK_MS = 1000;
 /** A disk or a node that does not answer keeps nobody waiting for longer. On a busy machine the thread begins late. */
 const ANSWER_MS_MAX = 15_000;
 
-/** Has every node scan one page of its own audit files. Callers run one `scanAll` at a time. */
+/** Has every node scan one page of its own audit files. Concurrent calls take turns. */
 export class NodeScans {
   readonly #deps: NodeScansDeps;
   readonly #kind: string;
   /** Whether this node reads its files, which lasts as long as a disk hangs. */
   #isReading = false;
+  readonly #turns = new SerialQueue();
 
   /** @param kind names the cluster call; a node of a version that does not know it counts as silent */
   constructor(deps: NodeScansDeps, kind: string) {
@@ -47,10 +55,11 @@ export class NodeScans {
   }
 
   /** On the active node. @returns also the IDs of the nodes that did not respond */
-  async scanAll(
-    cursor: Cursor | undefined,
-    questionFor: (from: ScanOrder['from'], untilMs: number | undefined) => NodeQuestion,
-  ): Promise<{ readonly scans: readonly NodeScan[]; readonly silent: readonly string[] }> {
+  scanAll(cursor: Cursor | undefined, questionFor: QuestionFor): Promise<AllScans> {
+    return this.#turns.take(() => this.#scanAll(cursor, questionFor));
+  }
+
+  async #scanAll(cursor: Cursor | undefined, questionFor: QuestionFor): Promise<AllScans> {
     const { otherNodes, clock, log } = this.#deps;
     const silent: string[] = [];
     const ask = async (

@@ -2,12 +2,14 @@ import { closeSync } from 'node:fs';
 import { offLoopWork } from '@coffer/sdk';
 import { LinePreview, fits } from './entry-filter.ts';
 import type { EntryFilter } from './entry-filter.ts';
+import { contentOf, forwardLines } from './forward-lines.ts';
 import { linesBefore, withEarlier } from './lines-before.ts';
 import type { LogLine } from './lines-before.ts';
-import { outcomeOf, shownOf } from './log-entry.ts';
+import { outcomeOf, parsed, shownOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
-import { endOfLine, endOfTime, identify, newestFirst, openLog } from './log-file.ts';
+import { codeOf, endOfLine, endOfTime, identify, newestFirst, openLog } from './log-file.ts';
 import type { LogFile } from './log-file.ts';
+import { SuspendedReads } from './suspended-reads.ts';
 import { tracedOf } from './traced-request.ts';
 
 /** All lines of a file before an offset, and all older files. */
@@ -63,8 +65,18 @@ export interface Scan {
 const REQUEST_MS_MAX = 100_000;
 /** What one node gives for a page, so that answers stay small. */
 const BYTES_MAX = 1024 * 1024;
+/** Offsets count decompressed bytes, whose number is unknown. */
+const GZIP_END = Number.MAX_SAFE_INTEGER;
 const ENTRY_BEGIN = '{"time":"';
 const PREFIX_LENGTH_MAX = 65;
+
+/** A forward pass over a gzip file, which yields after each block. */
+interface GzipRead {
+  readonly blocks: AsyncGenerator<undefined, Scan | undefined>;
+  close(): Promise<void>;
+}
+
+const gzipReads = new SuspendedReads<GzipRead>(8);
 
 class Scanner {
   readonly #order: ScanOrder;
@@ -77,6 +89,7 @@ class Scanner {
   #bytes = 0;
   #damaged = 0;
   #missed = 0;
+  #unread = 0;
 
   constructor(order: ScanOrder) {
     this.#order = order;
@@ -105,6 +118,63 @@ class Scanner {
     }
     this.#next = undefined;
     return true;
+  }
+
+  /** As `read`. Gzip can only be read forwards, so a pass that outlasts the page is continued by the next one. */
+  async readGzip(log: LogFile, end: number): Promise<boolean> {
+    const { filter, limit } = this.#order;
+    this.#next = undefined;
+    if (log.firstMs > (filter.untilMs ?? Infinity) + REQUEST_MS_MAX) return true;
+    this.#next = { file: log.id, firstMs: log.firstMs, end };
+    const id = JSON.stringify([this.#next, filter]);
+    const blocks = gzipReads.take(id)?.blocks ?? new Scanner(this.#order).#lastMatches(log, this.#next);
+    let step = await blocks.next();
+    while (!step.done && performance.now() < this.#giveUpMs) step = await blocks.next();
+    if (!step.done) await gzipReads.suspend(id, { blocks, close: async () => void (await blocks.return(undefined)) });
+    if (!step.value) return false;
+    const { found, next, damaged, missed, unread, disabledMs } = step.value;
+    const taken = found.slice(0, limit - this.#found.length);
+    this.#found.push(...taken);
+    this.#bytes += taken.reduce((sum, { text }) => sum + text.length, 0);
+    this.#next = found[taken.length]?.here ?? next;
+    this.#reachedMs = Math.min(this.#reachedMs ?? Infinity, (this.#next && this.#found.at(-1)?.timeMs) ?? log.firstMs);
+    this.#disabledMs ??= disabledMs;
+    this.#unread += unread;
+    // The first pass has seen every line.
+    if (end === GZIP_END) [this.#damaged, this.#missed] = [this.#damaged + damaged, this.#missed + missed];
+    if (this.#next || log.firstMs < (filter.sinceMs ?? 0) - REQUEST_MS_MAX) return false;
+    if (this.#found.length < limit && this.#bytes < BYTES_MAX) return true;
+    this.#next = { file: log.id, firstMs: log.firstMs, end: 0 };
+    return false;
+  }
+
+  /** A page of the last matches before a place. Undefined if the file was rotated since it was listed. */
+  async *#lastMatches(log: LogFile, place: LogPlace): GzipRead['blocks'] {
+    const file = openLog(log.path);
+    let [earlier, dropped]: [string, FoundLine?] = [''];
+    try {
+      if (identify(log.path, file)?.id !== log.id) return undefined;
+      for await (const lines of forwardLines(contentOf(file, log.size))) {
+        if (lines[0] && lines[0].at >= place.end) break;
+        for (const { at, bytes } of lines.filter((line) => line.at < place.end && line.bytes.length > 0)) {
+          const text = bytes.toString('latin1');
+          this.#next = place;
+          this.#look({ at, text }, earlier);
+          earlier = text;
+        }
+        while (this.#found.length > (this.#bytes > BYTES_MAX ? 1 : this.#order.limit)) {
+          dropped = this.#found.shift();
+          this.#bytes -= dropped?.text.length ?? 0;
+        }
+        yield;
+      }
+    } catch (error) {
+      if (!codeOf(error).startsWith('Z_')) throw error;
+      this.#unread++;
+    } finally {
+      closeSync(file);
+    }
+    return { ...this.result(0, undefined), found: this.#found.toReversed(), next: dropped?.here };
   }
 
   /** @returns whether to go on */
@@ -150,19 +220,10 @@ class Scanner {
       reachedMs: this.#reachedMs,
       damaged: this.#damaged,
       missed: this.#missed,
-      unread,
+      unread: unread + this.#unread,
       oldestMs,
       disabledMs: this.#disabledMs,
     };
-  }
-}
-
-function parsed(text: string): LogEntry | undefined {
-  try {
-    return JSON.parse(text) as LogEntry;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
   }
 }
 
@@ -186,7 +247,7 @@ function missingLines(text: string): number {
  *
  * @param paths the files of a device, in any order
  */
-export function scanLogs(paths: readonly string[], order: ScanOrder): Scan {
+export async function scanLogs(paths: readonly string[], order: ScanOrder): Promise<Scan> {
   const { files, unread } = newestFirst(paths);
   const scanner = new Scanner(order);
   const { from } = order;
@@ -194,8 +255,9 @@ export function scanLogs(paths: readonly string[], order: ScanOrder): Scan {
   for (const [index, file] of files.entries()) {
     // A file that is gone took its lines along: go on with those that are older.
     if (from && (known === -1 ? file.firstMs >= from.firstMs : index < (known ?? 0))) continue;
-    const end = from && index === known ? Math.min(from.end, file.size) : file.size;
-    if (!scanner.read(file, end, index === 0)) break;
+    const size = file.isGzip ? GZIP_END : file.size;
+    const end = from && index === known ? Math.min(from.end, size) : size;
+    if (!(file.isGzip ? await scanner.readGzip(file, end) : scanner.read(file, end, index === 0))) break;
   }
   return scanner.result(unread, files.at(-1)?.firstMs);
 }

@@ -344,8 +344,9 @@ export class FileDevice implements AuditDevice {
   }
 
   /** None for standard output and for `discard`. */
-  files(): Promise<readonly string[]> {
-    return this.#fills ? withRotated(this.#place) : Promise.resolve([]);
+  async files(): Promise<readonly string[]> {
+    // Its own path also while that file is deleted: an empty list would say that it keeps no files.
+    return this.#fills ? [...new Set([...(await withRotated(this.#place)), this.#place])] : [];
   }
 
   async close(): Promise<void> {

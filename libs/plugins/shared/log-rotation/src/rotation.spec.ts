@@ -65,7 +65,8 @@ it('a file is moved beside itself, under a name that no other has', async () => 
 
 it('finds a file and all that any program moved aside, and no other log', async () => {
   const own = ['b.log', 'b-1700000000000000000.log', 'b-20261224.log', 'b.log.1', 'b.1.log', 'b.log-20261224-13'];
-  const others = ['b-2.log', 'bb.log', 'b.log.2.gz', 'b.log.old', 'b-20261224.txt', 'c.log'];
+  own.push('b.log.2.gz', 'b.log-2026-12-24.gz', 'b-1700000000000000001.log.gz');
+  const others = ['b-2.log', 'bb.log', 'b.log.2.xz', 'b.log.old', 'b-20261224.txt', 'c.log'];
   for (const other of [...own, ...others]) await writeFile(join(folder, other), '');
   expect(await withRotated(join(folder, 'b.log'))).toEqual(
     expect.arrayContaining(own.map((name) => join(folder, name))),

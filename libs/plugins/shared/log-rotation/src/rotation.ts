@@ -92,11 +92,11 @@ export async function archivesOf(path: string): Promise<readonly string[]> {
  * What programs such as `logrotate` put behind the name of a file, or before its ending: `.1`, `-20261224`. A log
  * beside it that is called `audit-2.log` is another one.
  */
-const MARK = /^(?:\.\d{1,4}|[.-]\d{8}[\d.:T_-]*)$/;
+const MARK = /^(?:\.\d{1,4}|[._-](?:\d{8}|\d{4}-\d\d-\d\d)[\d.:T_-]*)$/;
 
 /**
- * A file and all that were moved aside, by `moveAside` or by a program such as `logrotate`, in any order. Compressed
- * ones are not among them.
+ * A file and all that were moved aside, by `moveAside` or by a program such as `logrotate`, in any order. Of compressed
+ * ones, only gzip files are among them.
  *
  * @throws NodeJS.ErrnoException
  */
@@ -107,5 +107,7 @@ export async function withRotated(path: string): Promise<readonly string[]> {
     (other.startsWith(name) && MARK.test(other.slice(name.length))) ||
     (other.startsWith(begin) && other.endsWith(end) && MARK.test(other.slice(begin.length, other.length - end.length)));
   const names = await readdir(dirname(path));
-  return names.filter((other) => other === name || isRotated(other)).map((other) => join(dirname(path), other));
+  return names
+    .filter((other) => [name, `${name}.gz`].includes(other) || isRotated(other.replace(/\.gz$/, '')))
+    .map((other) => join(dirname(path), other));
 }

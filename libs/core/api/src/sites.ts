@@ -1,0 +1,23 @@
+/** A cluster, as one site of a replication set or by itself. */
+export interface SiteRef {
+  /** Of the Raft cluster; empty on other storage. */
+  readonly id: string;
+  /** Its ID in the replication set, if it is in one. */
+  readonly name?: string | undefined;
+}
+
+/** Another site of the replication set. */
+export interface OtherSite extends SiteRef {
+  readonly name: string;
+  /** Changes each time the site is activated. */
+  readonly enrollment: string;
+  /** When it last pulled from this node, on the monotonic clock. */
+  readonly pulledMs: number | undefined;
+}
+
+/** The clusters that hold this state. */
+export interface Sites {
+  own(): SiteRef;
+  /** On the active node. */
+  others(): readonly OtherSite[];
+}

@@ -1,0 +1,24 @@
+import { hash } from 'node:crypto';
+import type { Sites } from '@coffer/core-api';
+import { enabledSite } from '@coffer/replication';
+import type { NodeReplication } from './node-replication.ts';
+
+/** The sites as the core sees them. @param clusterId of this node's Raft cluster */
+export function knownSites(clusterId: () => string | undefined, replication: NodeReplication | undefined): Sites {
+  const ownName = (): string | undefined => replication && enabledSite(replication.records)?.id;
+  return {
+    own: () => ({ id: clusterId() ?? '', name: ownName() }),
+    others: () => {
+      const own = ownName();
+      if (own === undefined) return [];
+      return (replication?.records.set?.sites ?? [])
+        .filter(({ id }) => id !== own)
+        .map((site) => ({
+          id: site.clusterId,
+          name: site.id,
+          enrollment: hash('sha256', site.certificate, 'hex').slice(0, 16),
+          pulledMs: replication?.leader?.shipper.acknowledgements.of(site.id)?.heardMs,
+        }));
+    },
+  };
+}
