@@ -309,6 +309,12 @@ describe('containment', () => {
     expect([report.contained, await isValid(last)]).toEqual([false, false]);
   });
 
+  it('is confirmed by a second response, also for a token that made no request', async () => {
+    const token = await admin();
+    for (const status of ['revoked', 'inactive'])
+      expect(await respond(token)).toMatchObject({ contained: true, warnings: [], tokens: [{ status }] });
+  });
+
   it('revokes the subject although the search cannot begin', async () => {
     const token = await admin();
     const orphan = await create(ORPHAN, {}, token);

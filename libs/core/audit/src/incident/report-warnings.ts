@@ -4,6 +4,7 @@ import type { Findings } from './incident-report.ts';
 import { REQUESTS_MAX } from './investigation.ts';
 import type { Investigation } from './investigation.ts';
 import { redacted } from './redaction.ts';
+import { issuePeriodOf } from './token-family.ts';
 import type { FamilyToken } from './token-family.ts';
 
 const NAMES_MAX = 10;
@@ -16,6 +17,10 @@ const labelsOf = (tokens: readonly Pick<FamilyToken, 'label'>[]): string =>
     NAMES_MAX,
   );
 
+/** A client gets a token only after its creation is logged. That time remains known once the token is revoked. */
+const usableFromMs = (token: FamilyToken | undefined): number | undefined =>
+  token?.loggedMs === undefined || token.stored ? token?.issuedMs : issuePeriodOf(token)?.[1];
+
 /** Why the report may lack something that is exposed. Any of these makes it incomplete. */
 export function gapsOf(investigation: Investigation, findings: Findings): readonly string[] {
   return [...logGaps(investigation), ...periodGaps(investigation), ...traceGaps(investigation, findings)];
@@ -23,7 +28,7 @@ export function gapsOf(investigation: Investigation, findings: Findings): readon
 
 function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
-    ...trail.gaps(subject.type === 'entity' ? undefined : family.tokens[0]?.issuedMs),
+    ...trail.gaps(subject.type === 'entity' ? undefined : usableFromMs(family.tokens[0])),
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
     Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
     omitted > 0 &&
@@ -40,8 +45,8 @@ function periodGaps({ subject, family, trail, scope }: Investigation): readonly 
   const first = isEntity
     ? family.tokens.filter(({ entityId }) => entityId === subject.value.reveal())
     : family.tokens.slice(0, 1);
-  const isOlder = first.some(({ issuedMs }) => issuedMs !== undefined && issuedMs < fromMs);
-  const mayBeOlder = isEntity ? nodes.some(({ skipsEntries }) => skipsEntries) : first[0]?.issuedMs === undefined;
+  const isOlder = first.some((token) => (usableFromMs(token) ?? Infinity) < fromMs);
+  const mayBeOlder = isEntity ? nodes.some(({ skipsEntries }) => skipsEntries) : usableFromMs(first[0]) === undefined;
   const what = isEntity ? 'the entity was created' : 'the token was issued';
   return present([
     (isOlder || (mayBeOlder && fromMs > 0)) &&
