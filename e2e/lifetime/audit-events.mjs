@@ -45,7 +45,7 @@ export async function logRotation(world, variant) {
 /** A token reads a secret and creates credentials. The response comes any number of events later. @param {import('./tenant.mjs').Tenant} tenant */
 export async function leakToken(tenant) {
   const name = tenant.world.newName();
-  const format = Number((await tenant.world.tenant().read('sys/raw/core/cluster/data-format')).value);
+  const format = await tenant.world.storedFormat();
   const leaked = await createToken(tenant, { policies: ['reader', 'creator'] });
   const options = { token: leaked.token };
   ensure(await tokenWorks(tenant, leaked), 'granted access works', 'a new token');

@@ -44,7 +44,7 @@ function names(object, entry) {
 /** The operator has dealt with the report, which would otherwise carry over into the next one. */
 export async function discardLostWrites(site) {
   if (site.program.format < 5) return;
-  const response = await new Client(site).request('DELETE', REPORT);
+  const response = await new Client(site).request('DELETE', `${REPORT}/all`);
   ensure(
     response.status < 300 || response.status === 404,
     'valid requests succeed',

@@ -35,7 +35,7 @@ export async function rollingUpgrade(world, _, random) {
 
 /** @param {World} world */
 export async function keyRotation(world) {
-  for (const path of world.format >= 5 ? ['sys/rotate', 'sys/rotate/batch-token-key'] : ['sys/rotate'])
+  for (const path of (await world.supports(5)) ? ['sys/rotate', 'sys/rotate/batch-token-key'] : ['sys/rotate'])
     await unlessUnconfirmed(() => world.tenant().write(path));
 }
 

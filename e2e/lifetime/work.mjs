@@ -84,8 +84,8 @@ export async function work(world, random, site = world.primary) {
     Object.keys(ACCESS),
     WITHDRAWALS[isProduction && world.isCut ? 'disconnected' : 'connected'],
   )) {
-    const { isExternal, format = 0 } = ACCESS[kind];
-    if ((isExternal && !isProduction) || format > world.format) continue;
+    const { isExternal, format } = ACCESS[kind];
+    if ((isExternal && !isProduction) || (format && !(await world.supports(format)))) continue;
     const [oldest] = ledger.all({ kind, value: VALID });
     const owner = tenants.find(({ namespace }) => namespace === oldest?.namespace);
     if (owner) await withdraw(owner, oldest);

@@ -76,9 +76,14 @@ export class World {
     return site.program === this.subject;
   }
 
-  /** The newest data format that both sites support. */
-  get format() {
-    return Math.min(this.primary.program.format, this.other.program.format);
+  async storedFormat() {
+    return Number((await this.tenant().read('sys/raw/core/cluster/data-format')).value);
+  }
+
+  /** A request raises the data format only while both sites are there to agree. @param {number} format */
+  async supports(format) {
+    if (this.sites.some(({ program }) => program.format < format)) return false;
+    return this.isConnected || (await this.storedFormat()) >= format;
   }
 
   get isConnected() {
