@@ -15,7 +15,7 @@ const BLOCKS_MAX = 32;
 const LIMITS = [
   "entries forged or rewritten by someone who holds the cluster's keyring, or controls an unsealed node",
   'requests that are never audited, and fields that a device excludes',
-  'the loss of a whole log that was written without an active primary, as on a DR secondary',
+  'the loss of a whole log that this site never learned of, as of a DR secondary or a node that was cut off',
   'a rollback of the storage together with the logs, other than by a snapshot restore',
 ];
 const FILES_LIMIT = 'the loss of logs of other nodes, or of earlier and later runs of a node, than these files have';
