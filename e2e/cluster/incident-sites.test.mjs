@@ -28,7 +28,10 @@ describe('incident response on two sites', { skip: noMounts && 'needs Linux and 
   function startSite(name) {
     mkdirSync(join(folder, name));
     const bound = ['sh', '-c', BIND, 'sh', join(folder, name), join(folder, 'logs')];
-    return Site.start({ command: ['unshare', '-m', '--propagation', 'private', ...bound, ...serverCommand()] });
+    return Site.start({
+      settings: `audit_log_folders = ["${join(folder, 'logs')}"]\n`,
+      command: ['unshare', '-m', '--propagation', 'private', ...bound, ...serverCommand()],
+    });
   }
 
   /** A token that has read a secret and created an orphan. */

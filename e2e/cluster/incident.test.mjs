@@ -21,7 +21,8 @@ path "sys/leases/revoke" { capabilities = ["update"] }
 path "+/rotate-role/*" { capabilities = ["update"] }`;
 const VALUE = 'canary-90e1';
 /** The only warnings: the leaked token is created before the audit device, and writes a secret. */
-const OLDER_THAN_LOGS = /^the token was issued before [^\n]+\na response does not undo [^\n]+$/;
+const OLDER_THAN_LOGS =
+  /^before [^\n]+ not enabled\nthe token was issued before [^\n]+\na response does not undo [^\n]+$/;
 const READS_EACH = 10;
 
 describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and root' }, () => {

@@ -99,8 +99,7 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
       'batch tokens whose creation is not in the logs cannot be revoked from them: see still_exposed',
     roles.some(({ status }) => status === 'manual') &&
       'static roles without a rotate-role endpoint need manual rotation',
-    findings.unhandled.length > 0 &&
-      `a response does not undo the requests on ${String(findings.unhandled.length)} paths: review each`,
+    findings.unhandled.length > 0 && 'a response does not undo the requests that need review: check each',
     failures > 0 && `${String(failures)} actions failed: see the error of each`,
   ]);
 }
