@@ -143,16 +143,21 @@ describe('incident response', () => {
     assert.match((await cli(['exposed'])).stdout, /^secret\/cli +\d{4}-/m);
     assert.equal((await cli(['dismiss', 'secret/cli'])).code, 0);
     assert.match((await cli(['dismiss', 'secret/cli'])).stderr, /is not marked/);
-    const after = await cli(['report', token]);
+    const after = await cli(['report', '-exit-code', token]);
     assert.deepEqual([after.code, after.stdout.split('\n')[0]], [0, 'Still exposed: none']);
   });
 
   it('leads with what needs review, and exits with 2', async () => {
     const { client_token: token } = await tokenWith('root');
     await call(url, 'POST', 'sys/policies/acl/planted', { token, body: { policy: APP } });
-    for (const args of [['respond', '-yes'], ['report'], ['report', '-csv']]) {
+    for (const [expected, ...args] of [
+      [2, 'respond', '-yes'],
+      [0, 'report'],
+      [2, 'report', '-exit-code'],
+      [2, 'report', '-exit-code', '-csv'],
+    ]) {
       const { code, stdout } = await cluster.cli(cluster.nodes[0], ['incident', ...args, token]);
-      assert.equal(code, 2);
+      assert.equal(code, expected);
       assert.match(stdout.split('\n').slice(0, 4).join('\n'), /sys\/policies\/acl\/planted.*needs-review/);
     }
   });

@@ -72,24 +72,30 @@ const report: Command = {
   name: 'incident report',
   synopsis: 'Reports what a leaked token and its children did',
   usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists what is still exposed. Changes nothing. Exits with 2 if a response would not be enough: something needs review, or the report is incomplete. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
+  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists what is still exposed. Changes nothing. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
   http: true,
   output: 'format',
-  flags: [...SUBJECT_FLAGS, { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' }],
+  flags: [
+    ...SUBJECT_FLAGS,
+    { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' },
+    { name: 'exit-code', kind: 'bool', help: 'Exit with 2 if something needs review, or the report is incomplete.' },
+  ],
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, flags, print } = context;
     const query = queryOf(context);
+    // Not the default: a script that reports and then responds must not stop in between.
+    const reviewCode = flags.bool('exit-code') ? 2 : 0;
     if (flags.bool('csv')) {
       const sent = client.transfer(requestOf('report', { ...query, format: 'csv' }));
       const csv = (await withErrorPrefix('Error creating the incident report', sent)).body.toString('utf8');
       print.text(csv);
-      return CSV_NEEDS_REVIEW.test(csv) ? 2 : 0;
+      return CSV_NEEDS_REVIEW.test(csv) ? reviewCode : 0;
     }
     const found = await send(context, 'report', query);
     if (!print.value(found)) print.line(`${summaryText(found)}\n\n${requestsText(found)}`);
     print.warnings({ warnings: found.warnings });
-    return found.complete && !found.still_exposed?.some(({ status }) => status === 'needs-review') ? 0 : 2;
+    return found.complete && !found.still_exposed?.some(({ status }) => status === 'needs-review') ? 0 : reviewCode;
   },
 };
 
