@@ -154,7 +154,7 @@ export class Cluster {
    * @param {(node) => string} options.storage storage blocks of the configuration, in the place of raft's
    * @param {string | ((node) => string)} options.settings more lines of each configuration
    * @param {(node) => string} options.storageLines more lines of raft's storage stanza
-   * @param {number | null} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 300 ms
+   * @param {number | null} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 1.1 s
    *   loses the lead: only for what measures, or judges elections. `null` leaves the setting out.
    * @param {(node) => number} options.advertise the cluster port that the node gives to its peers, for a proxy between
    * @param {string} options.auditFolder where audit files may be, in the place of the cluster's folder

@@ -39,7 +39,7 @@ const WHOLE_WORKSPACE = {
 
 /** What nothing else may run beside, and why. */
 const ALONE = {
-  'cluster/failover': 'a node that is kept from its processor for 300 ms loses the lead',
+  'cluster/failover': 'a leader that gets no CPU for a second is deposed',
   'cluster/floods': 'the leader has to stay while its machine is flooded',
   'releases/upgrades': 'no request may fail, with the default Raft timing',
   'security/directory-logins': 'it compares response times, which other tests distort',

@@ -2,7 +2,7 @@
 const TICK_MS = 20;
 
 const ELECTION_TICKS_MIN = 15;
-/** A leader that is silent for so long may be busy, paused or waiting for its disk. `LeaderHints` notices a crash sooner. */
+/** A leader that is silent for so long may be busy or waiting for its disk. `LeaderHints` notices a crash sooner. */
 const TOLERATED_PAUSE_MS = 1000;
 /** The last heartbeat precedes the pause, and the next one takes time to arrive. */
 const PAUSE_MARGIN_TICKS = 5;
