@@ -75,7 +75,10 @@ const user = (withdraw) => ({
     return { password: 'first' };
   },
   withdraw,
-  works: (tenant, handle, name) => tenant.accepts('POST', `auth/userpass/login/${name}`, handle),
+  // The login of an unknown user takes as long as a hash of the default cost.
+  works: async (tenant, handle, name) =>
+    (await tenant.request('GET', `auth/userpass/users/${name}`)).status !== 404 &&
+    tenant.accepts('POST', `auth/userpass/login/${name}`, handle),
 });
 
 const secretId = (withdraw) => ({

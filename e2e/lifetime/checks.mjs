@@ -18,6 +18,7 @@ export const RIGHT_PRIMARY = 'the sites agree on the right primary';
 const STAYS_WITHDRAWN = 'withdrawn access stays withdrawn';
 const PASSWORDS_WORK = 'served passwords work in PostgreSQL';
 const NOT_PRIMARY = 472;
+const TAMPERING = ['altered', 'inserted', 'reordered', 'repeated'];
 
 const describe = (tenant, entry) =>
   `${idOf(entry)} on site ${tenant.site.name}${entry.isConfirmed ? ', acknowledged under strict' : ''}`;
@@ -108,9 +109,9 @@ async function checkRoles(world) {
   ensure(data.corrupted_merkle_tree === false, 'the secondary has an equal copy', JSON.stringify(data));
 }
 
-/** Restarts a standby of each site. The other nodes keep their memory, and any fault in it. @param {World} world */
-export async function checkSeals(world) {
-  await Promise.all(world.sites.map(async (site) => restartNode(site, (await standbysFirst(site))[0])));
+/** Restarts a standby of each site. The other nodes keep their memory, and any fault in it. */
+export async function checkSeals(sites) {
+  await Promise.all(sites.map(async (site) => restartNode(site, (await standbysFirst(site))[0])));
 }
 
 /** Compares production, and a drill, with their ledgers. @param {World} world */
@@ -118,4 +119,14 @@ export async function checkState(world) {
   await checkRoles(world);
   await Promise.all(world.tenants().map(checkTenant));
   if (world.otherRole === 'drill') await Promise.all(world.tenants(world.other).map(checkTenant));
+}
+
+/** Kills and restores may leave gaps in the audit logs, but no event changes a line. @param {World} world */
+export async function checkAuditLogs(world) {
+  if (!(await world.supports(5))) return;
+  let result = {};
+  do result = (await world.tenant().write('sys/internal/audit/verify', { cursor: result.cursor })).data;
+  while (result.cursor);
+  const alarms = result.problems.filter(({ type }) => TAMPERING.includes(type));
+  ensure(alarms.length === 0, 'untouched audit logs show no tampering', JSON.stringify(alarms));
 }

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { serverCommand } from '../program.mjs';
 import { releaseOf, latestRelease, serverCommandOf } from '../releases/releases.mjs';
 import { incidentResponse, leakToken, logRotation } from './audit-events.mjs';
-import { checkSeals, checkState } from './checks.mjs';
+import { checkAuditLogs, checkSeals, checkState } from './checks.mjs';
 import { cutLink, enableSecondary, reconnect } from './link.mjs';
 import { settled } from './nodes.mjs';
 import { UPGRADE } from './order.mjs';
@@ -59,6 +59,10 @@ async function setUp(world) {
   await snapshot(world, 'primary');
 }
 
+/** Such an event has checked the site's seal itself. */
+const endsWithRestart = (world, site, { event, variant }) =>
+  event === UPGRADE || (['restart', 'seal-migration'].includes(event) && site === world.siteOf(variant));
+
 async function runStep(world, { event, variant, prolongs, seed }, isLast) {
   const random = new SeededRandom(seed);
   const [forWork, forEvent] = [random.fork(), random.fork()];
@@ -69,7 +73,7 @@ async function runStep(world, { event, variant, prolongs, seed }, isLast) {
     await work(world, random, world.other);
     await issueDrillTokens(world, random);
   }
-  await checkSeals(world);
+  await checkSeals(world.sites.filter((site) => !endsWithRestart(world, site, { event, variant })));
   await checkState(world);
   // A disaster would lose writes of the previous release, which does not report them all.
   const staysDisconnected = DISCONNECTING.includes(event) || (prolongs && event !== UPGRADE);
@@ -101,6 +105,7 @@ export async function runLifetime(plan, { release, keepsLogs = true, onStep } = 
       await runStep(world, step, step === plan.steps.at(-1));
       onStep?.(step);
     }
+    await checkAuditLogs(world);
   } catch (error) {
     failure = { error, rule: error.rule ?? error.message.split(':')[0], steps, folder: world.folder };
   }

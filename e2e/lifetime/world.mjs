@@ -77,7 +77,7 @@ export class World {
   }
 
   async storedFormat() {
-    return Number((await this.tenant().read('sys/raw/core/cluster/data-format')).value);
+    return JSON.parse((await this.tenant().read('sys/raw/core/cluster/data-format')).value).format;
   }
 
   /** A request raises the data format only while both sites are there to agree. @param {number} format */
