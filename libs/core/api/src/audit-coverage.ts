@@ -43,7 +43,7 @@ export interface EnrolledSite extends SiteRef {
   readonly isReplaced: boolean;
 }
 
-/** Who served when. */
+/** The record of who served when. */
 export interface AuditCoverage {
   /** The site that serves. */
   readonly site: SiteRef;

@@ -12,7 +12,7 @@ export interface SnapshotFile {
   descriptor: number | undefined;
 }
 
-/** So many files are held open; older ones are opened again by name. */
+/** The newest files are held open; older ones are opened again by name. */
 const OPEN_FILES_MAX = 128;
 /** Allows for coarse file times, and for requests in flight. */
 const MARGIN_MS = 120_000;

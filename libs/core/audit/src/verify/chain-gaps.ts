@@ -7,7 +7,7 @@ import type { Problem } from './problem.ts';
 
 /** All that is known of one chain. */
 export interface KnownChain {
-  /** Who wrote it, for messages. */
+  /** The node that wrote it, for messages. */
   readonly writer: string;
   readonly record: ChainRecord | undefined;
   /** From a node that is still writing it. Later entries are not expected. */

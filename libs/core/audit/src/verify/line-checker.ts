@@ -29,7 +29,7 @@ export interface BadLines extends LineRange {
   readonly code?: string;
 }
 
-/** What was found in some files. Its size depends on the damage, not on the number of entries. */
+/** The findings in some files. Its size depends on the damage, not on the number of entries. */
 export interface Evidence {
   readonly segments: Segment[];
   readonly badLines: BadLines[];
