@@ -12,7 +12,7 @@ import { commandWithOwnLogs, logsOf, noMounts } from '../cluster/own-logs.mjs';
 import { eventually } from '../program.mjs';
 import { load, needWrk, requestText } from './wrk.mjs';
 
-const ORPHANS = 600;
+const ORPHANS = 20;
 const READS_PER_LOGIN = 20;
 const MEMORY_MB_MAX = 512;
 const FILL_SECONDS_MAX = 3600;

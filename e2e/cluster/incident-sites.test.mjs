@@ -1,16 +1,15 @@
 /** Incident response with disaster recovery replication: two one-node sites, each with its own audit log. */
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { eventually, serverCommand } from '../program.mjs';
-import { noMounts } from './own-logs.mjs';
+import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
 import { DR, Site, caughtUp, link, switchOver } from './sites.mjs';
 
 const ADMIN = 'path "*" { capabilities = ["create", "read", "update", "sudo"] }';
-const BIND = 'mount --bind "$1" "$2" && shift 2 && exec "$@"';
 
 describe('incident response on two sites', { skip: noMounts && 'needs Linux and root' }, () => {
   let folder;
@@ -25,14 +24,8 @@ describe('incident response on two sites', { skip: noMounts && 'needs Linux and 
     (await a.must('POST', `${DR}/primary/secondary-token`, { id: 'b' }, { token })).wrap_info.token;
   const statuses = (rows) => rows.map(({ type, status }) => `${type} ${status}`);
 
-  function startSite(name) {
-    mkdirSync(join(folder, name));
-    const bound = ['sh', '-c', BIND, 'sh', join(folder, name), join(folder, 'logs')];
-    return Site.start({
-      settings: `audit_log_folders = ["${join(folder, 'logs')}"]\n`,
-      command: ['unshare', '-m', '--propagation', 'private', ...bound, ...serverCommand()],
-    });
-  }
+  const startSite = () => Site.start({ auditFolder: folder, command: commandWithOwnLogs(serverCommand(), folder) });
+  const logFile = (name) => join(logsOf(a.nodes[0]), name);
 
   /** A token that has read a secret and created an orphan. */
   async function leak() {
@@ -42,21 +35,20 @@ describe('incident response on two sites', { skip: noMounts && 'needs Linux and 
   }
 
   async function rotateLog(name) {
-    renameSync(join(folder, 'a/audit.log'), join(folder, 'a', name));
+    renameSync(logFile('audit.log'), logFile(name));
     a.nodes[0].process.signal('SIGHUP');
     await eventually('a new audit file', async () => {
       await a.must('GET', 'kv/db');
-      return readFileSync(join(folder, 'a/audit.log')).length > 0;
+      return readFileSync(logFile('audit.log')).length > 0;
     });
-    return join(folder, 'a', name);
+    return logFile(name);
   }
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'coffer-incident-'));
-    mkdirSync(join(folder, 'logs'));
-    a = await startSite('a');
-    b = await startSite('b');
-    await a.must('POST', 'sys/audit/file', { type: 'file', options: { file_path: join(folder, 'logs/audit.log') } });
+    a = await startSite();
+    b = await startSite();
+    await a.must('POST', 'sys/audit/file', { type: 'file', options: { file_path: join(folder, 'audit.log') } });
     await a.must('POST', 'sys/policies/acl/admin', { policy: ADMIN });
     await a.cluster.mountKv();
     await a.must('POST', 'kv/db', { password: 'p' });

@@ -8,7 +8,7 @@ const EDGES_MAX = 250_000;
 type Obtained = readonly string[] | string;
 
 /**
- * Who obtained which token or login secret, for all clients. Logs are not read in order of time, so a chain of
+ * The tokens and login secrets that each client obtained. Logs are not read in order of time, so a chain of
  * any length is resolved in memory after one pass.
  */
 export class Lineage {
