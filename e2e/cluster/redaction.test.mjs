@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
+import { isLong } from '../long.mjs';
+import { latestRelease, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, link } from './sites.mjs';
 
 const PATHS = [`${DR}/status`, 'sys/replication/status', 'sys/storage/raft/bootstrap/address'];
@@ -29,6 +31,20 @@ it('lets members find each other after all addresses have changed', async () => 
   for (const node of a.cluster.nodes) await a.cluster.move(node);
   await restartRedacting(a);
   await a.cluster.ready();
+});
+
+it('lets a member of the latest release find an upgraded one', { skip: !isLong && 'long runs only' }, async (t) => {
+  const mixed = await Site.start({ nodes: 2, command: await serverCommandOf(latestRelease) });
+  t.after(() => mixed.stop());
+  await mixed.cluster.upgrade(mixed.nodes[1]);
+  await mixed.kill();
+  for (const node of mixed.nodes) await mixed.cluster.move(node);
+  await restartRedacting(mixed);
+  await mixed.cluster.ready();
+  const versions = await Promise.all(
+    mixed.nodes.map(async (node) => (await mixed.must('GET', 'sys/seal-status', undefined, { node })).version),
+  );
+  assert.notEqual(versions[0], versions[1]);
 });
 
 it('shows addresses only to callers with a valid token', async () => {
