@@ -69,7 +69,9 @@ function repeatRevocations({ primary, other }) {
 export async function settleLostWrites(world) {
   const { lost, replica, wasRestored } = world.loss;
   await unlockAll(world);
-  const withdrawals = lost.filter((entry) => entry.value === WITHDRAWN && world.ledger.get(entry)?.value === VALID);
+  // A batch token is valid even on a site that never saw it issued.
+  const valueNow = (entry) => world.ledger.get(entry)?.value ?? (entry.kind === 'revoke-batch-token' && VALID);
+  const withdrawals = lost.filter((entry) => entry.value === WITHDRAWN && valueNow(entry) === VALID);
   let isComplete = false;
   // Earlier releases have neither the objects nor the command.
   if (lost.length > 0 && world.other.program.format >= 5) {

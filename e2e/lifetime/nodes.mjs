@@ -40,7 +40,9 @@ export async function settled(site) {
     return config.servers.filter(({ voter }) => voter).length === site.cluster.nodes.length;
   });
   const stateOf = (node) => site.must('GET', 'sys/leader', undefined, { node });
-  const { raft_committed_index: index } = await stateOf(await site.leader());
+  const { raft_committed_index: index } = await eventually('the commit index', async () =>
+    stateOf(await site.leader()),
+  );
   for (const node of site.cluster.nodes)
     await eventually(`${node.id} of site ${site.name} catches up`, async () => {
       const state = await stateOf(node);

@@ -34,9 +34,11 @@ export async function switchover(world) {
     (status) => status.ready_to_promote && status.state === 'stream-wals',
   );
   await handOver(world.primary);
-  const { lossless } = await promote(world.other);
-  ensure(lossless !== false, 'lossless tells the truth', 'it is false after a handover');
+  const { lossless, data_loss: loss } = await promote(world.other);
+  ensure(loss !== 'certain', 'lossless is accurate', 'a loss is reported after a handover');
   world.swapRoles();
+  // If the demoted site confirms too slowly, the promotion turns strict off.
+  if (!lossless) await setStrict(world, world.plan.strict);
 }
 
 /** The primary is demoted, and promoted again. @param {World} world @param {string} variant */
@@ -78,11 +80,7 @@ export async function disaster(world, variant, random) {
     world.drillTokens = world.drillTokens.filter(({ drill }) => drill !== replica);
   } else {
     const { lossless } = await promote(world.primary);
-    ensure(
-      !lossless || lost.length === 0,
-      'lossless tells the truth',
-      `it is true without ${lost.map(idOf).join(', ')}`,
-    );
+    ensure(!lossless || lost.length === 0, 'lossless is accurate', `it is true without ${lost.map(idOf).join(', ')}`);
   }
   // Clients cannot wait for the report. The failback checks that it names each password that is reset here.
   await unlockAll(world);

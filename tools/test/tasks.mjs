@@ -58,6 +58,7 @@ const FIRST = [
   'cluster/snapshot',
   'cluster/membership',
   'chaos/rounds',
+  'lifetime/short',
   'cluster/faults',
   'cluster/autopilot-zones',
   'conformance/server',
