@@ -21,7 +21,7 @@ function lostNamed(type: string, { name: id, change }: LostRecord, former?: Name
   };
 }
 
-async function lostEntity(record: LostRecord): Promise<LostObject> {
+async function lostEntity(record: LostRecord): Promise<LostObject | readonly LostObject[]> {
   const [former, current] = await lostVersions<StoredEntity>(record);
   const object = lostNamed('entity', record, former, current);
   if (!current) {
@@ -31,13 +31,15 @@ async function lostEntity(record: LostRecord): Promise<LostObject> {
     return former?.policies.length ? object : { ...object, impact: 'data' };
   }
   if (!former?.disabled || current.disabled) return object;
-  return {
+  const disabled: LostObject = {
     ...object,
     change: 'disabled',
     remedy: 'Disable it again. Check its policies and aliases before you enable it.',
     repeat: { method: 'POST', path: `entity/id/${record.name}`, body: { disabled: true } },
     resolvedBy: { member: 'disabled' },
   };
+  // Disabling it again does not remove the policies.
+  return object.details?.removed_policies ? [disabled, object] : disabled;
 }
 
 async function lostMember({ name, change, former, current }: LostRecord): Promise<LostObject> {

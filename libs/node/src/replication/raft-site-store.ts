@@ -1,7 +1,7 @@
 import { DERIVATION_KEY, RESTORED_KEY } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-api';
-import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY } from '@coffer/replication';
+import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY, enabledSite } from '@coffer/replication';
 import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, StagedCopy } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
@@ -99,7 +99,8 @@ export class RaftSiteStore implements SiteStore {
       const report = await this.#host.keys.withKeyring(keys, (keyring) =>
         buildReport(this.#deps, { contents: download.contents(signal), keyring }, fork, saved),
       );
-      return encodeReport(report, Math.floor(this.#deps.entryBytesMax / 2));
+      const certificate = enabledSite(this.records())?.identity.certificate;
+      return encodeReport({ ...report, certificate }, Math.floor(this.#deps.entryBytesMax / 2));
     };
     return { install, reportLostWrites, discard: () => download.remove() };
   }

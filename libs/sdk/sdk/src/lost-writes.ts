@@ -55,6 +55,8 @@ export interface LostObject {
   readonly contents?: readonly string[];
   /** The JSON record's member that is set, or has this item, once the write is repeated. A deletion needs none. */
   readonly resolvedBy?: { readonly member: string; readonly item?: unknown };
+  /** Of a revoked token: its salted ID, which the orphans that it created refer to. It is not shown. */
+  readonly saltedTokenId?: string;
   /** From this wall-clock time on, the loss does not matter. */
   readonly expiresMs?: number;
 }
@@ -68,6 +70,8 @@ export type LostRecordDescribers = Readonly<Record<string, LostRecordDescriber |
 /** See `EngineType.lostWrites`. */
 export interface LostWritesDeclaration {
   readonly records: LostRecordDescribers;
+  /** Storage prefixes whose records an upgrade of the mount moves to another prefix, under the same names. */
+  readonly moves?: Readonly<Record<string, string>>;
   /** Members of a lease's internal data that identify the credential in its system, and are no secret. */
   readonly leaseDetails?: readonly string[];
 }

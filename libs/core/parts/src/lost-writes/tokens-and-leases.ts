@@ -30,7 +30,14 @@ async function revokedToken(
   checks: RevocationChecks,
 ): Promise<LostObject> {
   const details = tokenDetails(await current.getParsed(tokenKey(saltedId), parseToken));
-  const object = { type: 'token', name: accessor, change: 'revoked', impact: 'access', details } as const;
+  const object = {
+    type: 'token',
+    name: accessor,
+    change: 'revoked',
+    impact: 'access',
+    details,
+    saltedTokenId: saltedId,
+  } as const;
   if (await checks.tokenMayHaveExpired(saltedId)) return { ...object, remedy: MAY_HAVE_EXPIRED };
   if (await checks.hasSurvivors(saltedId)) return { ...object, remedy: HAS_SURVIVORS };
   const repeat = { method: 'POST', path: 'revoke-accessor', body: { accessor } } as const;

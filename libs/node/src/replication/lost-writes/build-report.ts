@@ -13,6 +13,7 @@ import { ComparedStates } from './compared-states.ts';
 import { findDifferences } from './differences.ts';
 import type { Differences } from './differences.ts';
 import { inTurns } from './in-turns.ts';
+import { movedRecordCheck } from './moved-records.ts';
 import { OBJECTS_MAX, ObjectList } from './object-list.ts';
 import { PresentState, isHandled } from './present-state.ts';
 import { RecordDescriber, unknownRecord } from './record-describer.ts';
@@ -96,24 +97,32 @@ async function compare(
   const { raft, barrier, random } = deps;
   const { sharedTerm } = keyring;
   const found: { set?: Uint8Array } = {};
+  const former = await PresentState.of(deps);
+  const isMoved = await movedRecordCheck(raft, former, fork);
   const own = await raft.snapshot();
   const differences = await findDifferences(
-    { former: own.pages(), current: pagesOf(contents, found) },
+    { former: own.pages(), current: pagesOf(contents, found), isMoved },
     fork,
     sharedTerm,
   ).finally(() => own.close());
-  const former = await PresentState.of(deps);
-  const describer = new RecordDescriber(
-    deps,
-    former,
-    new ComparedStates(barrier, differences.byKey, keyring.decrypt),
-    fork,
-  );
+  const describer = new RecordDescriber(former, new ComparedStates(barrier, differences.byKey, keyring.decrypt), fork);
   await describer.load();
+  const set = parseSet(found.set && (await keyring.decrypt(SET_KEY, found.set)));
+  const timeline = set?.history.find(({ start }) => start >= (fork.wal ?? 0)) ?? set?.history.at(-1);
+  const promotedMs = timeline?.promotedMs ?? 0;
   const list = new ObjectList();
   const add = async (object: LostObject, key: string, current: Uint8Array | undefined): Promise<void> => {
     const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex');
-    list.add({ ...object, ...saved, ...(await describer.locate(key)), id, key, digest: digestOf(current), sharedTerm });
+    list.add({
+      ...object,
+      ...saved,
+      ...(await describer.locate(key)),
+      id,
+      key,
+      digest: digestOf(current),
+      sharedTerm,
+      promotedMs,
+    });
   };
   const reasons = new Set([
     ...gapsOf(fork, differences),
@@ -128,7 +137,6 @@ async function compare(
     for (const object of objects)
       await add(withSafeRequest(object, difference, fork.written.has(key)), key, difference.current);
   }
-  const set = parseSet(found.set && (await keyring.decrypt(SET_KEY, found.set)));
   for (const object of revokedSites(parseSet(await barrier.get(SET_KEY)), set)) await add(object, SET_KEY, found.set);
   const { created, ended } = await listLeases(fork, differences);
   if (list.omitted > 0) reasons.add(`the ${String(list.omitted)} least urgent objects are left out`);

@@ -57,10 +57,11 @@ async function* unequalRecords(former: Pages, current: Pages): AsyncGenerator<Pa
  * Compares the ciphertext of two states, and leaves out what only the new primary wrote. A promotion rotates the
  * encryption key, so the term of a record tells whether the new primary wrote it, also without a log.
  *
+ * @param states see `movedRecordCheck` for `isMoved`
  * @param sharedTerm of the newest encryption key that both sites have
  */
 export async function findDifferences(
-  states: { readonly former: Pages; readonly current: Pages },
+  states: { readonly former: Pages; readonly current: Pages; readonly isMoved?: (key: string) => boolean },
   fork: Fork,
   sharedTerm: number,
   bytesMax = BYTES_MAX,
@@ -71,7 +72,7 @@ export async function findDifferences(
     const isUnderSharedKey = current !== undefined && termOf(current) <= sharedTerm;
     const isFromBeforeFork = fork.isPromotion && isUnderSharedKey;
     const isPossible = !fork.isLogComplete && (former !== undefined || isUnderSharedKey);
-    if (!fork.written.has(key) && !isFromBeforeFork && !isPossible) continue;
+    if (!fork.written.has(key) && !isFromBeforeFork && !isPossible && !states.isMoved?.(key)) continue;
     bytes += ENTRY_BYTES + key.length + (current?.length ?? 0);
     if (bytes > bytesMax) return { byKey, isTruncated: true };
     // The copy lets go of the record's page.

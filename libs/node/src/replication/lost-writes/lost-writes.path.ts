@@ -1,7 +1,7 @@
 import { keyPages } from '@coffer/core-api';
 import { operationTokenField } from '@coffer/core-system';
 import { LOST_WRITES_KEY, enabledSite } from '@coffer/replication';
-import type { Site } from '@coffer/replication';
+import type { Site, SiteRecord } from '@coffer/replication';
 import { RequestError, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { NodeReplication } from '../node-replication.ts';
@@ -13,7 +13,25 @@ import { REPORT_PREFIX, dismissalKey, readReport } from './stored-report.ts';
 import type { Report, StoredObject } from './stored-report.ts';
 
 const DELETES_PER_BATCH = 256;
-const OUTDATED = 'this cluster has diverged again: its newest writes are reported once it follows the primary';
+
+/** The report of one failback must not pass for that of a later disaster. */
+function* whyOutdated(replication: NodeReplication, { certificate }: Report): Generator<string> {
+  const site = enabledSite(replication.records);
+  if (!site || (certificate !== undefined && certificate !== site.identity.certificate))
+    yield 'this cluster has left its replication set or was linked again since: what it lost then is not listed';
+  if (!site) return;
+  if (hasDiverged(replication, site) || site.resync !== undefined || site.conflicts?.length)
+    yield 'this cluster has diverged again: its newest writes are reported once it follows the primary';
+  else if (isDisconnected(replication, site))
+    yield 'this cluster is disconnected from the other sites, so a later failover would not show';
+}
+
+/** Only a site that has accepted writes can have lost more of them. */
+function isDisconnected({ leader }: NodeReplication, site: SiteRecord): boolean {
+  const { mode, formerPrimary, followers, pausedUntilMs } = site;
+  if (mode === 'secondary') return formerPrimary !== undefined;
+  return pausedUntilMs !== undefined || (followers.length > 0 && !leader?.shipper.acknowledgements.mayCome);
+}
 
 async function reportOf({ records, deps }: NodeReplication): Promise<Report> {
   const report = records.site && (await readReport(deps.barrier));
@@ -32,9 +50,7 @@ async function showReport(replication: NodeReplication): Promise<Response> {
   const state = await PresentState.of(replication.deps);
   const objects = await Array.fromAsync(inTurns(report.objects), (object) => state.show(object));
   const unhandled = objects.filter(({ status }) => !isHandled(status));
-  const site = enabledSite(replication.records);
-  const isOutdated = site && (hasDiverged(replication, site) || site.resync !== undefined);
-  const reasons = [...(isOutdated ? [OUTDATED] : []), ...report.incompleteReasons];
+  const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons];
   const incomplete =
     'this report is incomplete: secrets, keys, leases and revocations may have been lost that it does not list. ' +
     `The former state is in the snapshot at snapshot_path, on the node "${report.nodeId}"`;

@@ -2,9 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { termOf } from '@coffer/barrier';
 import { keyPages, parseFrozen, prefixOf } from '@coffer/core-api';
 import type { MountEntry } from '@coffer/core-api';
-import { policyDeletionCheck } from '@coffer/core-parts';
+import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
+import { DerivedTokens, policyDeletionCheck } from '@coffer/core-parts';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { EngineType, NamespaceRef } from '@coffer/sdk';
 import type { NodeServices } from '../../services.ts';
 import { mountOfKey } from '../describe-key.ts';
 import type { ReplicationDeps } from '../replication-deps.ts';
@@ -13,6 +14,10 @@ import { digestOf, dismissalKey } from './stored-report.ts';
 import type { StoredObject } from './stored-report.ts';
 
 const KEYS_PER_PAGE = 1000;
+const ACCESSORS_MAX = 100;
+const HAS_DERIVED_TOKENS =
+  'It is withdrawn again, but tokens that were obtained with it after the failover are still valid. Revoke each of ' +
+  'token_accessors, or respond to it as an incident.';
 
 /** `changed`: the new primary has written the object itself, so only an operator can tell what is left to do. */
 export type Status = 'open' | 'changed' | 'resolved' | 'dismissed';
@@ -29,6 +34,7 @@ export class PresentState {
   /** Of all namespaces, by uuid. */
   readonly mounts: ReadonlyMap<string, MountEntry>;
   readonly #deps: ReplicationDeps;
+  readonly #derivedTokens: DerivedTokens;
   readonly #whyDeletionMayGrant: (key: string) => Promise<string | undefined>;
 
   /** @throws RequestError `sealed` */
@@ -51,16 +57,64 @@ export class PresentState {
     this.#deps = deps;
     this.services = services;
     this.mounts = mounts;
+    this.#derivedTokens = new DerivedTokens(deps.barrier, namespaces);
     this.#whyDeletionMayGrant = policyDeletionCheck(deps.barrier, namespaces);
   }
 
+  /** Every namespace has these mounts at the same paths. */
+  builtInType(entry: MountEntry): EngineType | undefined {
+    const live = this.services.router.mount(ROOT_NAMESPACE, prefixOf(entry));
+    return live?.partOfCore ? live.type : undefined;
+  }
+
+  async typeOf(entry: MountEntry | undefined): Promise<EngineType | undefined> {
+    if (!entry || entry.external) return undefined;
+    const type = this.builtInType(entry) ?? (await this.#deps.plugins.engine(entry.table, entry.type));
+    return type?.forOptions?.(entry.options) ?? type;
+  }
+
+  #mountOf(key: string): MountEntry | undefined {
+    return this.mounts.get(mountOfKey(key)?.uuid ?? '');
+  }
+
+  /** The storage key that a record has after an upgrade of its mount, if that is another one. */
+  async upgradedKey(key: string): Promise<string | undefined> {
+    const entry = this.#mountOf(key);
+    if (!entry) return undefined;
+    const root = storagePrefixOf(entry);
+    for (const [from, to] of Object.entries((await this.typeOf(entry))?.lostWrites?.moves ?? {}))
+      if (key.startsWith(root + from)) return root + to + key.slice(root.length + from.length);
+    return undefined;
+  }
+
+  /** Whether the object of a record that is gone still exists under another key. */
+  async #hasMoved(key: string): Promise<boolean> {
+    const mount = mountOfRecord(key);
+    if (mount) return this.mounts.has(mount.uuid);
+    const upgraded = await this.upgradedKey(key);
+    return upgraded !== undefined && (await this.#deps.raft.get(upgraded)) !== undefined;
+  }
+
   async statusOf(object: StoredObject): Promise<Status> {
+    return (await this.#assess(object)).status;
+  }
+
+  /** A withdrawal is not resolved while tokens are valid that it would have prevented. */
+  async #assess(object: StoredObject): Promise<{ readonly status: Status; readonly accessors: readonly string[] }> {
+    const status = await this.#recordStatus(object);
+    if (status !== 'resolved') return { status, accessors: [] };
+    const accessors = await this.#derivedTokens.of(object, this.#mountOf(object.key), object.promotedMs);
+    return { status: accessors.length > 0 ? 'changed' : status, accessors };
+  }
+
+  async #recordStatus(object: StoredObject): Promise<Status> {
     const { raft, clock } = this.#deps;
     const { id, key, digest, sharedTerm, impact, change, expiresMs = Infinity } = object;
     if (await raft.get(dismissalKey(id))) return 'dismissed';
     if (expiresMs <= clock.nowMs()) return 'resolved';
     const ciphertext = await raft.get(key);
     if (!ciphertext) {
+      if (await this.#hasMoved(key)) return 'changed';
       if (digest === '') return 'open';
       // A disabled object can come back enabled once its record is gone.
       return impact === 'access' && !object.resolvedBy ? 'resolved' : 'changed';
@@ -91,7 +145,7 @@ export class PresentState {
 
   async show(object: StoredObject): Promise<ShownObject> {
     const { id, key, impact, type, name, change, details = {}, remedy } = object;
-    const status = await this.statusOf(object);
+    const { status, accessors } = await this.#assess(object);
     const uuid = mountOfKey(key)?.uuid;
     // The mount may have moved, and another one may be at its former path.
     const entry = uuid === undefined ? undefined : this.mounts.get(uuid);
@@ -109,6 +163,10 @@ export class PresentState {
       change,
       details,
       remedy: caution ? `${caution} ${remedy}` : remedy,
+      ...(accessors.length > 0 && {
+        details: { ...details, token_count: accessors.length, token_accessors: accessors.slice(0, ACCESSORS_MAX) },
+        remedy: HAS_DERIVED_TOKENS,
+      }),
       request: repeat && !caution ? { ...repeat, path: mount + repeat.path } : null,
       storage_key: key,
       snapshot_path: object.snapshotPath,

@@ -4,10 +4,8 @@ import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
 import { lostNamespaceRecords, namespacePathIn } from '@coffer/core-namespaces';
 import { lostCoreRecords } from '@coffer/core-parts';
 import type { Fork } from '@coffer/replication';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { EngineType, LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import { mountOfKey } from '../describe-key.ts';
-import type { ReplicationDeps } from '../replication-deps.ts';
 import type { ComparedStates } from './compared-states.ts';
 import type { Difference } from './differences.ts';
 import { inTurns } from './in-turns.ts';
@@ -31,7 +29,6 @@ export const unknownRecord = (key: string, difference: Difference): LostObject =
 
 /** Turns storage records into the objects that users know, by asking the engine or part of the core that owns each. */
 export class RecordDescriber {
-  readonly #plugins: ReplicationDeps['plugins'];
   readonly #former: PresentState;
   readonly #written: Fork['written'];
   readonly #states: ComparedStates;
@@ -40,8 +37,7 @@ export class RecordDescriber {
   readonly #byAccessor = new Map<string, MountEntry>();
   readonly #core: LostRecordDescribers;
 
-  constructor({ plugins }: ReplicationDeps, former: PresentState, states: ComparedStates, fork: Fork) {
-    this.#plugins = plugins;
+  constructor(former: PresentState, states: ComparedStates, fork: Fork) {
     this.#former = former;
     this.#written = fork.written;
     this.#states = states;
@@ -54,9 +50,9 @@ export class RecordDescriber {
       loggedKeys: () => inTurns(fork.written.keys()),
       isFromBeforeFork: (key) => states.differences.get(key)?.isFromBeforeFork ?? true,
       formerMounts: former.mounts,
-      isBuiltIn: (entry) => this.#builtInType(entry) !== undefined,
+      isBuiltIn: (entry) => former.builtInType(entry) !== undefined,
       leaseDetails: async (accessor) =>
-        (await this.#typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
+        (await this.#former.typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
     });
     this.#core = { ...core, ...lostNamespaceRecords };
   }
@@ -87,7 +83,7 @@ export class RecordDescriber {
   async describe(key: string, difference: Difference): Promise<readonly LostObject[]> {
     const place = mountOfKey(key);
     const entry = place && this.#mounts.get(place.uuid);
-    const describers = place ? ((await this.#typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
+    const describers = place ? ((await this.#former.typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
     const within = place?.within ?? withinNamespace(key);
     const [prefix, describe] = Object.entries(describers)
       .filter(([each]) => within.startsWith(each))
@@ -105,17 +101,5 @@ export class RecordDescriber {
     return [described ?? []]
       .flat()
       .map((object) => ({ ...object, contents: (object.contents ?? []).map((below) => root + below) }));
-  }
-
-  /** Every namespace has these mounts at the same paths. */
-  #builtInType(entry: MountEntry): EngineType | undefined {
-    const live = this.#former.services.router.mount(ROOT_NAMESPACE, prefixOf(entry));
-    return live?.partOfCore ? live.type : undefined;
-  }
-
-  async #typeOf(entry: MountEntry | undefined): Promise<EngineType | undefined> {
-    if (!entry || entry.external) return undefined;
-    const type = this.#builtInType(entry) ?? (await this.#plugins.engine(entry.table, entry.type));
-    return type?.forOptions?.(entry.options) ?? type;
   }
 }

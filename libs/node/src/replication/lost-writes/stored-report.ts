@@ -28,9 +28,13 @@ export interface StoredObject extends LostObject, Pick<LostWrites, 'snapshotPath
   readonly digest: string;
   /** Records with a higher term were written by the new primary. */
   readonly sharedTerm: number;
+  /** When the new primary took over, by its own clock. */
+  readonly promotedMs: number;
 }
 
 export interface Report extends Omit<LostWrites, 'isComplete' | 'pages'> {
+  /** This site's certificate at the time. It gets another one whenever it is linked. */
+  readonly certificate?: string | undefined;
   readonly incompleteReasons: readonly string[];
   readonly objects: readonly StoredObject[];
 }
