@@ -113,3 +113,24 @@ it("finds an accessor from a parent namespace, for a caller whose policy names t
   }
   expect(await isValid(token)).toBe(false);
 });
+
+describe('the batch token routes', () => {
+  const rule = (path: string, list = '"update", "sudo"') => `path "${path}" { capabilities = [${list}] }`;
+  const denied = ['revoke', 'revoke-accessor'].map((name) => rule(`auth/token/${name}`, '"deny"'));
+
+  it.each([
+    ['auth/token/revoke-batch', 403, [rule('auth/token/*'), ...denied]],
+    ['auth/token/revoke-batch', 204, [rule('auth/token/revoke-batch')]],
+    [`${KEY}/retire`, 403, [rule('sys/rotate/*')]],
+    [`${KEY}/retire`, 200, [rule('sys/rotate/*'), rule('sys/leases/revoke-prefix/auth/*')]],
+  ])('do not widen an older policy: %s gives %d', async (path, status, rules) => {
+    await made('', 'sys/policies/acl/older', { policy: rules.join('\n') });
+    const { client_token: token } = await made('', 'auth/token/create', { policies: ['older'] });
+    expect(await write('', String(token), path, { issued_after: 1 })).toBe(status);
+  });
+
+  it('warn of an unknown entity', async () => {
+    const { text } = await ask('', rootToken, 'update', 'auth/token/revoke-batch', { entity_id: 'ann' });
+    expect(text).toContain('no entity has this ID');
+  });
+});

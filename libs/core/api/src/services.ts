@@ -72,6 +72,8 @@ export interface Identity {
    * that another one cannot change what the token may do.
    */
   entityOf(token: TokenIdentity): MaybePromise<EntityView | undefined>;
+  /** In milliseconds since 1970. Undefined if it is unknown, deleted or merged into another. */
+  entityCreatedMs(entityId: string): MaybePromise<number | undefined>;
   /** Whether tokens of the entity are good for nothing: it is disabled, or gone. */
   isBarred(entityId: string): MaybePromise<boolean>;
   /**

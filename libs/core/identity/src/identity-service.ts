@@ -295,6 +295,11 @@ export class IdentityService implements Identity {
     return entityId === '' ? undefined : entityOfToken(this.#deps.backend, entityId);
   }
 
+  async entityCreatedMs(entityId: string): Promise<number | undefined> {
+    const entity = await this.#entity(entityId);
+    return entity?.id === entityId ? entity.createdMs : undefined;
+  }
+
   async isBarred(entityId: string): Promise<boolean> {
     const entity = await this.#entity(entityId);
     return entity === undefined || entity.disabled;

@@ -45,6 +45,8 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     },
     sudo: true,
     rootNamespaceOnly: true,
+    // A policy for `sys/rotate/*` was not written to allow the revocation of tokens.
+    actsAs: () => [['update', 'leases/revoke-prefix/auth/']],
     update: {
       summary: 'Retire older batch token keys',
       handler: async (tokens: TokenService, _fields, context): Promise<Response> => {

@@ -1,5 +1,5 @@
 import { coreContext, namespaceIdOf } from '@coffer/core-api';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { TokenService } from '../token-service.ts';
 import type { RunTask } from '../token-tasks.ts';
@@ -51,8 +51,15 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     effect: 'revocation',
     update: {
       summary: 'Revoke batch tokens',
-      handler: async (_: null, sent, context): Promise<Response> => ({
-        afterCommit: await (sent.id === '' ? revokeByTime : revokeById)(deps.tokens(), sent, context),
-      }),
+      handler: async (_: null, sent, context): Promise<Response> => {
+        // A policy that excepts the other revocations from `auth/token/*` could not name this path.
+        if (['revoke', 'revoke-accessor'].every((path) => context.caller?.isRestricted?.(path, 'update')))
+          throw new RequestError('permission-denied');
+        const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps.tokens(), sent, context);
+        if (sent.entity_id === '' || (await deps.identity().entityCreatedMs(sent.entity_id)) !== undefined)
+          return { afterCommit };
+        const warnings = ['entity_id: no entity has this ID: unless it was deleted or merged, no token was revoked'];
+        return { afterCommit: () => afterCommit().then(() => ({ warnings })) };
+      },
     },
   });
