@@ -1,3 +1,4 @@
+import { unescape } from 'node:querystring';
 import { loopShare } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
 import { isRawJson } from '@coffer/sdk';
@@ -7,6 +8,17 @@ const SEPARATORS = /[\s:@/=;,&"']+/;
 /** Shorter parts of a text are too common to identify a value. */
 const PART_LENGTH_MIN = 6;
 const DIGEST_LENGTH = 24;
+const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s@]{1,256})@/g;
+/** As in a connection string, an environment file, JSON or YAML. */
+const ASSIGNED_SECRET = /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? *[=:] *(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/gi;
+
+/** The credentials within a text: they stay leaked when the text around them changes. */
+function credentialsIn(text: string): readonly string[] {
+  return [
+    ...text.matchAll(URL_PASSWORD).map(([, password = '']) => unescape(password)),
+    ...text.matchAll(ASSIGNED_SECRET).map(([, double, single, bare = '']) => double ?? single ?? bare),
+  ].filter(({ length }) => length >= PART_LENGTH_MIN);
+}
 
 /** The texts and numbers of a secret, at any depth. Any of them may be the credential. */
 function valuesOf(data: unknown): readonly string[] {
@@ -19,7 +31,7 @@ function valuesOf(data: unknown): readonly string[] {
     else if (isRawJson(next)) values.push(next.rawJSON);
     else for (const inner of Object.values(next)) waiting.push(inner);
   }
-  const found = values.filter((value) => value !== '');
+  const found = values.filter((value) => value !== '').flatMap((value) => [value, ...credentialsIn(value)]);
   // Without values, the keys are the secret.
   return found.length > 0 || !data ? found : [JSON.stringify(data)];
 }
