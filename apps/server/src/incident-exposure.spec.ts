@@ -1,8 +1,12 @@
+import { X509Certificate, randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { Pipeline } from '@coffer/core-pipeline';
+import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
+import { systemClock } from '@coffer/kernel';
+import type { Envelope } from './access/test-server.fixture.ts';
 import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
 
 // What a leaked token created, changed or took is either handled or listed.
@@ -161,6 +165,116 @@ describe('a certificate', () => {
     const report = await respond(leaked);
     expect([lines(report.still_exposed), report.contained]).toEqual([['pki/issue/unstored needs-review'], false]);
     expect(await areRevoked()).toEqual([true, true, false]);
+  });
+});
+
+describe('containment', () => {
+  /** As through a TLS listener. */
+  async function certLogin(name: string, pem = ''): Promise<string> {
+    const clientCertificates = [new X509Certificate(pem).raw.toString('base64')];
+    const { body } = await server.application.get(Pipeline).handle({
+      ...{ id: randomUUID(), namespace: ROOT_NAMESPACE, path: 'auth/cert/login', data: { name }, headers: {} },
+      operation: 'update',
+      token: undefined,
+      connection: { remoteAddress: '127.0.0.1', remotePort: 1, clientCertificates },
+      deadlineMs: systemClock.monotonicMs() + 60_000,
+      ...{ signal: NEVER_ABORTED, noForwarding: false, allowStale: false },
+    });
+    return (JSON.parse(body as string) as Envelope).auth.client_token;
+  }
+
+  it('follows logins with a certificate, and names the auth method that may still accept it', async () => {
+    await server.write('sys/auth/cert', { type: 'cert' });
+    const { certificate } = (await server.must({ path: 'pki/cert/ca' })).data;
+    const issue = async (token: string) =>
+      (await server.write('pki/issue/web', { common_name: 'app' }, token)).data.certificate;
+    const leaked = await admin();
+    const [own, innocent] = [await issue(leaked), await issue(ROOT_TOKEN)];
+    const logins: string[] = [];
+    for (const type of ['service', 'batch']) {
+      await server.write(`auth/cert/certs/${type}`, { certificate, token_type: type, token_policies: 'admin' });
+      logins.push(await certLogin(type, own), await certLogin(type, innocent));
+    }
+    await server.must({ path: 'kv/data/db', token: logins[2] ?? '' });
+    const { still_exposed: exposed } = await respond(leaked);
+    const valid = await Promise.all(logins.map(isValid));
+    await server.must({ method: 'DELETE', path: 'sys/auth/cert' });
+    expect(valid).toEqual([false, true, false, true]);
+    expect(lines(exposed)).toEqual(['pki/issue/web needs-review', 'kv/db exposed']);
+    expect(JSON.stringify(exposed)).toContain('auth/cert/');
+  });
+
+  it('is not claimed for what a signed CA may have issued', async () => {
+    const ca = { common_name: 'sub', key_type: 'ec', ttl: '1h' };
+    const { csr } = (await server.write('a/pki/intermediate/generate/internal', ca)).data;
+    const leaked = await admin();
+    await server.write('pki/root/sign-intermediate', { ...ca, csr }, leaked);
+    const { credentials, contained } = await respond(leaked);
+    expect([statuses(credentials), contained]).toEqual([['revoked'], false]);
+  });
+
+  it('includes the batch token of a login that padded its secret ID', async () => {
+    const leaked = await admin();
+    const login = await logIn('batch', ` ${await secretId('batch', leaked)}\n`);
+    expect([(await respond(leaked)).contained, await isValid(login)]).toEqual([true, false]);
+  });
+
+  it('spares the batch tokens that other clients got just before', async () => {
+    await server.write('auth/token/roles/batch', { token_type: 'default-batch', renewable: false });
+    const tokensOf = async (token: string) => [
+      await logIn('batch', await secretId('batch', token)),
+      await create('auth/token/create/batch', { policies: ['admin'] }, token),
+    ];
+    const leaked = await admin();
+    const tokens = [...(await tokensOf(ROOT_TOKEN)), ...(await tokensOf(leaked))];
+    expect(await respond(leaked)).toMatchObject({ contained: true, warnings: [] });
+    expect(await Promise.all(tokens.map(isValid))).toEqual([true, true, false, false]);
+  });
+
+  it('is not claimed for an entity that is unknown, out of scope or older than the device', async () => {
+    const entity = async (name: string) => (await server.write('identity/entity', { name })).data.id;
+    const older = await entity('older');
+    await server.write('sys/audit/late', { type: 'file', options: { file_path: join(folder, 'late.log') } });
+    const newer = await entity('newer');
+    const results: unknown[] = [];
+    for (const [at = '', entity_id] of [
+      ['', 'newer'],
+      ['a/', newer],
+      ['', older],
+      ['', newer],
+    ])
+      results.push((await server.write(`${at}sys/incidents/respond`, { entity_id, device: 'late' })).data.contained);
+    await server.must({ method: 'DELETE', path: 'sys/audit/late' });
+    expect(results).toEqual([false, false, false, true]);
+  });
+
+  it('is not claimed to a tenant for reads in a namespace that was deleted', async () => {
+    await server.write('a/sys/namespaces/gone');
+    await server.write('a/gone/sys/mounts/kv', { type: 'kv' });
+    await server.write('a/gone/kv/db', { password: 'p' });
+    const token = await admin('a/');
+    await server.must({ path: 'a/gone/kv/db', token });
+    const path = 'a/sys/namespaces/gone';
+    await server.must({ method: 'DELETE', path });
+    await until('the deletion ends', async () => (await server.call({ path })).status === 404);
+    expect((await server.write('a/sys/incidents/respond', { token })).data).toMatchObject({
+      complete: false,
+      warnings: [expect.stringContaining('deleted')],
+    });
+  });
+
+  it.each([
+    ['host', 'postgres://app:leaked-1@old/db', 'postgres://app:leaked-1@new/db'],
+    ['split', 'postgres://app:leaked%2F1@old/db', 'leaked/1'],
+    ['env', 'PORT=1\nDB_PASSWORD=leaked-1', 'PORT=2\nDB_PASSWORD=leaked-1'],
+    ['json', '{"api_key": "leaked 1", "n": 1}', '{"api_key": "leaked 1", "n": 2}'],
+    ['base64', 'leaked/1==', 'Server=db;Password=leaked/1==;'],
+  ])('needs a new password, not a change of the text around it: %s', async (name, before, after) => {
+    const token = await leak(`kv/data/${name}`, { text: before });
+    await server.write(`kv/data/${name}`, { data: { text: after } });
+    expect(statuses((await respond(token)).secrets)).toEqual(['exposed']);
+    await server.write(`kv/data/${name}`, { data: { text: before.replace('leaked', 'changed') } });
+    expect(await isExposed(`kv/${name}`)).toBe(false);
   });
 });
 

@@ -177,7 +177,7 @@ describe('the report', () => {
     const whole = await run(REPORT, { entity_id: id });
     expect(whole.complete).toBe(true);
     const start = new Date(Date.parse(whole.generated_time) + 1).toISOString();
-    expectGap(await run(REPORT, { entity_id: id, start_time: start }), 'whether the entity was created before');
+    expectGap(await run(REPORT, { entity_id: id, start_time: start }), 'the entity was created before');
   });
 
   it.each(['json', 'csv'])('redacts tokens and accessors within paths, in %s', async (format) => {

@@ -1,5 +1,6 @@
 import { clientIdOf } from '@coffer/core-api';
 import type { AuditEvent, Decision, TokenEntry } from '@coffer/core-api';
+import { isoTime } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';
 import { inertMembers, member } from './audit-line.ts';
 import { NONE_SHOWN } from './shown-data.ts';
@@ -71,6 +72,8 @@ export class CallerTexts {
    */
   given(auth: TokenAuth, isCallers: boolean, data: ShownData, entityCreated?: boolean): string {
     const { metadata, identityPolicies } = auth;
+    // A batch token has no accessor: incident response revokes it by its exact issue time.
+    const timeText = auth.tokenType === 'batch' ? isoTime : issueTime;
     const members = inertMembers({
       client_token: auth.clientToken ? data.text(auth.clientToken) : undefined,
       accessor: this.accessor(auth.accessor, data),
@@ -85,7 +88,7 @@ export class CallerTexts {
       entity_id: auth.entityId || undefined,
       token_type: auth.tokenType,
       token_ttl: auth.ttlSeconds || undefined,
-      token_issue_time: auth.issuedMs === undefined ? undefined : issueTime(auth.issuedMs),
+      token_issue_time: auth.issuedMs === undefined ? undefined : timeText(auth.issuedMs),
     });
     const sent = metadata && !isCallers ? data.fields(metadata, NONE_SHOWN) : undefined;
     return `{${members.slice(1)}${member('metadata', sent)}}`;

@@ -23,5 +23,6 @@ export function authOf(
     tokenType: entry.type,
     orphan: entry.parent === '',
     numUses: Math.max(entry.numUses, 0),
+    ...(entry.type === 'batch' && { issuedMs: entry.createdMs }),
   };
 }

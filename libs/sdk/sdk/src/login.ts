@@ -66,7 +66,7 @@ export interface TokenAuth {
   readonly entityCreated?: true;
   /** The role of its login keeps the policy `default` from it. */
   readonly noDefaultPolicy?: true;
-  /** When a token that is renewed was made, in milliseconds since 1970. */
+  /** When a renewed token or a batch token was issued, in milliseconds since 1970. */
   readonly issuedMs?: number;
 }
 

@@ -20,7 +20,7 @@ import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'plugins'> &
-  Pick<KnownParts, 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
+  Pick<KnownParts, 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
 
 /** What a client asks about. Times in milliseconds since 1970. */
 export interface IncidentQuery {

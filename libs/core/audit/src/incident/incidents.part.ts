@@ -5,7 +5,7 @@ import { incidentPaths } from './incidents.path.ts';
 /** Incident response: what a leaked token did, and its revocation. */
 export const incidents = definePart({
   name: 'incidents',
-  needs: ['audit', 'leases', 'mounts', 'namespaces', 'router', 'tokens'],
+  needs: ['audit', 'identity', 'leases', 'mounts', 'namespaces', 'router', 'tokens'],
   create: ({ log, ...deps }) => new IncidentService({ ...deps, log: log.named('incidents') }),
   start: (service) => service.start(),
   paths: incidentPaths,

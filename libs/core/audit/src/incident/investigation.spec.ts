@@ -65,6 +65,7 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
       tokens: { all: none, descendants: none, formerCreators: none },
       mounts: {
         fields: { idFields: [], loginFields: [] },
+        certificateLogins: [],
         routeOf: () => Promise.resolve(undefined),
         serves: () => false,
         keepsSecrets: () => Promise.resolve(false),

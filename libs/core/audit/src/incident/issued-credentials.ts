@@ -46,7 +46,11 @@ export class IssuedCredentials {
         if (!this.#found.has(issuance)) fresh.set(issuance, family.hmacOf(logged));
       }
       const ids = await this.#storedIds(kind, route, new Set(fresh.values()));
-      for (const [issuance, hmac] of fresh) this.#found.set(issuance, { kind, route, issuance, id: ids.get(hmac) });
+      for (const [issuance, hmac] of fresh) {
+        const id = ids.get(hmac);
+        this.#found.set(issuance, { kind, route, issuance, id });
+        if (id !== undefined && kind.serialNumber) family.addCertificate(kind.serialNumber(id), issuance.token);
+      }
     }
   }
 
@@ -66,7 +70,8 @@ export class IssuedCredentials {
   }
 
   sourceOf({ mount, captures }: Route): CredentialSource {
-    return { view: mount.context.view, captures, nowMs: this.#clock.nowMs() };
+    const { certificateLogins } = this.#evidence.mounts;
+    return { view: mount.context.view, captures, nowMs: this.#clock.nowMs(), certificateLogins };
   }
 
   #loggedId({ idField, isIdInRequest }: IssuedCredential, issuance: Issuance): string | undefined {

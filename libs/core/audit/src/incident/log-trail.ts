@@ -47,8 +47,6 @@ export interface NodeCoverage {
   /** Absent where it has no log. */
   fromMs?: number | undefined;
   toMs?: number;
-  /** Its log may have entries before `fromMs`. */
-  skipsEntries?: boolean;
 }
 
 const PAGE = 5000;
@@ -58,6 +56,8 @@ const GAPS_MAX = 20;
 export class LogTrail {
   /** By node ID. */
   readonly coverage = new Map<string, NodeCoverage>();
+  /** The callers were served in a deleted child namespace, whose entries this scope may not see. */
+  omitsDeleted = false;
   readonly #deps: LogTrailDeps;
   readonly #scope: Scope;
   /** Digests of requests: a token is searched under several keys, and nodes on one machine may share a file. */
@@ -167,7 +167,6 @@ export class LogTrail {
     if (!page || startMs === Infinity) return;
     const stoppedMs = isLate && !page.evidence ? (page.reachedMs ?? toMs) : 0;
     known.fromMs = Math.max(known.fromMs ?? 0, startMs, stoppedMs, this.#scope.sinceMs ?? 0);
-    known.skipsEntries = known.fromMs > Math.min(startMs, page.oldestMs ?? Infinity);
     known.toMs ??= toMs;
   }
 
@@ -181,7 +180,11 @@ export class LogTrail {
       // The secrets of a copy share the ID of its request, and so do the attempts of one that was retried.
       const parts = [request.id, outcome, request.operation, request.namespace.id, request.path];
       const key = hash('sha256', parts.join(' '), 'binary');
-      if (this.#seen.has(key) || !(await this.isInScope(request.namespace.id))) continue;
+      if (this.#seen.has(key)) continue;
+      if (!(await this.isInScope(request.namespace.id))) {
+        this.omitsDeleted ||= !lineage && outcome === 'fine' && request.namespace.path !== this.#scope.namespace.path;
+        continue;
+      }
       if (!lineage) this.#seen.add(key);
       visit({ ...request, nodeId, timeMs, outcome });
     }

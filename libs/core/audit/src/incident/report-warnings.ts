@@ -5,7 +5,7 @@ import { REQUESTS_MAX } from './investigation.ts';
 import type { Investigation } from './investigation.ts';
 import { redacted } from './redaction.ts';
 import { issuePeriodOf } from './token-family.ts';
-import type { FamilyToken } from './token-family.ts';
+import type { FamilyToken, TokenFamily } from './token-family.ts';
 
 const NAMES_MAX = 10;
 
@@ -21,6 +21,13 @@ const labelsOf = (tokens: readonly Pick<FamilyToken, 'label'>[]): string =>
 const usableFromMs = (token: FamilyToken | undefined): number | undefined =>
   token?.loggedMs === undefined || token.stored ? token?.issuedMs : issuePeriodOf(token)?.[1];
 
+/** From when the logs must cover the subject; undefined: unknown. Descendants are younger. */
+function startOf({ type, createdMs }: Investigation['subject'], { tokens }: TokenFamily): number | undefined {
+  if (type !== 'entity') return usableFromMs(tokens[0]);
+  // An imported token may be older than its entity.
+  return createdMs && tokens.reduce((first, { stored }) => Math.min(first, stored?.createdMs ?? first), createdMs);
+}
+
 /** Why the report may lack something that is exposed. Any of these makes it incomplete. */
 export function gapsOf(investigation: Investigation, findings: Findings): readonly string[] {
   return [...logGaps(investigation), ...periodGaps(investigation), ...traceGaps(investigation, findings)];
@@ -28,7 +35,8 @@ export function gapsOf(investigation: Investigation, findings: Findings): readon
 
 function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
-    ...trail.gaps(subject.type === 'entity' ? undefined : usableFromMs(family.tokens[0])),
+    ...trail.gaps(startOf(subject, family)),
+    trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
     Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
     omitted > 0 &&
@@ -40,16 +48,11 @@ function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investi
 function periodGaps({ subject, family, trail, scope }: Investigation): readonly string[] {
   const nodes = [...trail.coverage.values()];
   const fromMs = Math.max(0, ...nodes.map((node) => node.fromMs ?? 0));
-  const isEntity = subject.type === 'entity';
-  // Descendants are younger.
-  const first = isEntity
-    ? family.tokens.filter(({ entityId }) => entityId === subject.value.reveal())
-    : family.tokens.slice(0, 1);
-  const isOlder = first.some((token) => (usableFromMs(token) ?? Infinity) < fromMs);
-  const mayBeOlder = isEntity ? nodes.some(({ skipsEntries }) => skipsEntries) : usableFromMs(first[0]) === undefined;
-  const what = isEntity ? 'the entity was created' : 'the token was issued';
+  const startMs = startOf(subject, family);
+  const isOlder = (startMs ?? Infinity) < fromMs;
+  const what = subject.type === 'entity' ? 'the entity was created' : 'the token was issued';
   return present([
-    (isOlder || (mayBeOlder && fromMs > 0)) &&
+    (isOlder || (startMs === undefined && fromMs > 0)) &&
       `${isOlder ? what : `it is unknown whether ${what}`} before ${new Date(fromMs).toISOString()}, from when the ` +
         'logs of all nodes were searched: earlier reads and orphan tokens are missing. Set an earlier start_time or ' +
         'another device, or treat all that its policies allow as exposed',
@@ -91,7 +94,6 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
   return present([
     isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
     subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
-    subject.type === 'entity' && 'tokens of the entity that ended before the logs begin are not listed',
     foreign.length > 0 &&
       `responses that other clients wrapped have leaked, from ${shortList(foreign, NAMES_MAX)}: ` +
         'change any credentials in them that this report does not list',

@@ -1,4 +1,4 @@
-import { isWithin } from '@coffer/core-api';
+import { isWithin, prefixOf } from '@coffer/core-api';
 import type { LiveMount, Mounts, PluginSource, Route, Router } from '@coffer/core-api';
 import type { NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { CredentialFields } from '../search/traced-request.ts';
@@ -15,6 +15,8 @@ export interface ScopeMountsDeps extends Pick<StoredTokensDeps, 'namespaces'> {
 /** The mounts of a namespace and of those below it. */
 export interface ScopeMounts {
   readonly fields: Required<CredentialFields>;
+  /** See `CredentialSource`. */
+  readonly certificateLogins: readonly string[];
   /** Where a logged path is now, also after a move. Undefined if its mount is disabled or out of scope. */
   routeOf(access: PathAccess): Promise<Route | undefined>;
   /** Whether a mount has such a path. */
@@ -30,12 +32,15 @@ const PENDING_LOGIN_FIELD = 'mfa_request_id';
 export async function scopeMounts(deps: ScopeMountsDeps, within: NamespaceRef): Promise<ScopeMounts> {
   const { router, mounts, plugins } = deps;
   const homes = new Map<string, NamespaceRef>();
+  const certificateLogins: string[] = [];
   const types = new Set<readonly PathDeclaration<unknown>[]>(router.all(within).map(({ type }) => type.paths));
   for await (const namespace of namespacesWithin(deps.namespaces, within))
     for await (const { entry } of mounts.stored(namespace)) {
       homes.set(entry.accessor, namespace);
       const type = entry.external ? undefined : await plugins.engine(entry.table, entry.type);
       if (type) types.add(type.paths);
+      if (type?.paths.some(({ login, clientCertificates }) => login && clientCertificates))
+        certificateLogins.push(namespace.path + prefixOf(entry));
     }
   const issued = [...types].flat().flatMap(({ issues }) => (typeof issues === 'object' ? [issues] : []));
   const routeIn = ({ entry, prefix }: LiveMount, path: string): Route | undefined =>
@@ -45,6 +50,7 @@ export async function scopeMounts(deps: ScopeMountsDeps, within: NamespaceRef): 
       idFields: [...new Set(issued.map(({ idField }) => idField))],
       loginFields: [...new Set(issued.flatMap(({ loginField }) => loginField ?? [])), PENDING_LOGIN_FIELD],
     },
+    certificateLogins,
     async routeOf({ mountAccessor, path }) {
       const home = homes.get(mountAccessor);
       if (home) await mounts.awaken(home);

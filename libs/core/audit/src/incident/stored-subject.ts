@@ -1,5 +1,5 @@
-import { isWithin } from '@coffer/core-api';
-import type { LeasesByToken, TokenStore, TokenTaker } from '@coffer/core-api';
+import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import type { Identity, LeasesByToken, NamespaceTree, TokenStore, TokenTaker } from '@coffer/core-api';
 import type { Secret } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { descendantsOf, storedOf, storedTokens } from './stored-tokens.ts';
@@ -8,6 +8,8 @@ import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 export type StoredSubjectDeps = StoredTokensDeps & {
   readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
   readonly leases: LeasesByToken;
+  readonly identity: Pick<Identity, 'entityCreatedMs'>;
+  readonly namespaces: Pick<NamespaceTree, 'byId'>;
 };
 
 /** What has leaked. */
@@ -20,6 +22,8 @@ export interface Subject {
 export interface StoredSubject {
   /** The subject's own valid token, unless it is an entity. */
   readonly own?: StoredToken | undefined;
+  /** Of an entity that exists within the scope. */
+  readonly createdMs?: number | undefined;
   /** With their descendants, creators first. */
   readonly tokens: readonly StoredToken[];
   readonly leases: readonly { readonly namespace: NamespaceRef; readonly id: string; readonly of: StoredToken }[];
@@ -27,6 +31,11 @@ export interface StoredSubject {
 
 /** Bounds how long a large family delays the revocation of the subject. The investigation finds the rest. */
 const RECORDS_MAX = 10_000;
+
+async function entityCreatedMs(deps: StoredSubjectDeps, id: string, within: NamespaceRef): Promise<number | undefined> {
+  const namespace = await deps.namespaces.byId(namespaceIdOf(id));
+  return namespace && isWithin(namespace, within) ? deps.identity.entityCreatedMs(id) : undefined;
+}
 
 /** Reads no audit log. */
 export async function storedSubject(
@@ -58,5 +67,6 @@ export async function storedSubject(
       if (leases.length === RECORDS_MAX) break;
       if (isWithin(namespace, within)) leases.push({ namespace, id, of });
     }
-  return { own, tokens: [...tokens.values()], leases };
+  const createdMs = type === 'entity' ? await entityCreatedMs(deps, value.reveal(), within) : undefined;
+  return { own, createdMs, tokens: [...tokens.values()], leases };
 }

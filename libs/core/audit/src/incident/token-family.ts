@@ -23,11 +23,13 @@ const HMAC = /^hmac-sha256:[0-9a-f]{64}$/;
 /** Above the default `max_request_duration`. */
 const REQUEST_MS_MAX = 100_000;
 
-/** When a token may have been issued. Its own requests log the second; its creation, only when that ended. */
+/** When a token may have been issued. Without the exact time, its own requests log the second. */
 export function issuePeriodOf({
+  exactIssuedMs,
   issuedMs,
   loggedMs,
 }: FamilyToken): readonly [fromMs: number, toMs: number] | undefined {
+  if (exactIssuedMs !== undefined) return [exactIssuedMs, exactIssuedMs];
   if (issuedMs !== undefined) return [issuedMs, Math.min(issuedMs + 999, loggedMs ?? Infinity)];
   return loggedMs === undefined ? undefined : [loggedMs - REQUEST_MS_MAX, loggedMs];
 }
@@ -114,6 +116,12 @@ export class TokenFamily {
     this.#addKey(key, holder);
   }
 
+  /** So do logins with this client certificate. The log shows its serial number in clear. */
+  addCertificate(serialNumber: string, holder: FamilyToken): void {
+    this.#secretHolders.set(this.hmacOf(serialNumber), holder);
+    this.#addKey(serialNumber, holder, [serialNumber]);
+  }
+
   holderOf(secrets: readonly string[] = []): FamilyToken | undefined {
     return secrets.map((key) => this.#secretHolders.get(this.hmacOf(key))).find(Boolean);
   }
@@ -177,8 +185,8 @@ export class TokenFamily {
     return token;
   }
 
-  #addKey(key: string, token: FamilyToken): void {
-    for (const form of HMAC.test(key) ? [key] : this.#formsOf(key)) {
+  #addKey(key: string, token: FamilyToken, forms = HMAC.test(key) ? [key] : this.#formsOf(key)): void {
+    for (const form of forms) {
       if (!this.#keys.has(form)) this.#unsearched.set(form, token);
       this.#keys.add(form);
     }

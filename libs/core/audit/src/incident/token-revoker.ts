@@ -78,7 +78,7 @@ export class TokenRevoker {
       creation_ttl: ttlSeconds,
     };
     const result = await attempt('revoked', () => subrequest({ namespace, path: REVOKE_BATCH }, data));
-    if (result.status === 'revoked') this.warnings.add(BY_LIKENESS);
+    if (result.status === 'revoked' && period[0] < period[1]) this.warnings.add(BY_LIKENESS);
     this.#results.set(label, result);
   }
 

@@ -26,7 +26,7 @@ export function involves(entry: LogEntry, callers: Callers): boolean {
 const MAY_BE_LINEAGE = /"path":"(?:auth\/|sys\/wrapping\/|sys\/mfa\/|cubbyhole\/response)|"wrap_info":/;
 
 const membersOf = onceForEach(({ loginFields = [] }: Callers): RegExp => {
-  const names = ['client_token', 'token', 'accessor', 'entity_id', ...loginFields];
+  const names = ['client_token', 'token', 'accessor', 'entity_id', 'serial_number', ...loginFields];
   return new RegExp(`"(?:${names.join('|')})":"([^"]+)"`, 'g');
 });
 

@@ -10,13 +10,15 @@ export interface LoggedToken {
   readonly displayName?: string | undefined;
   readonly entityId?: string | undefined;
   readonly issuedMs?: number | undefined;
+  /** To the millisecond, from the entry that created a batch token. Release 0.3 did not log it. */
+  readonly exactIssuedMs?: number | undefined;
   readonly ttlSeconds?: number | undefined;
   /** This and the rest are known from the request that created it. */
   readonly namespaceId?: string | undefined;
   /** False if it may be an orphan. */
   readonly hasParent?: boolean | undefined;
   readonly isLogin?: boolean | undefined;
-  /** When that request ended. Its entry has no issue time. */
+  /** When that request ended. */
   readonly loggedMs?: number | undefined;
 }
 
@@ -104,12 +106,15 @@ function callerKeysOf({ auth, request }: LogEntry): readonly string[] {
 
 function tokenOf(auth: unknown): LoggedToken {
   const type = textOf(memberOf(auth, 'token_type'));
+  const issueTime = textOf(memberOf(auth, 'token_issue_time')) ?? '';
+  const issuedMs = numberOf(Date.parse(issueTime));
   return {
     keys: textsOf(auth, 'client_token', 'accessor'),
     type: type === 'default' ? undefined : type,
     displayName: textOf(memberOf(auth, 'display_name')),
     entityId: textOf(memberOf(auth, 'entity_id')),
-    issuedMs: numberOf(Date.parse(textOf(memberOf(auth, 'token_issue_time')) ?? '')),
+    issuedMs,
+    exactIssuedMs: issueTime.includes('.') ? issuedMs : undefined,
     ttlSeconds: numberOf(memberOf(auth, 'token_ttl')),
   };
 }
@@ -185,11 +190,20 @@ function valuesOf(data: unknown, names: readonly string[]): Readonly<Record<stri
   return found.length > 0 ? Object.fromEntries(found) : undefined;
 }
 
+/** The secrets of a login, and the serial number of its client certificate. */
+function presentedBy({ auth, request }: LogEntry, loginFields: readonly string[]): readonly string[] | undefined {
+  const presented = [
+    ...Object.values(valuesOf(request?.data, loginFields) ?? {}),
+    ...textsOf(memberOf(auth, 'metadata'), 'serial_number'),
+  ];
+  return presented.length > 0 ? presented : undefined;
+}
+
 function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: CredentialFields): Partial<TracedRequest> {
   const { request: { operation, path = '', data } = {}, response } = entry;
   if (entry.error !== undefined || (operation !== 'update' && operation !== 'create')) return {};
   const issued = path.startsWith('auth/') || UNWRAPS.test(path) ? valuesOf(response?.data, loginFields) : undefined;
-  const presented = LOGS_IN.test(path) ? valuesOf(data, loginFields) : undefined;
+  const presented = LOGS_IN.test(path) ? presentedBy(entry, loginFields) : undefined;
   // A client may send an old token along with a login, which owes nothing to that token.
   const isOtherLogin = entry.auth?.token_type === 'default' && !presented && !UNWRAPS.test(path);
   return {
@@ -197,7 +211,7 @@ function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: Cre
     returnedIds: valuesOf(response?.data, idFields),
     wrappedId: textOf(memberOf(response, 'wrap_info', 'wrapped_accessor')),
     issuedSecrets: issued && !isOtherLogin ? Object.values(issued) : undefined,
-    presentedSecrets: presented && Object.values(presented),
+    presentedSecrets: presented,
   };
 }
 

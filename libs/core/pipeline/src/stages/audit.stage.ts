@@ -1,7 +1,7 @@
 import { AssertionFailure, Secret, onceForEach } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { EngineType, ErrorCode, PathDeclaration } from '@coffer/sdk';
+import type { EngineType, ErrorCode, PathDeclaration, Request } from '@coffer/sdk';
 import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api';
 import { classify, timeUnknown } from '../classify-error.ts';
 import type { CoreServices } from '../node-status.ts';
@@ -25,6 +25,20 @@ const secretNamesOf = onceForEach((type: EngineType): ReadonlySet<string> => {
   return new Set(fields.flatMap(([name, { aliases = [] }]) => [name, ...aliases]));
 });
 
+const loginFieldsOf = onceForEach(({ paths }: EngineType): readonly string[] =>
+  paths.flatMap(({ issues }) => (typeof issues === 'object' ? (issues.loginField ?? []) : [])),
+);
+
+/** A login ignores whitespace around an issued secret, so that must not give it another HMAC in the log. */
+function withTrimmedSecrets(request: Request, type: EngineType): Request {
+  let { data } = request;
+  for (const name of loginFieldsOf(type)) {
+    const sent = data[name];
+    if (typeof sent === 'string' && sent !== sent.trim()) data = { ...data, [name]: sent.trim() };
+  }
+  return data === request.data ? request : { ...request, data };
+}
+
 const NO_FIELDS: AuditedNames = { declared: [], arbitrary: false };
 const NO_KEYS: readonly string[] = [];
 
@@ -40,7 +54,7 @@ function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: Req
   const { path, route } = run;
   const tuning = route?.mount.entry.tuning;
   return {
-    request: run.request,
+    request: path?.login && route ? withTrimmedSecrets(run.request, route.mount.type) : run.request,
     operation: run.operation,
     mount: route?.mount.entry,
     isBuiltIn: route?.mount.builtIn !== undefined,

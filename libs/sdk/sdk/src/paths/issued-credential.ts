@@ -8,6 +8,8 @@ export interface CredentialSource {
   /** The parts of the issuing path, by parameter name. */
   readonly captures: Readonly<Record<string, string>>;
   readonly nowMs: number;
+  /** Paths of the auth methods in the report's scope that accept TLS client certificates. */
+  readonly certificateLogins: readonly string[];
 }
 
 export interface CredentialState {
@@ -29,6 +31,8 @@ export interface IssuedCredential {
    * leaked, and so do those that have the credential's ID under `idField` in `LoginAuth.internal`.
    */
   readonly loginField?: string;
+  /** For an X.509 certificate: its serial number in decimal. Tokens from logins with it count as leaked. */
+  serialNumber?(id: string): string;
   /** A page of the stored IDs, in order; empty after the last one. The audit log has only their HMACs. */
   ids(source: CredentialSource, after: string | undefined): MaybePromise<readonly string[]>;
   /** The state of one that `ids` does not list. */

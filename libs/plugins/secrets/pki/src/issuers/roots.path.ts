@@ -36,7 +36,7 @@ import { hasUrls, urlExtensions, urlsFor, urlsForRoot, urlsOfMount } from './url
 import { validityFor, withinIssuer } from '../issuing/validity.ts';
 import { removeIssuer } from './authority.ts';
 import { checkReadable, withRequested } from '../issuing/requested-extensions.ts';
-import { issuedCertificate } from '../revocation/issued-certificate.ts';
+import { issuedAuthority } from '../revocation/issued-certificate.ts';
 
 const TIME_RULES = {
   ttl: 0,
@@ -170,7 +170,7 @@ const intermediateFields = {
 const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_ref/sign-intermediate') =>
   definePath(pattern, {
     fields: intermediateFields,
-    issues: issuedCertificate,
+    issues: issuedAuthority,
     help: { synopsis: 'Signs the CSR of an intermediate CA.' },
     effect: 'ordinary',
     update: {
