@@ -3,10 +3,12 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { caughtUp, staticSeal } from '../cluster/sites.mjs';
+import { DR, caughtUp, staticSeal } from '../cluster/sites.mjs';
 import { restore as upload, save } from '../cluster/snapshots.mjs';
 import { eventually } from '../program.mjs';
+import { Client } from './client.mjs';
 import { recoverSecondary, setStrict } from './link.mjs';
+import { discardLostWrites } from './lost-writes.mjs';
 import { restartNode, sealStatus, sealTypeOf, settled, standbysFirst, startAllNodes } from './nodes.mjs';
 import { unlockAll } from './tenant-events.mjs';
 import { ensure } from './violation.mjs';
@@ -31,6 +33,10 @@ export async function rollingUpgrade(world, _, random) {
     for (const node of others) await restartNode(site, node, { signal: 'SIGTERM' });
     site.program = world.subject;
   }
+  // The previous release cannot discard a report.
+  for (const site of world.sites)
+    if ((await new Client(site).request('GET', `${DR}/secondary/lost-writes`)).status === 200)
+      await discardLostWrites(site);
 }
 
 /** @param {World} world */
