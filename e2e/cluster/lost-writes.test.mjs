@@ -360,6 +360,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
       assert.equal(find(second, 'user', 'dan').snapshot_path, report.snapshot_path);
       for (const { id, type } of second.objects) if (type !== 'token') await a.must('DELETE', `${LOST}/${id}`);
       await switchOver(b, a);
+      await caughtUp(a, b);
       assert.deepEqual([(await repeat(a, a)).code, await isValid(a, token)], [0, false]);
       await a.must('DELETE', `${LOST}/all`);
       assert.equal(await statusOf(a, LOST), 404);
