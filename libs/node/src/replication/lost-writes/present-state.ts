@@ -57,7 +57,7 @@ export class PresentState {
     this.#deps = deps;
     this.services = services;
     this.mounts = mounts;
-    this.#derivedTokens = new DerivedTokens(deps.barrier, namespaces);
+    this.#derivedTokens = new DerivedTokens(deps.barrier, namespaces, services.tokens);
     this.#whyDeletionMayGrant = policyDeletionCheck(deps.barrier, namespaces);
   }
 
