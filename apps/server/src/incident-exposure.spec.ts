@@ -1,5 +1,5 @@
 import { X509Certificate, randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
@@ -232,7 +232,7 @@ describe('containment', () => {
   });
 
   it('is not claimed for an entity that is unknown, out of scope or older than the device', async () => {
-    const entity = async (name: string) => (await server.write('identity/entity', { name })).data.id;
+    const entity = async (name: string) => (await server.write('identity/entity', { name, disabled: true })).data.id;
     const older = await entity('older');
     await server.write('sys/audit/late', { type: 'file', options: { file_path: join(folder, 'late.log') } });
     const newer = await entity('newer');
@@ -276,6 +276,25 @@ describe('containment', () => {
     await server.write(`kv/data/${name}`, { data: { text: before.replace('leaked', 'changed') } });
     expect(await isExposed(`kv/${name}`)).toBe(false);
   });
+});
+
+it('contains an entity only once it is disabled, all with the documented policy', async () => {
+  const page = readFileSync(new URL('../../../docs/operations/incident-response.md', import.meta.url), 'utf8');
+  const [, policy] = /```hcl\n([^`]+)/.exec(page) ?? [];
+  await server.write('sys/policies/acl/responder', { policy });
+  const responder = await create('auth/token/create', { policies: ['responder'] });
+  await server.write('auth/approle/role/own', { role_id: 'own', token_policies: 'admin' });
+  const login = { role_id: 'own', secret_id: await secretId('own', ROOT_TOKEN) };
+  const { client_token: token, entity_id } = (await server.write('auth/approle/login', login, '')).auth;
+  await server.write('pki/issue/web', { common_name: 'a' }, token);
+  const batch = [await create(ORPHAN, { type: 'batch' }, token), await logIn('batch', await secretId('batch', token))];
+  const path = `identity/entity/id/${entity_id}`;
+  const { still_exposed: exposed, complete, contained } = await run('respond', { entity_id }, responder);
+  expect(await Promise.all([token, ...batch].map(isValid))).toEqual([false, false, false]);
+  expect([lines(exposed), complete, contained]).toEqual([[`${path} needs-review`], true, false]);
+  await expect(server.write(path, { policies: ['admin'] }, responder)).rejects.toThrow('403');
+  await server.write(path, { disabled: true }, responder);
+  expect(await run('respond', { entity_id }, responder)).toMatchObject({ contained: true, still_exposed: [] });
 });
 
 describe('review', () => {

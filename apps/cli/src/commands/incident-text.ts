@@ -9,6 +9,8 @@ export interface IncidentReport {
   readonly contained?: boolean;
   readonly still_exposed?: Rows;
   readonly credentials?: Rows;
+  /** The CLI sets it if no secondary confirmed the response. */
+  readonly unconfirmed?: boolean;
   readonly warnings: readonly string[];
   readonly nodes: Rows;
   readonly tokens: Rows;

@@ -57,7 +57,7 @@ const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
 function unconfirmed(error: unknown): ApiResponse {
   if (!(error instanceof ApiError) || !error.body?.data) throw error;
   const report = error.body.data as unknown as IncidentReport;
-  return { data: { ...report, contained: false, warnings: [...error.errors, ...report.warnings] } };
+  return { data: { ...report, contained: false, unconfirmed: true, warnings: [...error.errors, ...report.warnings] } };
 }
 
 /** @throws CommandError */
@@ -128,7 +128,9 @@ const respond: Command = {
     if (!print.value(done)) print.line(summaryText(done));
     print.warnings({ warnings: done.warnings });
     const rows = [done.tokens, done.leases, done.static_roles, done.secrets].flat();
-    return (done.contained ?? done.complete) && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
+    // Unlike `contained`, it ignores an enabled entity: a script that disables it next must not stop here.
+    const isExposed = done.still_exposed?.some(({ type, status }) => status !== 'exposed' && type !== 'entity');
+    return done.complete && !done.unconfirmed && !isExposed && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
   },
 };
 

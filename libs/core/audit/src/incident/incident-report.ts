@@ -179,7 +179,7 @@ export async function reportOf(
       end_time: isCovered ? timeOf(toMs) : null,
     };
   });
-  const exposed = stillExposed(findings);
+  const exposed = stillExposed(findings, subject);
   return {
     contained: gaps.length === 0 && exposed.every(({ status }) => status === 'exposed'),
     still_exposed: await redactedRows(exposed, investigation),

@@ -1,8 +1,9 @@
 import type { Findings, Result } from './incident-report.ts';
+import type { StoredSubject } from './stored-subject.ts';
 
 /** Something that is left to do. */
 export interface ExposedRow {
-  /** `token`, `lease`, the type of a credential, `static-role`, `secret` or `request`. */
+  /** `entity`, `token`, `lease`, the type of a credential, `static-role`, `secret` or `request`. */
   readonly type: string;
   readonly namespace: string;
   readonly path: string;
@@ -42,9 +43,17 @@ function rowsOf(type: string, action: string, item: Item): readonly ExposedRow[]
   return [{ ...row, status, remedy: error === undefined ? next : `fix this and respond again: ${error}` }, ...rows];
 }
 
+function entityRows({ enabledEntity }: StoredSubject): readonly ExposedRow[] {
+  if (!enabledEntity) return [];
+  const path = `identity/entity/id/${enabledEntity.id}`;
+  const remedy = 'it can log in again: disable it or change its credentials, and respond again';
+  return [{ type: 'entity', namespace: enabledEntity.namespace.path, path, id: '', status: NEEDS_REVIEW, remedy }];
+}
+
 /** All that is not known to be revoked, rotated or replaced: valid credentials first, KV secrets last. */
-export function stillExposed(findings: Findings): readonly ExposedRow[] {
+export function stillExposed(findings: Findings, subject: StoredSubject): readonly ExposedRow[] {
   return [
+    ...entityRows(subject),
     ...findings.tokens.flatMap((row) => rowsOf('token', 'revoke', { ...row, id: row.label })),
     ...findings.credentials.flatMap((row) => rowsOf(row.type, 'revoke', row)),
     ...findings.leases.flatMap((row) => rowsOf('lease', 'revoke', { ...row, path: row.lease_id })),

@@ -8,7 +8,7 @@ import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 export type StoredSubjectDeps = StoredTokensDeps & {
   readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
   readonly leases: LeasesByToken;
-  readonly identity: Pick<Identity, 'entityCreatedMs'>;
+  readonly identity: Pick<Identity, 'entityCreatedMs' | 'isBarred'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
 };
 
@@ -24,6 +24,8 @@ export interface StoredSubject {
   readonly own?: StoredToken | undefined;
   /** Of an entity that exists within the scope. */
   readonly createdMs?: number | undefined;
+  /** Set if that entity can still log in. */
+  readonly enabledEntity?: { readonly namespace: NamespaceRef; readonly id: string } | undefined;
   /** With their descendants, creators first. */
   readonly tokens: readonly StoredToken[];
   readonly leases: readonly { readonly namespace: NamespaceRef; readonly id: string; readonly of: StoredToken }[];
@@ -32,9 +34,16 @@ export interface StoredSubject {
 /** Bounds how long a large family delays the revocation of the subject. The investigation finds the rest. */
 const RECORDS_MAX = 10_000;
 
-async function entityCreatedMs(deps: StoredSubjectDeps, id: string, within: NamespaceRef): Promise<number | undefined> {
+async function storedEntity(
+  deps: StoredSubjectDeps,
+  id: string,
+  within: NamespaceRef,
+): Promise<Pick<StoredSubject, 'createdMs' | 'enabledEntity'>> {
   const namespace = await deps.namespaces.byId(namespaceIdOf(id));
-  return namespace && isWithin(namespace, within) ? deps.identity.entityCreatedMs(id) : undefined;
+  if (!namespace || !isWithin(namespace, within)) return {};
+  const createdMs = await deps.identity.entityCreatedMs(id);
+  const isEnabled = createdMs !== undefined && !(await deps.identity.isBarred(id));
+  return { createdMs, enabledEntity: isEnabled ? { namespace, id } : undefined };
 }
 
 /** Reads no audit log. */
@@ -67,6 +76,6 @@ export async function storedSubject(
       if (leases.length === RECORDS_MAX) break;
       if (isWithin(namespace, within)) leases.push({ namespace, id, of });
     }
-  const createdMs = type === 'entity' ? await entityCreatedMs(deps, value.reveal(), within) : undefined;
-  return { own, createdMs, tokens: [...tokens.values()], leases };
+  const entity = type === 'entity' ? await storedEntity(deps, value.reveal(), within) : undefined;
+  return { own, ...entity, tokens: [...tokens.values()], leases };
 }

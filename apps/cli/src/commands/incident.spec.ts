@@ -1,0 +1,32 @@
+import { ApiError } from '@coffer/api-client';
+import type { CommandContext } from '../command.ts';
+import { incidentCommands } from './incident.ts';
+
+const ENTITY = { type: 'entity', status: 'needs-review' };
+const LISTS = { warnings: [], tokens: [], leases: [], static_roles: [], secrets: [] };
+const REPORT = { ...LISTS, complete: true, contained: false, still_exposed: [ENTITY] };
+
+function respond(send: () => Promise<unknown>) {
+  const context = {
+    args: ['id'],
+    client: { send },
+    flags: { bool: (name: string) => name !== 'accessor', boolOr: () => undefined, text: () => undefined },
+    print: { value: () => true, warnings: () => undefined },
+  };
+  return incidentCommands.find(({ name }) => name === 'incident respond')?.run(context as unknown as CommandContext);
+}
+
+describe('incident respond for an enabled entity', () => {
+  it.each<[number, object]>([
+    [0, {}],
+    [2, { complete: false }],
+    [2, { still_exposed: [ENTITY, { type: 'request', status: 'needs-review' }] }],
+  ])('exits with %i after %j', async (code, more) => {
+    expect(await respond(() => Promise.resolve({ data: { ...REPORT, ...more } }))).toBe(code);
+  });
+
+  it('exits with 2 if no secondary confirmed it', async () => {
+    const request = { method: 'POST', url: '', status: 503 };
+    expect(await respond(() => Promise.reject(new ApiError(request, ['unconfirmed'], { data: REPORT })))).toBe(2);
+  });
+});
