@@ -103,7 +103,7 @@ const respond: Command = {
   name: 'incident respond',
   synopsis: 'Revokes a leaked token, and rotates and marks what it read',
   usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if anything but a marked secret is still exposed, or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
+  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if anything but a marked secret or the entity itself is still exposed, or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
   http: true,
   output: 'format',
   flags: [
