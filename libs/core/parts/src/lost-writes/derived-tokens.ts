@@ -1,9 +1,8 @@
 import { keyPages, prefixOf } from '@coffer/core-api';
-import type { MountEntry, TokenEntry, TokenLineage } from '@coffer/core-api';
+import type { MountEntry, PartContext, TokenEntry, TokenLineage } from '@coffer/core-api';
 import { tokenRecords } from '@coffer/core-tokens';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { ParsingBackend } from '@coffer/storage';
 
 const { parseToken, tokensOf } = tokenRecords;
 
@@ -39,13 +38,13 @@ function* sourcesOf({ creator, parent, role, internal, namespace }: TokenEntry):
  * descendants. Reads all tokens once, when first needed.
  */
 export class DerivedTokens {
-  readonly #store: Pick<ParsingBackend, 'keys' | 'getParsed'>;
+  readonly #store: Pick<PartContext['barrier'], 'keys' | 'getParsed'>;
   readonly #namespaces: readonly NamespaceRef[];
   readonly #lineage: Pick<TokenLineage, 'formerCreators'>;
   #bySource: Promise<ReadonlyMap<string, readonly Found[]>> | undefined;
 
   constructor(
-    store: Pick<ParsingBackend, 'keys' | 'getParsed'>,
+    store: Pick<PartContext['barrier'], 'keys' | 'getParsed'>,
     namespaces: readonly NamespaceRef[],
     lineage: Pick<TokenLineage, 'formerCreators'>,
   ) {
