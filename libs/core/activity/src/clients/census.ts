@@ -14,6 +14,8 @@ export interface Cohort extends Pick<ClientRecord, 'kind' | 'namespaceId'> {
 const PAGE = 256;
 /** A census that took this long, in milliseconds, is told again for a while. */
 const LONG_MS = 100;
+/** With fewer clients, only a stall of the process makes a count slow. */
+const CACHED_CLIENTS_MIN = 1000;
 /** So that counting takes one part in so many of the time. */
 const REST_SHARE = 20;
 
@@ -48,7 +50,9 @@ export class Census {
       const cohorts = await this.#count();
       const endMs = this.#clock.monotonicMs();
       const tookMs = endMs - begunMs;
-      if (tookMs >= LONG_MS) [this.#last, this.#freshUntilMs] = [cohorts, endMs + tookMs * REST_SHARE];
+      const total = cohorts.reduce((sum, { clients }) => sum + clients, 0);
+      if (tookMs >= LONG_MS && total >= CACHED_CLIENTS_MIN)
+        [this.#last, this.#freshUntilMs] = [cohorts, endMs + tookMs * REST_SHARE];
       return cohorts;
     });
   }
