@@ -157,7 +157,7 @@ export interface Requests {
   'PATCH {kv}/data/{path}': { kv: string; path: string; data?: unknown; options?: object };
   'POST auth/token/lookup-accessor': { accessor?: string };
   'POST auth/token/revoke-accessor': { accessor?: string };
-  'POST auth/token/revoke-self': { token?: string };
+  'POST auth/token/revoke-self': { token?: string; batch?: boolean };
   'POST auth/{cert}/login': { cert: string; name?: string };
   'POST auth/{github}/login': { github: string; token?: string };
   'POST auth/{oidc}/oidc/auth_url': { oidc: string; role?: string; redirect_uri?: string; client_nonce?: string };
