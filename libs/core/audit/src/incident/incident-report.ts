@@ -145,10 +145,9 @@ async function redactedRows<Row extends object>(rows: readonly Row[], investigat
 }
 
 function requestRows({ requests }: Investigation): readonly RequestRow[] {
-  // They were found from the newest on, which decides within one millisecond.
+  // Within one millisecond, they keep the order of the log.
   return requests
-    .toReversed()
-    .sort((one, other) => one.request.timeMs - other.request.timeMs)
+    .toSorted((one, other) => one.request.timeMs - other.request.timeMs)
     .map(({ request, token }) => ({
       time: timeOf(request.timeMs),
       node_id: request.nodeId,

@@ -16,7 +16,11 @@ const SUBJECT_LENGTH_MAX = 65_536;
 const reportFields = {
   token: field.string('The leaked token. It may have expired or been revoked.', { secret: true }),
   accessor: field.string('Accessor of the leaked token.', { secret: true }),
-  entity_id: field.string('ID of a compromised entity: all its tokens count as leaked.'),
+  // Surrounding whitespace is ignored, as in a policy's name, so `denied_parameters` must ignore it too.
+  entity_id: field.string('ID of a compromised entity: all its tokens count as leaked.', {
+    spelling: 'policy-name',
+    asWritten: true,
+  }),
   start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.'),
   end_time: field.time('Ignore audit entries after this time.'),
   device: field.string('Audit device to search. Default: a device that writes to files.'),
