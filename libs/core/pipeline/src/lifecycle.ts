@@ -17,7 +17,7 @@ import { serveReplicated } from './stages/confirm.stage.ts';
 import { requireDataFormat, requireDataFormatToForward } from './stages/data-format.stage.ts';
 import { logInFor, mayDelegate } from './stages/delegated-login.ts';
 import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rejection.ts';
-import { toActiveNode } from './stages/forward.stage.ts';
+import { forwardCreate, toActiveNode } from './stages/forward.stage.ts';
 import { identifyCaller, identifyHolder } from './stages/identify.stage.ts';
 import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
@@ -120,6 +120,8 @@ async function serveCaller(
   } catch (error) {
     throw await auditRejection(run, await confirmedFailure(run, error), context);
   }
+  const forwarded = forwardCreate(run, context);
+  if (forwarded) return forwarded;
   // 12 audit-request
   await auditStart(run, context);
   // Before the handler, which may enable the first audit device.

@@ -11,6 +11,11 @@ export function toActiveNode(run: UnsealedRun, { node }: StageContext): Forward 
   return reason === undefined ? undefined : forward(reason);
 }
 
+/** An update that any node serves may have turned out to be a create, as an encryption with a missing key does. */
+export function forwardCreate({ operation }: UnsealedRun, { node }: StageContext): Forward | undefined {
+  return operation === 'create' && node.ha().role !== 'active' ? forward('it creates something') : undefined;
+}
+
 function reasonToForward({ declared, route, request, services }: UnsealedRun, node: NodeStatus): string | undefined {
   // What is not mounted here may be mounted already where writes are ordered: this node hears of it in a moment.
   const mount = route?.mount;

@@ -51,9 +51,9 @@ export const encryptPath = definePath('encrypt/:name', {
     synopsis: 'Encrypts plaintext. Creates the key if it does not exist and the token has the create capability.',
   },
   exists: (_: Transit, { name }, { view }) => keys.has(view, name),
-  effect: 'ordinary',
   update: {
     summary: 'Encrypt',
+    runs: 'any',
     handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
       const batch = batchOf(sent.batch_input, context.warn, 'plaintext');
       if (!batch && sent.plaintext === undefined) throw badRequest('missing plaintext to encrypt');
