@@ -20,6 +20,7 @@ export type AnsweredAgain =
 export async function askAgain(mount: LiveMount, login: LoginToRenew, context: RequestContext): Promise<AnsweredAgain> {
   const { renewLogin } = mount.type;
   if (!renewLogin) return { asked: false };
+  if (!mount.type.renewsLocally) await coreContext(context).confirmLeadership?.();
   const view = new MountView(coreContext(context).transaction, mount.storagePrefix);
   const renewal = await askEngine(mount, () =>
     renewLogin.call(mount.type, mount.engine, login, { ...context, view, relativePath: '', outside: nothingOutside }),

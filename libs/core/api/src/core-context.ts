@@ -47,6 +47,8 @@ export interface CoreRequestContext extends RequestContext {
    * @throws RequestError `permission-denied`
    */
   readonly confirmWrite?: () => Promise<void>;
+  /** For an `onlyStores` handler, before it calls another service. @throws StorageError on a deposed leader */
+  readonly confirmLeadership?: () => Promise<void>;
   /** Has a request done that was held until others approved it; its answer takes the place of this one. */
   readonly release?: (held: HeldRequest) => void;
   /**

@@ -1,3 +1,4 @@
+import { coreContext } from '@coffer/core-api';
 import type { Secret } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, Request } from '@coffer/sdk';
@@ -50,6 +51,18 @@ describe('a write on a node that takes its lead for granted', () => {
     prepare(w);
     await w.ask(request);
     expect(w.order[0]).toBe('barrier');
+  });
+
+  it('stops a handler that confirms leadership on a deposed leader, before it calls a service', async () => {
+    const { ask, depose, order, state } = busy();
+    state.handler = async (context) => {
+      await coreContext(context).confirmLeadership?.();
+      order.push('service');
+      return undefined;
+    };
+    depose();
+    expect((await ask(WRITE)).text).toBe('forwarded');
+    expect(order).not.toContain('service');
   });
 
   const UNWRITTEN: readonly (readonly [string, Partial<Request>, (w: Busy) => unknown, number])[] = [

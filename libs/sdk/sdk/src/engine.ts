@@ -232,6 +232,8 @@ export interface EngineType<E = unknown> {
    * @throws RequestError to refuse
    */
   renewLogin?(engine: E, auth: LoginToRenew, context: RequestContext): MaybePromise<LoginRenewal | undefined>;
+  /** `renewLogin` calls no other service, so it may run before leadership is confirmed. See `onlyStores`. */
+  readonly renewsLocally?: true;
   /**
    * Auth methods: completes `LoginAuth.internal` of a token that is imported from another server, for example by
    * encrypting a password. Without this method, it is stored as it was sent.

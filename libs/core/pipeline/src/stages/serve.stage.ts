@@ -61,6 +61,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
     reauthorize: () => reauthorize(run),
     confirmWrite: () => refuseOtherWrite(run, contextFor(run, transaction, warnings)),
+    confirmLeadership: () => confirmLead(run),
     release: (held) => {
       run.released = held;
     },

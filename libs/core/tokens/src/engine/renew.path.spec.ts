@@ -24,6 +24,7 @@ function renewalWorld() {
     router: () => w.router,
     log: silentLog,
   });
+  const steps: string[] = [];
   const table = new PathTable(engine.paths);
   const mount = w.mounts[0] as LiveMount;
   const renew = (path: string, holder: Holder, data: Record<string, unknown> = {}): Promise<Response | undefined> => {
@@ -42,6 +43,7 @@ function renewalWorld() {
         transaction,
         mount,
         token: holder.entry,
+        confirmLeadership: async () => void steps.push('leadership'),
       } as unknown as CoreRequestContext;
       return declared.handler(null, values as never, context);
     });
@@ -50,11 +52,28 @@ function renewalWorld() {
     const [, userpass] = w.mounts;
     Object.assign((userpass as LiveMount).entry, { tainted });
   };
-  return { ...w, renew, taint };
+  return { ...w, renew, taint, steps };
 }
 
 describe('auth/token/renew', () => {
   const made = { path: 'auth/userpass/login/ann', renewable: true, ttlSeconds: 3600 };
+
+  it.each([
+    [undefined, ['leadership', 'method']],
+    [true, ['method']],
+  ])(
+    'confirms leadership before an auth method may call a service: renewsLocally is %s',
+    async (renewsLocally, order) => {
+      const { create, renew, mounts, steps } = renewalWorld();
+      const renewLogin = () => {
+        steps.push('method');
+        return { parameters: NO_TOKEN_PARAMETERS };
+      };
+      Object.assign(mounts[1] as LiveMount, { type: { renewLogin, renewsLocally } });
+      await renew('renew-self', await create(made));
+      expect(steps).toEqual(order);
+    },
+  );
 
   it('renews no token of an auth method that is being removed or moved, however it is asked for', async () => {
     const { create, renew, taint } = renewalWorld();

@@ -122,6 +122,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       effect: 'ordinary',
       update: {
         summary: 'Renew a token',
+        onlyStores: true,
         handler: (_: null, { token, increment: seconds }, context) => byText(token, seconds, context),
       },
     }),
@@ -131,6 +132,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       effect: 'ordinary',
       update: {
         summary: 'Renew the calling token',
+        onlyStores: true,
         handler: (_: null, { increment: seconds }, context) => byText(ownToken(context), seconds, context),
       },
     }),
@@ -140,6 +142,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       effect: 'ordinary',
       update: {
         summary: 'Renew a token',
+        onlyStores: true,
         handler: async (_: null, { accessor, increment: seconds }, context): Promise<Response | undefined> => {
           const found = await findByAccessor(deps.tokens(), accessor, context);
           const entry = await deps.tokens().inTransaction(coreContext(context).transaction, found.saltedId);

@@ -18,6 +18,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
       'A role defines the policies of its tokens. The role ID acts as a username. Secret IDs act as passwords, and can be limited by TTL, number of uses and source address.',
   };
   readonly lostWrites = lostWrites;
+  readonly renewsLocally = true;
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];
 
   create(mount: MountContext): AppRole {

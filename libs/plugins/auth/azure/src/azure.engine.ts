@@ -21,6 +21,7 @@ export class AzureMethod implements EngineType<AzureMount> {
       'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly renewsLocally = true;
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes = [addingSecret];
   readonly taskTypes = [switchingSecret, rootRotation];

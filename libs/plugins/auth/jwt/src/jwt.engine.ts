@@ -29,6 +29,7 @@ export class JwtMethod implements EngineType<JwtMount> {
       'config names the issuer, and role/<name> defines which of its JWTs are accepted. Machines send their JWT to login. Browser logins start at oidc/auth_url.',
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly renewsLocally = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];
 

@@ -19,6 +19,7 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
       'config names the origins of this server. Create users under users/, and invite them to register a passkey with users/<name>/enrolment. Logins start at login/options.',
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'handle/': null } };
+  readonly renewsLocally = true;
   readonly paths = [
     configPath,
     ...userPaths,

@@ -17,6 +17,7 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     description: 'config names the trust domain and its bundle, and role/<name> defines which workloads may log in.',
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly renewsLocally = true;
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): SpiffeMount {

@@ -13,6 +13,7 @@ export class UserpassMethod implements EngineType<null> {
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'outlier/': null } };
+  readonly renewsLocally = true;
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 
   create(): null {
