@@ -27,7 +27,7 @@ async function errors(t) {
   const statuses = {
     ...{ raw: 202, warning: 200, reserved: 500, anyhow: 500, nothing: 404, 'bad-request': 400, 'not-found': 404 },
     ...{ 'permission-denied': 403, 'precondition-failed': 412, 'quota-exceeded': 429, 'outside-failed': 500 },
-    standby: 503,
+    ...{ standby: 503, overloaded: 503, unavailable: 503 },
   };
   for (const [how, status] of Object.entries(statuses)) {
     await t.note('POST', `sample/respond/${how}`);

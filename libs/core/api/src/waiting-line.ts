@@ -94,7 +94,7 @@ export class WaitingLine<T, W = undefined> {
   }
 
   #refusal(): RequestError {
-    return new RequestError('standby', this.#tooLong, { retryAfterSeconds: 1 });
+    return new RequestError('overloaded', this.#tooLong, { retryAfterSeconds: 1 });
   }
 
   get length(): number {

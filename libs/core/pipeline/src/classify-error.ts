@@ -24,7 +24,7 @@ function ofForwarding(error: ForwardFailure): RequestError {
     case 'unsent':
       return new RequestError('standby', undefined, { cause: error, retryAfterSeconds: 1 });
     case 'busy':
-      return new RequestError('standby', 'too many requests are waiting for the active node; try again', {
+      return new RequestError('overloaded', 'too many requests are waiting for the active node; try again', {
         cause: error,
         retryAfterSeconds: 1,
       });
@@ -51,13 +51,13 @@ function ofStorage(error: StorageError): RequestError {
     case 'too-large':
       return new RequestError('too-large', error.message, { cause: error });
     case 'conflict':
-      return new RequestError('standby', 'too many concurrent writes to the same entry; try again', {
+      return new RequestError('overloaded', 'too many concurrent writes to the same entry; try again', {
         cause: error,
         retryAfterSeconds: 1,
       });
     case 'disk':
       // Nothing was written; another node can do it, or this one when its disk works again.
-      return new RequestError('standby', "this node's storage is unavailable", {
+      return new RequestError('unavailable', "this node's storage is unavailable", {
         cause: error,
         retryAfterSeconds: 1,
       });
@@ -70,5 +70,5 @@ function ofStorage(error: StorageError): RequestError {
 /** For a token that has ended only if the clock of this node is right. */
 export function timeUnknown(): RequestError {
   const text = "cannot check token expiry: this node's clock is skewed or not yet compared with the cluster";
-  return new RequestError('standby', text, { retryAfterSeconds: 1 });
+  return new RequestError('unavailable', text, { retryAfterSeconds: 1 });
 }

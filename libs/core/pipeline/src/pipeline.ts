@@ -1,5 +1,5 @@
 import { AssertionFailure, LogGate } from '@coffer/kernel';
-import type { Secret } from '@coffer/kernel';
+import type { LogFields, Secret } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
@@ -58,7 +58,7 @@ export class Pipeline {
   readonly #inFlight: RequestsInFlight;
   readonly #waiting = new WaitingRoom();
   readonly #forwardPlaces = new ForwardPlaces();
-  readonly #unauthenticatedFailures: LogGate;
+  readonly #logGate: LogGate;
 
   constructor({ forwarder, slots, inFlight, observer, ...context }: PipelineDeps) {
     this.#context = context;
@@ -66,7 +66,7 @@ export class Pipeline {
     this.#forwarder = forwarder;
     this.#slots = slots;
     this.#inFlight = inFlight;
-    this.#unauthenticatedFailures = new LogGate(context.clock);
+    this.#logGate = new LogGate(context.clock);
   }
 
   /** Never rejects: every failure is an answer. */
@@ -251,9 +251,10 @@ export class Pipeline {
       const { log } = this.#context;
       const fields = { requestId: request.id, path: request.path, code: told.code, cause: told.cause };
       // What a client itself gave up, or is asked to try again, is no failure of this request: strangers would fill the
-      // log with it. Storage and cluster say themselves, once, that there is no leader or that a disk does not work.
+      // log with it. The cluster itself logs, once, that there is no leader.
       const isAskedAgain = told.code === 'standby' || told.code === 'gateway-timeout' || told.code === 'locked';
       if (request.signal.aborted) log.debug('request canceled by the client', fields);
+      else if (told.code === 'overloaded' || told.code === 'unavailable') this.#logRejection(request, told, fields);
       else if (isAskedAgain) log.debug('request temporarily rejected', fields);
       // `mistake` is an invalid request that has status 500 only because it has in Vault.
       else if (told.code !== 'mistake' && this.#isNews(request, passage, told)) log.error('request failed', fields);
@@ -262,12 +263,20 @@ export class Pipeline {
     return render(request, { kind: 'failed', error: told });
   }
 
+  /** These come in bursts: one warning per code and mount type every ten seconds, and the rest at debug level. */
+  #logRejection({ namespace, path }: Request, { code, message }: RequestError, fields: LogFields): void {
+    const { log, node } = this.#context;
+    const type = node.services()?.router.route(namespace, path)?.mount.entry.type ?? '';
+    const level = this.#logGate.opens(`${code} ${type}`) ? 'warn' : 'debug';
+    log[level]('request temporarily rejected', { ...fields, reason: message });
+  }
+
   /** Anybody can fail again and again while a login's server or the audit is away: such lines would fill the disk. */
   #isNews({ namespace, path, token }: Request, passage: Unanswered, { code }: RequestError): boolean {
     const route = this.#context.node.services()?.router.route(namespace, path);
     const isUnauthenticated = token === undefined || (passage.kind === 'failure' && passage.isUnauthenticated);
     if (!isUnauthenticated && !route?.path?.unauthenticated) return true;
-    return this.#unauthenticatedFailures.opens(`${code} ${route?.mount.entry.type ?? ''}`);
+    return this.#logGate.opens(`${code} ${route?.mount.entry.type ?? ''}`);
   }
 }
 

@@ -14,7 +14,7 @@ const JSON_HEADERS: Readonly<Record<string, string>> = Object.freeze({
 });
 
 /** 503 that ends by itself, and soon; a sealed node waits for people. */
-const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'in-doubt']);
+const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'overloaded', 'unavailable', 'in-doubt']);
 
 /** Vault Agent and Vault Proxy log in again when they read the second phrase. Audit entries have the first alone. */
 const INVALID_TOKEN: readonly string[] = [errorsInAList(['permission denied', 'invalid token'])];

@@ -32,7 +32,7 @@ it('archives that come in slowly keep nobody from reading theirs, and give way w
   const room = new ArchiveRoom(20 * MIB);
   const read: number[] = [];
   const slow = room.hold(clientAt('10.0.0.1'), stalled(), keeping(8 * MIB, read));
-  const refused = expect(slow).rejects.toMatchObject({ code: 'standby', retryAfterSeconds: 1 });
+  const refused = expect(slow).rejects.toMatchObject({ code: 'overloaded', retryAfterSeconds: 1 });
   while (read.length === 0) await new Promise(setImmediate);
   expect(await room.hold(clientAt('10.0.0.2'), whole(), keeping(1))).toEqual([2, 3]);
   expect(await room.hold(clientAt('10.0.0.2'), whole(), keeping(MIB))).toEqual([2, 3]);
@@ -50,7 +50,7 @@ it('what has come in whole gives way to nobody', async () => {
     return 'written';
   });
   while (!isRead) await new Promise(setImmediate);
-  await expect(room.hold(clientAt('10.0.0.2'), whole(), keeping(MIB))).rejects.toMatchObject({ code: 'standby' });
+  await expect(room.hold(clientAt('10.0.0.2'), whole(), keeping(MIB))).rejects.toMatchObject({ code: 'overloaded' });
   write();
   expect(await first).toBe('written');
   expect(await room.hold(clientAt('10.0.0.2'), whole(), keeping(MIB))).toEqual([2, 3]);

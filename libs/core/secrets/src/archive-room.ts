@@ -35,7 +35,7 @@ export class ArchiveRoom {
     const end = new AbortController();
     const place = this.#room.enter(connection.remoteAddress, () =>
       end.abort(
-        new RequestError('standby', 'too many snapshot recoveries are in progress; try again', {
+        new RequestError('overloaded', 'too many snapshot recoveries are in progress; try again', {
           retryAfterSeconds: 1,
         }),
       ),

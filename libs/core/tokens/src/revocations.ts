@@ -128,7 +128,7 @@ export class Revocations {
     const text =
       `cannot create a child of a token with ${String(ANCESTORS_MAX)} or more ancestors while a revocation is ` +
       'in progress; try again';
-    throw new RequestError('standby', text, { retryAfterSeconds: 1 });
+    throw new RequestError('unavailable', text, { retryAfterSeconds: 1 });
   }
 
   async #resume(): Promise<void> {

@@ -1,5 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import { signatureTurns } from '@coffer/sdk';
+import { signatureSemaphore } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { JWK } from 'jose';
 
@@ -21,7 +21,7 @@ const ALGORITHM = 'ES512';
 const LEEWAY_SECONDS = 5;
 
 /** A check takes milliseconds of a thread on which the storage writes: one at a time. */
-const CHECKS = signatureTurns();
+const CHECKS = signatureSemaphore();
 
 /** A token of the cluster's own form has no such beginning: it is the one of a JSON object in base64. */
 export const isJwt = (text: string): boolean => text.startsWith('eyJ');
@@ -67,7 +67,7 @@ export async function unpackToken(
   try {
     const { jti, type } = decodeJwt(text);
     if (type !== 'wrapping' || typeof jti !== 'string' || !(await isThere(jti))) return undefined;
-    await CHECKS.take(undefined, 0, async () =>
+    await CHECKS.run(undefined, async () =>
       compactVerify(text, await importJWK(publicKey, ALGORITHM), { algorithms: [ALGORITHM] }),
     );
     return jti;

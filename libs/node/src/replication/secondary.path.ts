@@ -124,7 +124,8 @@ const checkPath = (available: Available): PathDeclaration<unknown> =>
       asSecondary(replication.records);
       if (!primaryReport(replication)?.isConnected) throw badRequest('this secondary is not connected to a primary');
       const result = await site.replica?.verify(CHECK_MS_MAX);
-      if (!result) throw new RequestError('standby', 'the comparison has not finished: see merkle_root in the status');
+      if (!result)
+        throw new RequestError('unavailable', 'the comparison has not finished: see merkle_root in the status');
       return { data: { merkle_root: result.hash, wal: result.wal, corrupted_merkle_tree: !result.isEqual } };
     },
   });

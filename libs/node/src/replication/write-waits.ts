@@ -61,7 +61,7 @@ export class WriteWaits implements ExternalEffects {
   #requireSecondary(): void {
     if (!this.#config()?.strict || this.#leader()?.shipper.acknowledgements.mayCome !== false) return;
     const text = 'replication is strict and no DR secondary is connected, so the change was not made';
-    throw new RequestError('standby', text, { retryAfterSeconds: 1 });
+    throw new RequestError('unavailable', text, { retryAfterSeconds: 1 });
   }
 
   async confirm(): Promise<void> {

@@ -30,7 +30,12 @@ export const ERRORS = {
   sealed: { status: 503, text: 'Vault is sealed' },
   /** A namespace whose operator has closed it for a while. */
   locked: { status: 503, text: 'API access to this namespace has been locked by an administrator' },
+  /** There is no active node, it cannot be reached, or it changed during the request. */
   standby: { status: 503, text: 'no active node can serve the request' },
+  /** Load was shed: a queue or budget is full, or writes keep conflicting. */
+  overloaded: { status: 503, text: 'the server is overloaded; try again' },
+  /** Something that the request needs is not ready or not working: storage, a mount, a plugin, a DR secondary. */
+  unavailable: { status: 503, text: 'the service is temporarily unavailable; try again' },
   'in-doubt': {
     status: 503,
     text: 'the outcome of the request is unknown: the active node did not confirm it',

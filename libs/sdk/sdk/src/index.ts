@@ -1,4 +1,4 @@
-export { isRawJson, isUrl, parseUrl } from '@coffer/kernel';
+export { KeyedLock, Semaphore, isRawJson, isUrl, parseUrl } from '@coffer/kernel';
 export * from './audit-device.ts';
 export * from './outbound/call-deadline.ts';
 export * from './outbound/credential-guard.ts';
@@ -55,6 +55,7 @@ export { OutsideConnection, connectOutside, outsideConnectionsWithin } from './o
 export { addressOutside, lookupOutside } from './outbound/outside-lookup.ts';
 export { reachableFirst, systemAddresses } from './outbound/system-names.ts';
 export { isOpenAddress, isPrivateBlock } from './outbound/private-addresses.ts';
+export * from './work/overloaded.ts';
 export * from './work/task.ts';
 export * from './work/password-change.ts';
 export * from './work/turns-by-name.ts';

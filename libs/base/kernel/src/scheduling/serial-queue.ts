@@ -1,15 +1,16 @@
-/** Runs one thing after the other, whatever happens to the earlier ones. */
-export class SerialQueue {
-  #last: Promise<unknown> = Promise.resolve();
+import { KeyedLock } from './keyed-lock.ts';
 
-  /** Runs `work` once all that came before is over. @throws what `work` throws */
+/** A mutex: a `KeyedLock` with one key. */
+export class SerialQueue {
+  readonly #lock = new KeyedLock();
+
+  /** Runs `work` once all earlier work has settled. @throws what `work` throws */
   take<T>(work: () => Promise<T>): Promise<T> {
-    const mine = this.#last.then(work, work);
-    // The caller hears of a failure; the next in turn does not.
-    this.#last = mine.then(
-      () => undefined,
-      () => undefined,
-    );
-    return mine;
+    return this.#lock.run('', work);
+  }
+
+  /** Resolves once all work queued so far has settled. */
+  drain(): Promise<void> {
+    return this.#lock.run('', () => Promise.resolve());
   }
 }

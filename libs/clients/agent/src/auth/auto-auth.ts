@@ -1,8 +1,8 @@
 import { ApiClient, ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
+import { Backoff } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { LoginError } from '@coffer/login-method';
-import { Backoff } from '../backoff.ts';
 import type { MethodConfig } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
@@ -118,7 +118,7 @@ export class AutoAuth {
     try {
       this.#log.info('logging in', { method: type });
       const lease = await this.#tryLogin(signal);
-      this.#backoff.succeeded();
+      this.#backoff.reset();
       metrics.count('{kind}.auth.success');
       return lease;
     } catch (error) {
@@ -207,7 +207,7 @@ export class AutoAuth {
       );
       if (signal.aborted) return;
       if (!isGood) return this.#afterLoss(sinceMs, signal);
-      this.#losses.succeeded();
+      this.#losses.reset();
       if (!isRenewable) return;
       const answer = await renewWithin(
         (seconds * (1 - part) * 1000) / 2,
@@ -227,7 +227,7 @@ export class AutoAuth {
   /** One lost token is replaced at once. A role whose tokens are all refused would make them without end. */
   async #afterLoss(sinceMs: number, signal: AbortSignal): Promise<void> {
     const { clock } = this.#world;
-    if (clock.monotonicMs() - sinceMs > this.#method.maxBackoffSeconds * 1000) this.#losses.succeeded();
+    if (clock.monotonicMs() - sinceMs > this.#method.maxBackoffSeconds * 1000) this.#losses.reset();
     const pauseMs = this.#losses.next();
     if (this.#losses.failures === 1 || signal.aborted) return;
     this.#log.error(

@@ -1,6 +1,5 @@
 import { ApiClient, ApiError } from '@coffer/api-client';
-import { jsonObjectIn } from '@coffer/kernel';
-import { Backoff } from '../backoff.ts';
+import { Backoff, jsonObjectIn } from '@coffer/kernel';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
 import type { AgentWorld } from '../world.ts';
@@ -36,7 +35,7 @@ export async function followChanges(
   let wasOpen = false;
   const onOpen = (): void => {
     wasOpen = true;
-    backoff.succeeded();
+    backoff.reset();
     log.info('subscribed to KV events');
     events.changed(undefined);
   };

@@ -1,6 +1,6 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
-import { Backoff } from '../backoff.ts';
+import { Backoff } from '@coffer/kernel';
 import { isExpected } from '../expected-failure.ts';
 import type { AgentWorld } from '../world.ts';
 

@@ -1,7 +1,7 @@
 import { ApiClient, ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Value } from '@coffer/go-template';
-import { Backoff } from '../backoff.ts';
+import { Backoff } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';

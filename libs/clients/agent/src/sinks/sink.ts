@@ -1,9 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { ApiClient } from '@coffer/api-client';
-import { decodeText, sleep, withoutTrailingCommas } from '@coffer/kernel';
+import { Backoff, decodeText, sleep, withoutTrailingCommas } from '@coffer/kernel';
 import type { AgentToken } from '../auth/auto-auth.ts';
-import { Backoff } from '../backoff.ts';
 import type { SinkConfig } from '../config/agent-config.ts';
 import { readOrNone, writeWhole } from '../files/write-file.ts';
 import type { AgentWorld } from '../world.ts';

@@ -1,6 +1,6 @@
 import { TemplateError } from '@coffer/go-template';
+import { Backoff } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
-import { Backoff } from '../backoff.ts';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { SecretStore } from '../secrets/secret-store.ts';
 import type { AgentWorld } from '../world.ts';
@@ -189,7 +189,7 @@ export class TemplateRunner {
       this.#commands.written(entry, await entry.target.take(text), this.#entries);
       entry.isDone = true;
       entry.isCurrent = !entry.isDue && !entry.cancel;
-      entry.mistakes.succeeded();
+      entry.mistakes.reset();
     } catch (error) {
       this.#failed(entry, error);
     }

@@ -1,3 +1,4 @@
+import { Backoff } from '@coffer/kernel';
 import { status } from '@grpc/grpc-js';
 import type { Metadata, ServerWritableStream } from '@grpc/grpc-js';
 import { decodeJwt } from 'jose';
@@ -5,7 +6,6 @@ import { ApiClient, ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import { serveSocket } from '@coffer/grpc-socket';
 import type { OpenSocket } from '@coffer/grpc-socket';
-import { Backoff } from '../backoff.ts';
 import type { WorkloadApiConfig } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { idOf } from '../files/owner.ts';
@@ -101,7 +101,7 @@ export class WorkloadApi {
       let delayMs: number;
       try {
         delayMs = await ask(client);
-        backoff.succeeded();
+        backoff.reset();
       } catch (error) {
         if (!isExpected(error) && !(error instanceof MissingSecret)) throw error;
         delayMs = backoff.next();

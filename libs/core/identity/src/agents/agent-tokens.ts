@@ -100,7 +100,8 @@ export class AgentTokens {
         return undefined;
       }
       // A full line of tokens that wait is no failure of the issuer.
-      if (!(error instanceof RequestError) || error.code === 'standby') throw error;
+      if (!(error instanceof RequestError) || error.code === 'overloaded' || error.code === 'gateway-timeout')
+        throw error;
       // Strangers can come here, and are not to hear of addresses in the network. One failure answers many of them.
       if (error !== this.#toldFailure)
         this.#deps.log.warn('failed to fetch the signing keys of an issuer', { issuer, error });

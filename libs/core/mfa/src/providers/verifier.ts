@@ -2,9 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { MustWait, TenantCache, namespaceIdOf } from '@coffer/core-api';
 import type { FactorRequest, ShownFactors } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
-import { within } from '@coffer/kernel';
+import { Semaphore, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import { FairTurns, RequestError, badRequest } from '@coffer/sdk';
+import { RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import { Guesses } from '../guesses.ts';
 import type { ProviderMethod } from '../records.ts';
@@ -42,7 +42,7 @@ export class Verifier {
   readonly #log: Log;
   readonly #verdicts = new WeakMap<FactorRequest, Map<string, Verdict>>();
   /** By namespace: a provider that does not respond takes no other tenant's places. */
-  readonly #turns = new Map<string, FairTurns>();
+  readonly #semaphores = new Map<string, Semaphore>();
   /** IDs of the pending logins that have a verification under way. */
   readonly #validating = new Set<string>();
   /** By pending login and method. In memory, since the transaction of a failed validation is not committed. */
@@ -124,7 +124,7 @@ export class Verifier {
     // Providers hold a connection while the user decides, so each verification has its own.
     const http = httpClient({ timeoutMs: LIMIT_MS });
     try {
-      await this.#turnsOf(method).take(request, QUEUE_SECONDS, () =>
+      await this.#semaphoreOf(method).run(request, () =>
         within(clock, LIMIT_MS, late, (limit) => {
           const signal = AbortSignal.any([request.signal, this.#closing.signal, limit]);
           return provider
@@ -142,7 +142,7 @@ export class Verifier {
       // An outage blocks nobody. A push that was denied, ignored or abandoned counts.
       if (error instanceof RequestError && error.code !== 'permission-denied' && error !== late)
         this.#userAttempts.refund(tenant, user, attempt);
-      if (!(error instanceof RequestError) || error.code === 'standby') throw error;
+      if (!(error instanceof RequestError) || error.code === 'overloaded') throw error;
       if (error.code !== 'permission-denied')
         this.#log.warn('failed to verify a login with an MFA provider', { method: method.id, error: error.message });
       return error.message;
@@ -151,11 +151,16 @@ export class Verifier {
     }
   }
 
-  #turnsOf({ id }: ProviderMethod): FairTurns {
-    const turns =
-      this.#turns.get(namespaceIdOf(id)) ??
-      new FairTurns(this.#clock, UNDER_WAY_MAX, 'too many logins are waiting for an MFA provider; try again');
-    this.#turns.set(namespaceIdOf(id), turns);
-    return turns;
+  #semaphoreOf({ id }: ProviderMethod): Semaphore {
+    const semaphore =
+      this.#semaphores.get(namespaceIdOf(id)) ??
+      new Semaphore({
+        clock: this.#clock,
+        permits: UNDER_WAY_MAX,
+        waitMsMax: QUEUE_SECONDS * 1000,
+        error: overloaded('too many logins are waiting for an MFA provider; try again'),
+      });
+    this.#semaphores.set(namespaceIdOf(id), semaphore);
+    return semaphore;
   }
 }

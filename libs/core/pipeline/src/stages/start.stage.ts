@@ -51,5 +51,5 @@ function stillStarting({ behind, type, prefix }: LiveMount): RequestError {
   if (behind && type.upgradeNotice !== undefined) return badRequest(type.upgradeNotice);
   const what = behind ? 'the data of the mount at' : 'the mount at';
   const doing = behind ? 'is being upgraded' : 'is starting';
-  return new RequestError('standby', `${what} ${prefix} ${doing}; try again`, { retryAfterSeconds: 1 });
+  return new RequestError('unavailable', `${what} ${prefix} ${doing}; try again`, { retryAfterSeconds: 1 });
 }

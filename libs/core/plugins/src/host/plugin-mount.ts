@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineOverdue, callEngine, heldError, isHeld, workFor } from '@coffer/core-api';
 import type { MountEntry } from '@coffer/core-api';
+import { KeyedLock } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { Backend } from './backend.ts';
 import type { HostDeps } from './host-deps.ts';
-import { PathLocks } from './path-locks.ts';
 import { notActive } from './process-pool.ts';
 import type { ProcessPool, Session } from './process-pool.ts';
 
@@ -34,7 +34,7 @@ class StartFailure extends Error {
  */
 export class PluginMount {
   readonly context: MountContext;
-  readonly locks = new PathLocks();
+  readonly locks = new KeyedLock();
   readonly #deps: HostDeps;
   readonly #processes: ProcessPool;
   #lead = AbortSignal.abort();
@@ -134,7 +134,7 @@ export class PluginMount {
     const { clock } = this.context;
     if (this.#inFlight === 0) this.#progressMs = clock.monotonicMs();
     else if (this.#inFlight >= STALLED_REQUESTS && clock.monotonicMs() - this.#progressMs > STALLED_MS)
-      throw new RequestError('standby', `the plugin of ${this.context.path()} is not responding; try again`);
+      throw new RequestError('unavailable', `the plugin of ${this.context.path()} is not responding; try again`);
     this.#inFlight++;
     try {
       const result = await work(await this.#backend());

@@ -1,9 +1,9 @@
 import { coreContext } from '@coffer/core-api';
+import type { LockMode } from '@coffer/kernel';
 import { BACKEND, ERROR_TYPES } from '@coffer/plugin-protocol';
 import { RequestError, definePath } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { Backend } from './backend.ts';
-import type { LockMode } from './path-locks.ts';
 import { malformed, replyOf, requestErrorOf } from './plugin-errors.ts';
 import type { Reply } from './plugin-errors.ts';
 import { loginOf } from './plugin-login.ts';
@@ -110,11 +110,17 @@ async function handleLocked(
 ): Promise<Response | undefined> {
   const mode = access === 'unauthenticated' || sent.has(fields) ? undefined : await lockFor(mount, fields, context);
   if (!mode) return handle(mount, access, fields, context);
-  return mount.locks.hold(context.relativePath, mode, async () => {
-    existence.delete(fields);
-    await coreContext(context).confirmWrite?.();
-    return handle(mount, access, fields, context);
-  });
+  // Plugins often ignore case and a trailing slash, so such paths share a lock.
+  const key = context.relativePath.toLowerCase().replace(/\/$/, '');
+  return mount.locks.run(
+    key,
+    async () => {
+      existence.delete(fields);
+      await coreContext(context).confirmWrite?.();
+      return handle(mount, access, fields, context);
+    },
+    mode,
+  );
 }
 
 interface Handled {
@@ -140,7 +146,7 @@ async function handle(
     context.outside(issuing, async (begin, signal): Promise<Handled> => {
       // Another version may have started since the request was authorized.
       if (accessAt(mount.entry.external, path) !== access)
-        throw new RequestError('standby', `the plugin of ${mount.context.path()} has just changed; try again`);
+        throw new RequestError('unavailable', `the plugin of ${mount.context.path()} has just changed; try again`);
       const request = clientRequest(mount.context, operation, context);
       sent.add(fields);
       const { revision } = mount;

@@ -3,8 +3,8 @@ import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
 import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import { AskedOnce, Complaints } from '@coffer/outside-login';
-import { FairTurns, badRequest, identityTokenOf } from '@coffer/sdk';
-import type { MountContext, ReadableView, Request } from '@coffer/sdk';
+import { badRequest, identityTokenOf, loginSemaphore } from '@coffer/sdk';
+import type { MountContext, ReadableView, Request, Semaphore } from '@coffer/sdk';
 import { AwsAccount } from './aws-account.ts';
 import type { KnownPrincipal } from './aws-account.ts';
 import { askCallerIdentity } from './caller-identity.ts';
@@ -25,7 +25,7 @@ const TIDY_EVERY_MS = 60 * 60_000;
 export class AwsMount {
   readonly mount: MountContext;
   readonly #sts: HttpClient = httpClient();
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   readonly #callers = new AskedOnce<CallerIdentity>();
   /** Ids of the principals of a role that is written. */
   readonly resolved = new AskedOnce<readonly string[]>();
@@ -43,14 +43,14 @@ export class AwsMount {
 
   constructor(mount: MountContext) {
     this.mount = mount;
-    this.#turns = new FairTurns(mount.clock, QUESTIONS_MAX);
+    this.#semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX, WAIT_SECONDS);
     this.complaints = new Complaints(mount);
   }
 
   /** The principal that has signed a request. @throws RequestError */
   callerOf(request: Request, signed: SignedRequest, config: ClientConfig): Promise<CallerIdentity> {
     return this.#callers.ask(request, { signed, config }, () =>
-      this.#turns.take(request, WAIT_SECONDS, () =>
+      this.#semaphore.run(request, () =>
         this.complaints.asked(
           'failed to verify the caller with STS',
           () => askCallerIdentity(this.#sts, this.mount.clock, signed, config, request.signal),

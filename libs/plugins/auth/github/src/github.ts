@@ -1,7 +1,7 @@
 import { httpClient } from '@coffer/http-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
-import { FairTurns, RequestError, badRequest, failedWith } from '@coffer/sdk';
-import type { MountContext, Request } from '@coffer/sdk';
+import { RequestError, badRequest, failedWith, loginSemaphore } from '@coffer/sdk';
+import type { MountContext, Request, Semaphore } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { GithubApi, GithubRateLimit } from './github-api.ts';
 import type { Member } from './github-api.ts';
@@ -17,13 +17,13 @@ export class Github {
   readonly #client = httpClient();
   readonly #members = new AskedOnce<Member | undefined>();
   readonly #organizations = new AskedOnce<number>();
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   readonly #complaints: Complaints;
 
   constructor(mount: MountContext) {
     this.mount = mount;
     this.tokens = new PasswordSeal(mount);
-    this.#turns = new FairTurns(mount.clock, QUESTIONS_MAX);
+    this.#semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX, WAIT_SECONDS);
     this.#complaints = new Complaints(mount);
   }
 
@@ -32,7 +32,7 @@ export class Github {
     const { organizationId, baseUrl } = config;
     const member = await this.#members
       .ask(request, { config, token }, () =>
-        this.#turns.take(request, WAIT_SECONDS, () =>
+        this.#semaphore.run(request, () =>
           this.#complaints.asked('failed to look up the owner of the token on GitHub', () =>
             new GithubApi(this.#client, baseUrl).member(token, organizationId, request.signal),
           ),

@@ -1,7 +1,7 @@
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
-import { FairTurns } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import { loginSemaphore } from '@coffer/sdk';
+import type { MountContext, Semaphore } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { workspaceSettings } from './gsuite/settings.ts';
 import { Workspace } from './gsuite/workspace.ts';
@@ -19,7 +19,7 @@ export class JwtMount {
   readonly states: LoginStates;
   readonly records = new LoginRecords();
   /** Anybody can begin a login and bring a code that is made up, and the provider is asked for each. */
-  readonly turns: FairTurns;
+  readonly semaphore: Semaphore;
   #open: { readonly revision: string; readonly issuer: Issuer } | undefined;
   #workspace: { readonly revision: string; readonly directory: Workspace | undefined } | undefined;
   readonly #google: HttpClient;
@@ -29,7 +29,7 @@ export class JwtMount {
     this.#google = google;
     this.mount = mount;
     this.states = new LoginStates(mount);
-    this.turns = new FairTurns(mount.clock, QUESTIONS_MAX);
+    this.semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX);
   }
 
   /** The issuer of the stored configuration, with the keys that are known of it. */

@@ -1,7 +1,7 @@
 import { httpClient } from '@coffer/http-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
-import { FairTurns, RequestError } from '@coffer/sdk';
-import type { MountContext, Request } from '@coffer/sdk';
+import { RequestError, loginSemaphore } from '@coffer/sdk';
+import type { MountContext, Request, Semaphore } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { OktaApi } from './okta-api.ts';
 import type { Credentials } from './okta-api.ts';
@@ -20,14 +20,14 @@ export class Okta {
   readonly #groups = new AskedOnce<readonly string[] | undefined>();
   /** Numbers of push challenges by nonce, while their logins wait. */
   readonly #numbers = new Map<string, number>();
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   readonly #complaints: Complaints;
 
   constructor(mount: MountContext, base?: string) {
     this.mount = mount;
     this.#base = base;
     this.passwords = new PasswordSeal(mount);
-    this.#turns = new FairTurns(mount.clock, QUESTIONS_MAX);
+    this.#semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX, WAIT_SECONDS);
     this.#complaints = new Complaints(mount);
   }
 
@@ -35,7 +35,7 @@ export class Okta {
   async groupsOf(request: Request, config: Config, credentials: Credentials): Promise<readonly string[]> {
     const api = new OktaApi(this.#client, this.mount.clock, config, this.#base);
     const groups = await this.#groups.ask(request, { config, credentials }, () =>
-      this.#turns.take(request, WAIT_SECONDS, () =>
+      this.#semaphore.run(request, () =>
         this.#complaints.asked(
           'failed to verify the login with Okta',
           () => this.#logIn(api, credentials, request.signal),

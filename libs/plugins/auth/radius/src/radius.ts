@@ -1,6 +1,6 @@
 import { AskedOnce, PasswordSeal } from '@coffer/outside-login';
-import { FairTurns, RequestError, badRequest } from '@coffer/sdk';
-import type { MountContext, Request } from '@coffer/sdk';
+import { RequestError, badRequest, loginSemaphore } from '@coffer/sdk';
+import type { MountContext, Request, Semaphore } from '@coffer/sdk';
 import { askServer } from './ask-server.ts';
 import type { Config } from './config.ts';
 import { PASSWORD_BYTES_MAX, VALUE_BYTES_MAX } from './packet.ts';
@@ -18,14 +18,14 @@ export class Radius {
   readonly mount: MountContext;
   readonly passwords: PasswordSeal;
   readonly #answers = new AskedOnce<void>();
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   /** Servers that have signed an answer. They sign them all: one without is somebody else's. */
   readonly #signing = new Set<string>();
 
   constructor(mount: MountContext) {
     this.mount = mount;
     this.passwords = new PasswordSeal(mount);
-    this.#turns = new FairTurns(mount.clock, QUESTIONS_MAX);
+    this.#semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX);
   }
 
   /**
@@ -39,7 +39,9 @@ export class Radius {
     if (Buffer.byteLength(credentials.password) > PASSWORD_BYTES_MAX)
       throw badRequest(`password: expected at most ${String(PASSWORD_BYTES_MAX)} bytes`);
     return this.#answers.ask(request, { config, credentials }, () =>
-      this.#turns.take(request, config.readTimeoutSeconds, () => this.#ask(config, credentials, request.signal)),
+      this.#semaphore.run(request, () => this.#ask(config, credentials, request.signal), {
+        waitMsMax: config.readTimeoutSeconds * 1000,
+      }),
     );
   }
 

@@ -1,6 +1,6 @@
 import { Complaints } from '@coffer/outside-login';
-import { FairTurns, RequestError } from '@coffer/sdk';
-import type { MountContext, Request } from '@coffer/sdk';
+import { RequestError, loginSemaphore } from '@coffer/sdk';
+import type { MountContext, Request, Semaphore } from '@coffer/sdk';
 import { CloudFailure } from './cloud-failure.ts';
 
 const CONCURRENT_MAX = 16;
@@ -10,19 +10,19 @@ const DEADLINE_MS = 20_000;
 /** Limits the cloud requests that logins and renewals cause, and keeps the cloud's errors from their clients. */
 export class LoginLookups {
   readonly #cloud: string;
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   readonly #complaints: Complaints;
 
   /** @param cloud its name in errors */
   constructor(mount: MountContext, cloud: string) {
     this.#cloud = cloud;
-    this.#turns = new FairTurns(mount.clock, CONCURRENT_MAX);
+    this.#semaphore = loginSemaphore(mount.clock, CONCURRENT_MAX, WAIT_SECONDS);
     this.#complaints = new Complaints(mount);
   }
 
   /** As `masked`, when it is the client's turn, and with one deadline for all requests of `work`. */
   run<T>(request: Request, what: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    return this.#turns.take(request, WAIT_SECONDS, () =>
+    return this.#semaphore.run(request, () =>
       this.masked(what, () => work(AbortSignal.any([request.signal, AbortSignal.timeout(DEADLINE_MS)]))),
     );
   }

@@ -1,7 +1,7 @@
 import type * as Jose from 'jose';
 import { loadOnce, parseExactJson } from '@coffer/kernel';
-import { signatureTurns } from '@coffer/sdk';
-import type { Asker, FairTurns } from '@coffer/sdk';
+import { signatureSemaphore } from '@coffer/sdk';
+import type { Asker, Semaphore } from '@coffer/sdk';
 import { SIGNING_ALGORITHMS, fitsKey, isSigningAlgorithm } from './algorithms.ts';
 import type { SigningAlgorithm } from './algorithms.ts';
 import { InvalidJwt } from './invalid-jwt.ts';
@@ -25,7 +25,7 @@ const jose = loadOnce((): Promise<typeof Jose> => import('jose'));
  *
  * @param allowed the algorithms that the operator trusts; all that are safe if left out or empty
  * @param asker who sent it: tokens that several keys may have signed wait for a turn
- * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had, and as `FairTurns`
+ * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had, and as `overloaded`
  */
 export async function verifyJwt(
   token: string,
@@ -105,7 +105,7 @@ async function decodedHeader(token: string): Promise<Jose.ProtectedHeaderParamet
  * Tokens that several keys may have signed, by the keys. They are tried on the threads on which the storage writes: so
  * one token of an issuer is tried at a time.
  */
-const TRIALS = new WeakMap<readonly VerificationKey[], FairTurns>();
+const TRIALS = new WeakMap<readonly VerificationKey[], Semaphore>();
 
 /** @returns undefined where none of the keys signed it */
 async function payloadBy(
@@ -122,9 +122,9 @@ async function payloadBy(
       fitsKey(algorithm, key),
   );
   if (fitting.length < 2) return signedPayload(token, fitting);
-  const turns = TRIALS.get(keys) ?? signatureTurns();
-  TRIALS.set(keys, turns);
-  return turns.take(asker, 0, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
+  const semaphore = TRIALS.get(keys) ?? signatureSemaphore();
+  TRIALS.set(keys, semaphore);
+  return semaphore.run(asker, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
 }
 
 async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<Uint8Array | undefined> {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CancelTimer, Clock } from '@coffer/kernel';
-import { FairTurns } from '@coffer/sdk';
-import type { Asker, Request } from '@coffer/sdk';
+import { loginSemaphore } from '@coffer/sdk';
+import type { Asker, Request, Semaphore } from '@coffer/sdk';
 import { OUT_OF_TIME, beforeDeadline } from './before-deadline.ts';
 import { Directory } from './directory.ts';
 import type { DirectorySettings } from './directory-fields.ts';
@@ -29,12 +29,12 @@ export class DirectoryPool {
   readonly #clock: Clock;
   #idle: Idle[] = [];
   readonly #down: DownServers;
-  readonly #turns: FairTurns;
+  readonly #semaphore: Semaphore;
   #isClosed = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#turns = new FairTurns(clock, CONNECTIONS_MAX);
+    this.#semaphore = loginSemaphore(clock, CONNECTIONS_MAX);
     this.#down = new DownServers(clock);
   }
 
@@ -45,19 +45,22 @@ export class DirectoryPool {
    */
   use<T>(settings: DirectorySettings, client: Asker & Partial<Pick<Request, 'deadlineMs'>>, work: Work<T>): Promise<T> {
     // Those who are connected wait no longer for an answer either.
-    return this.#turns.take(client, settings.requestTimeoutSeconds, () =>
-      beforeDeadline(this.#clock, client, async (signal) => {
-        const kept = this.#kept(settings);
-        if (kept) {
-          try {
-            return await this.#lend(kept, settings, signal, work);
-          } catch (error) {
-            // The server closed it while it was not used, and has heard nothing of this.
-            if (!kept.wasStale) throw error;
+    return this.#semaphore.run(
+      client,
+      () =>
+        beforeDeadline(this.#clock, client, async (signal) => {
+          const kept = this.#kept(settings);
+          if (kept) {
+            try {
+              return await this.#lend(kept, settings, signal, work);
+            } catch (error) {
+              // The server closed it while it was not used, and has heard nothing of this.
+              if (!kept.wasStale) throw error;
+            }
           }
-        }
-        return this.#lend(await Directory.connect(settings, signal, this.#down), settings, signal, work);
-      }),
+          return this.#lend(await Directory.connect(settings, signal, this.#down), settings, signal, work);
+        }),
+      { waitMsMax: settings.requestTimeoutSeconds * 1000 },
     );
   }
 

@@ -47,6 +47,7 @@ describe('places to ask a server', () => {
       Array(3).fill(
         expect.objectContaining({
           status: 503,
+          code: 'standby',
           message: 'too many logins are waiting for the authentication server; try again',
         }),
       ),

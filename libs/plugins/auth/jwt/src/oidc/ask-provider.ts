@@ -16,6 +16,6 @@ export function askProvider<T>(
 ): Promise<T> {
   const { connection } = context.request;
   return context.outside(intent, (_, signal) =>
-    engine.turns.take({ connection, signal }, 0, () => toldToClient(() => work(new Provider(config, engine)))),
+    engine.semaphore.run({ connection, signal }, () => toldToClient(() => work(new Provider(config, engine)))),
   );
 }

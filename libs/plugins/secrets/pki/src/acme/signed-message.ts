@@ -1,6 +1,6 @@
 import { errors, flattenedVerify } from 'jose';
 import { fitsKey, isSigningAlgorithm, SIGNING_ALGORITHMS } from '@coffer/jwt-keys';
-import { parseNestedJson, signatureTurns } from '@coffer/sdk';
+import { parseNestedJson, signatureSemaphore } from '@coffer/sdk';
 import type { Asker, JsonObject } from '@coffer/sdk';
 import type { AccountKey } from './account-key.ts';
 import { AcmeProblem, malformed } from './problem.ts';
@@ -50,13 +50,13 @@ export function messageOf(parsed: JsonObject): SignedMessage {
  * Signatures are checked on the threads on which the storage writes. Those of the large curves take milliseconds, and
  * strangers choose the curve: so they are checked one at a time.
  */
-const DEAR_CHECKS = signatureTurns();
+const DEAR_CHECKS = signatureSemaphore();
 
 /**
  * What a message says, once its signature was checked.
  *
  * @returns undefined for an empty payload: the client only reads
- * @throws AcmeProblem; RequestError as `FairTurns`
+ * @throws AcmeProblem; RequestError as `signatureSemaphore`
  */
 export async function verifiedPayload(
   message: SignedMessage,
@@ -72,7 +72,7 @@ export async function verifiedPayload(
   const check = (): Promise<unknown> =>
     flattenedVerify({ protected: header, payload, signature }, key, { algorithms: [alg] });
   try {
-    await (alg === 'ES384' || alg === 'ES512' ? DEAR_CHECKS.take(asker, 0, check) : check());
+    await (alg === 'ES384' || alg === 'ES512' ? DEAR_CHECKS.run(asker, check) : check());
   } catch (error) {
     if (error instanceof errors.JOSEError) throw malformed('failed to verify signature');
     throw error;

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
-import { PathLocks } from './path-locks.ts';
-import type { LockMode } from './path-locks.ts';
+import { KeyedLock } from './keyed-lock.ts';
+import type { LockMode } from './keyed-lock.ts';
 
 it('grants shared locks together, exclusive ones alone, and all in order', async () => {
-  const locks = new PathLocks();
+  const locks = new KeyedLock();
   const running = new Map<string, () => void>();
-  const start = (name: string, mode: LockMode, path = 'a'): void =>
-    void locks.hold(path, mode, () => new Promise<void>((resolve) => running.set(name, resolve)));
+  const start = (name: string, mode: LockMode, key = 'a'): void =>
+    void locks.run(key, () => new Promise<void>((resolve) => running.set(name, resolve)), mode);
   const after = async (...names: string[]): Promise<string[]> => {
     for (const name of names) {
       running.get(name)?.();
@@ -17,7 +17,7 @@ it('grants shared locks together, exclusive ones alone, and all in order', async
   };
   start('first', 'shared');
   start('second', 'shared');
-  start('alone', 'exclusive', 'A/');
+  start('alone', 'exclusive');
   start('last', 'shared');
   start('other', 'exclusive', 'b');
   expect(await after()).toEqual(['first', 'other', 'second']);
@@ -27,9 +27,9 @@ it('grants shared locks together, exclusive ones alone, and all in order', async
 });
 
 it('releases the lock of a holder that fails', async () => {
-  const locks = new PathLocks();
-  const failing = locks.hold('a', 'exclusive', () => Promise.reject(new Error('failed')));
-  const next = locks.hold('a', 'exclusive', () => Promise.resolve('served'));
+  const locks = new KeyedLock();
+  const failing = locks.run('a', () => Promise.reject(new Error('failed')));
+  const next = locks.run('a', () => Promise.resolve('served'));
   await expect(failing).rejects.toThrow('failed');
   expect(await next).toBe('served');
 });

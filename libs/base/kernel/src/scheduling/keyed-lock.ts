@@ -9,13 +9,12 @@ interface Queue {
   users: number;
 }
 
-/** A readers-writer lock for each path, granted in the order of arrival. */
-export class PathLocks {
+/** A readers-writer lock for each key, granted in the order of arrival. Not reentrant. Idle keys use no memory. */
+export class KeyedLock {
   readonly #queues = new Map<string, Queue>();
 
-  /** Plugins often ignore case and a trailing slash, so such paths share a lock. @throws what `work` throws */
-  async hold<T>(path: string, mode: LockMode, work: () => Promise<T>): Promise<T> {
-    const key = path.toLowerCase().replace(/\/$/, '');
+  /** Holds the lock during `work`, which never starts synchronously. @throws what `work` throws */
+  async run<T>(key: string, work: () => Promise<T>, mode: LockMode = 'exclusive'): Promise<T> {
     const queue: Queue = this.#queues.get(key) ?? { exclusive: Promise.resolve(), shared: new Set(), users: 0 };
     this.#queues.set(key, queue);
     const { exclusive, shared } = queue;
@@ -24,7 +23,7 @@ export class PathLocks {
     else Object.assign(queue, { exclusive: released, shared: new Set() });
     queue.users++;
     try {
-      await (mode === 'shared' ? exclusive : Promise.all([exclusive, ...shared]));
+      await (mode === 'shared' || shared.size === 0 ? exclusive : Promise.all([exclusive, ...shared]));
       return await work();
     } finally {
       shared.delete(released);

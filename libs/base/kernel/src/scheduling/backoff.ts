@@ -1,0 +1,38 @@
+import { systemRandom } from '../crypto/random.ts';
+import type { Random } from '../crypto/random.ts';
+
+type Jitter = Pick<Random, 'below'>;
+
+/**
+ * Exponential backoff: `firstMs`, doubled for each earlier retry, up to `maxMs`. Jitter shortens the delay by up to a
+ * quarter, so that clients that failed together do not retry together. Wait with `sleep` or `Clock.after`.
+ *
+ * @param retries 0 after the first failure
+ */
+export function backoffMs(retries: number, firstMs: number, maxMs: number, random: Jitter = systemRandom): number {
+  const delayMs = Math.min(firstMs * 2 ** Math.min(retries, 30), maxMs);
+  return delayMs - random.below(Math.floor(delayMs / 4) + 1);
+}
+
+/** `backoffMs` with a count of consecutive failures. */
+export class Backoff {
+  readonly #delayMs: (retries: number) => number;
+  #failures = 0;
+
+  constructor(firstMs: number, maxMs: number, random?: Jitter) {
+    this.#delayMs = (retries) => backoffMs(retries, firstMs, maxMs, random);
+  }
+
+  get failures(): number {
+    return this.#failures;
+  }
+
+  /** Counts a failure. @returns the delay before the next attempt, in milliseconds */
+  next(): number {
+    return this.#delayMs(this.#failures++);
+  }
+
+  reset(): void {
+    this.#failures = 0;
+  }
+}
