@@ -1,0 +1,73 @@
+// The rows of stalls.mjs. `run` returns the size that it reached; `needs` names its data in data.mjs.
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../../program.mjs';
+import { range } from './client.mjs';
+import {
+  batch,
+  crl,
+  expiry,
+  group,
+  list,
+  megabytes,
+  mounts,
+  namespaces,
+  openApi,
+  snapshot,
+} from './large-requests.mjs';
+
+async function largeValue(site) {
+  const bytes = randomBytes(site.size(20e6));
+  const plaintext = bytes.toString('base64');
+  const { ciphertext } = (await site.json('POST', 'transit/encrypt/rows', { plaintext })).data;
+  const { data } = await site.json('POST', 'transit/decrypt/rows', { ciphertext });
+  if (data.plaintext !== plaintext) throw new Error('the decrypted value differs');
+  return megabytes(bytes);
+}
+
+async function largeInput(site) {
+  const bytes = randomBytes(site.size(20e6));
+  for (const path of ['transit/hmac/rows', 'transit/hash', 'sys/tools/hash'])
+    await site.send('POST', path, { input: bytes.toString('base64') });
+  return megabytes(bytes);
+}
+
+async function fourBatches(site) {
+  const [size] = await Promise.all(range(4).map(() => batch(site)));
+  return `4 × ${size}`;
+}
+
+async function deleteGroup(site, entities) {
+  const { id } = (await site.json('POST', 'identity/group', { member_entity_ids: entities })).data;
+  await site.send('DELETE', `identity/group/id/${id}`);
+  return `${entities.length} members`;
+}
+
+/** A long CRL is signed in the background. */
+async function rebuildCrl(site, revoked) {
+  const before = await site.send('GET', 'pki/crl/pem');
+  await site.send('GET', 'pki/crl/rotate');
+  const isRebuilt = async () => !before.equals(await site.send('GET', 'pki/crl/pem'));
+  await eventually('the CRL is rebuilt', isRebuilt, site.root.timeoutMs, 500);
+  return `${revoked.length} entries`;
+}
+
+export const CASES = {
+  control: { run: () => sleep(1000, 'no requests') },
+  openapi: { run: openApi },
+  batch: { run: batch },
+  'small-batch': { run: (site) => batch(site, 96) },
+  'four-batches': { run: fourBatches },
+  value: { run: largeValue },
+  hash: { run: largeInput },
+  'resign-crls': { run: (site) => crl(site, 15_000) },
+  'rebuild-crl': { run: rebuildCrl, needs: 'revoked' },
+  group: { run: group, needs: 'entities' },
+  'delete-group': { run: deleteGroup, needs: 'entities' },
+  list: { run: list, needs: 'keys' },
+  snapshot: { run: snapshot, needs: 'keys' },
+  expiry: { run: (site) => expiry(site, 20) },
+  namespaces: { run: namespaces, needs: 'namespaces' },
+  mounts: { run: mounts, needs: 'mounts' },
+  'openapi-mounts': { run: openApi, needs: 'mounts' },
+};
