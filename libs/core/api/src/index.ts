@@ -66,3 +66,4 @@ export * from './receipts.ts';
 export * from './refuse-unlisted.ts';
 export * from './parse-condition.ts';
 export type * from './replication.ts';
+export * from './writer.ts';

@@ -3,6 +3,8 @@ import { SerialQueue } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
+import { setWriter } from './writer.ts';
+import type { Writer } from './writer.ts';
 
 /**
  * The right of a request to write beside its own transaction. A handler may wait long before it does so, and its token
@@ -10,6 +12,8 @@ import type { Transaction, Transactor } from '@coffer/storage';
  * finished, whatever becomes of the token.
  */
 export class Permit {
+  /** Describes the request while it is served. What it leaves running afterwards is background work. */
+  writer: (() => Writer) | undefined;
   readonly #transactor: Transactor;
   readonly #stillGood: (tx: Transaction) => MaybePromise<boolean>;
   readonly #begun: ((tx: Transaction) => void) | undefined;
@@ -76,7 +80,13 @@ export class JudgedTransactor implements Transactor {
 
 function judged<T>(body: (tx: Transaction) => MaybePromise<T>): (tx: Transaction) => MaybePromise<T> {
   const permit = held.getStore();
-  return !permit || permit.used ? body : (tx) => permit.judge(tx, body);
+  if (!permit) return body;
+  const { used } = permit;
+  const writer = permit.writer?.();
+  return (tx) => {
+    setWriter(tx, writer);
+    return used ? body(tx) : permit.judge(tx, body);
+  };
 }
 
 /**

@@ -20,7 +20,7 @@ import { BarrierError } from './barrier.ts';
 import type { Barrier, KeyStatus, ValueWrap } from './barrier.ts';
 import { ABSENT } from './cached-value.ts';
 import type { CachedValue } from './cached-value.ts';
-import { isWrappedEnvelope } from './envelope.ts';
+import { isWrappedEnvelope, plaintextLength } from './envelope.ts';
 import { KeyHolder } from './key-holder.ts';
 import type { StoredKeys } from './key-holder.ts';
 import { Keyring } from './keyring.ts';
@@ -228,6 +228,13 @@ export class AesGcmBarrier implements Barrier {
     const cached = this.#cache.find(key);
     if (cached) return cached === ABSENT ? undefined : cached.plaintext;
     return whenReady(this.#entry(key), (entry) => (entry === ABSENT ? undefined : entry.plaintext));
+  }
+
+  sizeOf(key: string): MaybePromise<number | undefined> {
+    const cached = this.#cache.find(key);
+    if (cached) return cached === ABSENT ? undefined : cached.plaintext.length;
+    this.#keys.open();
+    return whenReady(this.#deps.backend.get(key), (envelope) => envelope && plaintextLength(envelope));
   }
 
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined> {

@@ -26,6 +26,8 @@ export interface KeyStatus {
 export interface Barrier extends Backend {
   /** The value parsed, cached with the entry until it changes: nobody writes into it. */
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined>;
+  /** The length of what `get` returns. It neither decrypts the value nor caches it. */
+  sizeOf(key: string): MaybePromise<number | undefined>;
   readonly sealed: boolean;
   /**
    * Values below a prefix of two parts, such as `logical/<uuid>/`, are encrypted by the seal, too, from now on, where

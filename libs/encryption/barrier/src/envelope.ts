@@ -53,6 +53,16 @@ const additionalData = (path: string, isWrapped: boolean): Buffer => Buffer.from
 /** Whether the plaintext of an envelope is one that `ValueWrap` made. */
 export const isWrappedEnvelope = (envelope: Uint8Array): boolean => envelope[TERM_BYTES] === WRAPPED_VERSION;
 
+/** What `ValueWrap` puts before its own envelope: the ID of its key, and a salt. */
+export const WRAP_ID_BYTES = 8;
+export const WRAP_SALT_BYTES = 16;
+
+/** The length of the value in an envelope, seal-wrapped or not. */
+export function plaintextLength(envelope: Uint8Array): number {
+  const wrap = isWrappedEnvelope(envelope) ? WRAP_ID_BYTES + WRAP_SALT_BYTES + ENVELOPE_OVERHEAD_BYTES : 0;
+  return Math.max(0, envelope.length - ENVELOPE_OVERHEAD_BYTES - wrap);
+}
+
 /** The term under which an envelope was made. @throws BarrierError `corrupt` */
 export function termOf(envelope: Uint8Array): number {
   const isKnown = envelope[TERM_BYTES] === VERSION || isWrappedEnvelope(envelope);

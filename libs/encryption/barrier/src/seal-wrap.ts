@@ -5,7 +5,7 @@ import type { AesGcmBarrier } from './aes-gcm-barrier.ts';
 import { WRAP_KEYS_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
 import type { ValueWrap } from './barrier.ts';
-import { isWrappedEnvelope, openEnvelope, sealEnvelope } from './envelope.ts';
+import { WRAP_ID_BYTES, WRAP_SALT_BYTES, isWrappedEnvelope, openEnvelope, sealEnvelope } from './envelope.ts';
 import type { KeyGuard } from './key-guard.ts';
 import type { StoredKeys } from './key-holder.ts';
 import { KEY_BYTES } from './keyring.ts';
@@ -28,8 +28,6 @@ export type Reguard = (
 ) => Promise<readonly WrappedKey[] | undefined>;
 
 /** id of the key ‖ salt ‖ envelope */
-const ID_BYTES = 8;
-const SALT_BYTES = 16;
 
 /**
  * The second encryption of values below chosen prefixes, by keys that the key services alone can open: who has the
@@ -76,7 +74,7 @@ export class SealWrap implements ValueWrap {
   wrap(path: string, plaintext: Uint8Array): Uint8Array {
     const { random } = this.#deps;
     const { id = '' } = this.#records?.at(-1) ?? {};
-    const salt = random.bytes(SALT_BYTES);
+    const salt = random.bytes(WRAP_SALT_BYTES);
     const key = deriveKey(this.#held(id), salt);
     const envelope = sealEnvelope(0, key, path, plaintext, random);
     wipe(key);
@@ -86,9 +84,9 @@ export class SealWrap implements ValueWrap {
   unwrap(path: string, wrapped: Uint8Array): MaybePromise<Uint8Array> {
     const id = keyIdOf(wrapped);
     const opened = (): Uint8Array => {
-      const key = deriveKey(this.#held(id), wrapped.subarray(ID_BYTES, ID_BYTES + SALT_BYTES));
+      const key = deriveKey(this.#held(id), wrapped.subarray(WRAP_ID_BYTES, WRAP_ID_BYTES + WRAP_SALT_BYTES));
       try {
-        return openEnvelope(key, path, wrapped.subarray(ID_BYTES + SALT_BYTES));
+        return openEnvelope(key, path, wrapped.subarray(WRAP_ID_BYTES + WRAP_SALT_BYTES));
       } catch (cause) {
         throw new BarrierError('corrupt', `failed to decrypt the seal-wrapped value of "${path}"`, { cause });
       } finally {
@@ -199,7 +197,7 @@ export class SealWrap implements ValueWrap {
     const key = new Secret(random.bytes(KEY_BYTES));
     const wrapped = await reguard(key, []);
     if (!wrapped) return undefined;
-    const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex');
+    const id = Buffer.from(random.bytes(WRAP_ID_BYTES)).toString('hex');
     this.#opened.set(id, key);
     return { id, wrapped };
   }
@@ -312,7 +310,7 @@ function throwUnopened(cause?: unknown): never {
   throw new BarrierError('unopened', `the value is seal-wrapped, and no seal can decrypt its key${reason}`, { cause });
 }
 
-const keyIdOf = (wrapped: Uint8Array): string => Buffer.from(wrapped.subarray(0, ID_BYTES)).toString('hex');
+const keyIdOf = (wrapped: Uint8Array): string => Buffer.from(wrapped.subarray(0, WRAP_ID_BYTES)).toString('hex');
 
 const deriveKey = (key: Secret<Uint8Array>, salt: Uint8Array): Uint8Array =>
   new Uint8Array(hkdfSync('sha256', key.reveal(), salt, 'coffer/seal-wrap', KEY_BYTES));

@@ -1,5 +1,6 @@
 export * from './autopilot.ts';
 export * from './backend.ts';
+export type * from './commit-guard.ts';
 export * from './ha.ts';
 export * from './in-doubt.ts';
 export * from './inmem/inmem-backend.ts';

@@ -89,6 +89,23 @@ async function increment(tx: Transaction, key: string): Promise<void> {
 }
 
 describe('a transaction', () => {
+  it('shows a guard the size that each commit replaces, and writes nothing that the guard rejects', async () => {
+    const transactor = new OptimisticTransactor(new SlowStore(seeded(3)), ACTIVE);
+    let total = 0;
+    transactor.guard(async (tx) => {
+      const growth = ((await tx.get('k'))?.length ?? 0) - ((await tx.storedSize('k')) ?? 0);
+      return {
+        check: () => {
+          if (total + growth > 5) throw new Error('full');
+        },
+        committing: () => void (total += growth),
+      };
+    });
+    const writes = [3, 9, 5, 1, 4].map((size) => transactor.run((tx) => tx.put('k', new Uint8Array(size))));
+    expect((await Promise.allSettled(writes)).filter(({ status }) => status === 'rejected')).toHaveLength(1);
+    expect(await transactor.run((tx) => tx.get('k'))).toHaveLength(total);
+  });
+
   it('reads its own writes, in values, listings and ranges', async () => {
     const transactor = new OptimisticTransactor(new Store(), ACTIVE);
     await transactor.run((tx) => {

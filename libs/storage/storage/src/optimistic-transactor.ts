@@ -1,6 +1,8 @@
+import { isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
+import type { CommitCheck, CommitGuard } from './commit-guard.ts';
 import type { HaCoordinator } from './ha.ts';
 import { RunningTransaction } from './running-transaction.ts';
 import type { ParsingBackend } from './running-transaction.ts';
@@ -34,6 +36,7 @@ export class OptimisticTransactor implements Transactor {
   readonly #onTheirWay = new Map<string, Promise<unknown>>();
   /** The end of the queue of each contended key. */
   readonly #queues = new Map<string, Promise<unknown>>();
+  readonly #guards: CommitGuard[] = [];
   readonly #unsubscribe: () => void;
   #closed = false;
 
@@ -52,6 +55,11 @@ export class OptimisticTransactor implements Transactor {
   close(): void {
     this.#closed = true;
     this.#unsubscribe();
+  }
+
+  /** Adds a guard for all later commits. */
+  guard(guard: CommitGuard): void {
+    this.#guards.push(guard);
   }
 
   async run<T>(body: Body<T>): Promise<T> {
@@ -82,8 +90,15 @@ export class OptimisticTransactor implements Transactor {
     // The state that its first read sees, or an older one.
     const began = this.#changes.begin();
     let ended: { readonly result: T } | { readonly error: unknown };
+    const checks: CommitCheck[] = [];
     try {
       ended = { result: await body(tx) };
+      if (tx.dirty && tx.epoch !== undefined)
+        for (const guard of this.#guards) {
+          const pending = guard(tx);
+          const check = isPromise(pending) ? await pending : pending;
+          if (check) checks.push(check);
+        }
     } catch (error) {
       ended = { error };
     }
@@ -97,7 +112,7 @@ export class OptimisticTransactor implements Transactor {
     if (!tx.dirty) return ended;
     const contended = this.#mustWait(tx, isItsTurn);
     if (contended !== undefined) return { contended };
-    await this.#commit(tx);
+    await this.#commit(tx, checks);
     return ended;
   }
 
@@ -122,11 +137,13 @@ export class OptimisticTransactor implements Transactor {
     return tx.keysRead.find((key) => this.#queues.has(key));
   }
 
-  async #commit(tx: RunningTransaction): Promise<void> {
+  async #commit(tx: RunningTransaction, checks: readonly CommitCheck[]): Promise<void> {
     const { epoch } = tx;
     if (epoch === undefined) throw new StorageError('not-active', 'only the active node can write');
     const ops = tx.ops();
+    for (const each of checks) each.check();
     const written = this.#backend.write({ ops, epoch });
+    for (const each of checks) each.committing(written);
     for (const { key } of ops) this.#onTheirWay.set(key, written);
     try {
       await written;

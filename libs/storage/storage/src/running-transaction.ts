@@ -3,12 +3,14 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { Backend, KeyRange, ListOptions, WriteOp } from './backend.ts';
 import { inRange } from './change-record.ts';
 import type { ReadRange } from './change-record.ts';
+import type { PendingCommit } from './commit-guard.ts';
 import { compareKeys } from './inmem/sorted-keys.ts';
-import type { Transaction } from './transaction.ts';
 
 /** A store that keeps parsed values with its entries (the barrier). */
 export interface ParsingBackend extends Backend {
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined>;
+  /** The length of what `get` returns, where the store knows it at less cost. */
+  sizeOf?(key: string): MaybePromise<number | undefined>;
 }
 
 const NOTHING: readonly never[] = [];
@@ -20,7 +22,7 @@ const READS_IN_A_ROW = 64;
 export const behind = (prefix: string): string | undefined => (prefix === '' ? undefined : `${prefix.slice(0, -1)}0`);
 
 /** One attempt of a transaction. Light, since every request is one: what it does not need it does not make. */
-export class RunningTransaction implements Transaction {
+export class RunningTransaction implements PendingCommit {
   readonly epoch: number | undefined;
   readonly #backend: ParsingBackend;
   #keysRead: string[] | undefined;
@@ -73,6 +75,11 @@ export class RunningTransaction implements Transaction {
     }
     const turn = this.#noteKey(key);
     return turn ? turn.then(() => this.#backend.getParsed(key, parse)) : this.#backend.getParsed(key, parse);
+  }
+
+  async storedSize(key: string): Promise<number | undefined> {
+    await this.#noteKey(key);
+    return this.#backend.sizeOf ? this.#backend.sizeOf(key) : (await this.#backend.get(key))?.length;
   }
 
   list(prefix: string, options: ListOptions = {}): MaybePromise<string[]> {

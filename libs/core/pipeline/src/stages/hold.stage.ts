@@ -1,7 +1,9 @@
 import { RequestError, badRequest } from '@coffer/sdk';
+import { setWriter } from '@coffer/core-api';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
+import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
 
 /**
@@ -38,6 +40,8 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   };
   return services.transactor.run(async (transaction) => {
     if (!(await services.tokens.stillGood(transaction, token))) throw new RequestError('invalid-token');
+    // Whatever the request would do, holding it only stores it.
+    setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
     const wrapInfo = await services.wrapping.hold(transaction, held, request);
     return answer(run, { wrapInfo }, [whoseApproval(controlGroup)]);
   });

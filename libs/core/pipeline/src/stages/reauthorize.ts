@@ -5,6 +5,7 @@ import type { BodyStream, Operation, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { CallerRun, Run, ServingRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
+import { writerFor } from '../writer-for.ts';
 
 /** What a request asks for, with its own parameters and approvals. */
 export function accessOf({ request, authorizations }: Run, operation: Operation): Access {
@@ -42,6 +43,7 @@ export async function revalidateWrite(run: ServingRun, transaction: Transaction)
     },
     receipt && ((tx) => receipt.keep(tx)),
   );
+  run.permit.writer = () => writerFor(run);
   if (await isTokenInvalid(run, transaction)) throw new RequestError('invalid-token');
 }
 

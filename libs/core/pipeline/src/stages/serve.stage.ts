@@ -8,6 +8,7 @@ import {
   askEngine,
   headersFor,
   isRestricted,
+  setWriter,
   sudoMovesCredentials,
   withAllowedHeaders,
 } from '@coffer/core-api';
@@ -31,6 +32,7 @@ import { refuseLeaseOfLastUse } from './use.stage.ts';
 import { refuseOtherWrite } from './which-write.ts';
 import { answer, cubbyholeResponse, unwrapsByCubbyhole, wrapIfAsked, wrapLate } from './wrap.stage.ts';
 import { WorkDone } from '../work-done.ts';
+import { writerFor } from '../writer-for.ts';
 
 /** What a handler sees of this run, on a transaction. */
 export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, warnings: string[]): CoreRequestContext {
@@ -149,6 +151,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
     const work = outcome.response?.afterCommit;
     return work ? await afterCommit(run, outcome, work) : outcome;
   } finally {
+    if (run.permit) run.permit.writer = undefined;
     visit.leave();
   }
 }
@@ -174,6 +177,7 @@ async function commit(run: ServingRun, visit: MountVisit): Promise<Committed> {
     const outcome = await handle(run, transaction, visit.pass);
     if (run.permit?.used && !transaction.dirty) done = outcome;
     keepAnswer(run, transaction, outcome);
+    if (transaction.dirty) setWriter(transaction, writerFor(run));
     return { outcome, hasWritten: transaction.dirty };
   };
   let committed: Committed | undefined;

@@ -1,9 +1,11 @@
+import { setWriter } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Answered } from '../outcome.ts';
 import { envelope } from '../render.ts';
 import type { ServingRun } from '../run.ts';
+import { writerFor } from '../writer-for.ts';
 
 export function answer(run: ServingRun, response: Response | undefined, warnings: readonly string[]): Answered {
   return {
@@ -57,7 +59,10 @@ export async function wrapLate(
   if (!response || run.request.wrapTtlSeconds === undefined || !isWrappable(run, response))
     return answer(run, response, warnings);
   try {
-    return await run.services.transactor.run((transaction) => wrapIfAsked(run, transaction, response, warnings));
+    return await run.services.transactor.run((transaction) => {
+      setWriter(transaction, writerFor(run));
+      return wrapIfAsked(run, transaction, response, warnings);
+    });
   } catch (error) {
     if (!run.path.answerDespiteAuditFailure) throw error;
     return answer(run, response, [...warnings, NOT_WRAPPED]);

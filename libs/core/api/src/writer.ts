@@ -1,0 +1,25 @@
+import type { NamespaceRef, Operation, PathTraits, WriteEffect } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { TokenEntry } from './tokens.ts';
+
+/** The request that a transaction writes for, by which a `CommitGuard` distinguishes growth from cleanup. */
+export interface Writer {
+  readonly operation: Operation;
+  readonly effect: WriteEffect | undefined;
+  readonly path: PathTraits;
+  readonly namespace: NamespaceRef;
+  readonly token: TokenEntry | undefined;
+  /** The request has committed another transaction before this one. */
+  readonly isFollowUp: boolean;
+}
+
+const WRITER = Symbol('writer');
+type Attributed = Transaction & { [WRITER]?: Writer | undefined };
+
+/** Attributes one attempt of a transaction to a request. */
+export function setWriter(tx: Attributed, writer: Writer | undefined): void {
+  tx[WRITER] = writer;
+}
+
+/** Undefined for background work, and for the storage calls of external plugins. */
+export const writerOf = (tx: Attributed): Writer | undefined => tx[WRITER];
