@@ -52,7 +52,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   readonly attempts: KeyCeremonies;
   readonly #life: ServiceLifecycle;
   readonly #replication: NodeReplication | undefined;
-  readonly #offLoop = new OffLoopPools();
+  readonly #offLoop: OffLoopPools;
   readonly #systemEngine: EngineType;
   readonly #snapshots: NodeSnapshots | undefined;
   readonly #unsubscribe: () => void;
@@ -64,6 +64,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const { ha, clock, random, log, meter, cacheBytesMax } = parts;
     const backend = coreBackend(parts.backend, (batch) => this.#replication?.write(batch));
     this.#parts = parts;
+    this.#offLoop = new OffLoopPools(clock);
     this.#barrier = new AesGcmBarrier({
       backend,
       ha,

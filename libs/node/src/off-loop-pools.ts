@@ -3,7 +3,8 @@ import { LOGINS_WAITING } from '@coffer/core-api';
 import type { OffLoop } from '@coffer/core-api';
 import { OffLoopPool } from '@coffer/core-mounts';
 import type { OffLoopSettings } from '@coffer/core-mounts';
-import { loopShare } from '@coffer/kernel';
+import { loopShare, systemClock } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 
 /** Threads for the work of mounts themselves. */
 const MOUNT_THREADS = 2;
@@ -67,9 +68,9 @@ export class OffLoopPools {
   /** For work that clients cause. */
   readonly requests: OffLoop;
 
-  constructor() {
+  constructor(clock: Clock = systemClock) {
     const niceness = requestThreads();
-    const settings = { threadsMax: niceness.length, waiting: LOGINS_WAITING, niceness };
+    const settings = { threadsMax: niceness.length, waiting: LOGINS_WAITING, niceness, clock };
     // Strangers can send more passwords than are ever hashed: a client with a good token waits for none of them.
     const [known, strangers] = [new DividedPool(settings), new DividedPool(settings)];
     this.requests = {

@@ -2,7 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { Account } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { MountEntry, UserLockoutTuning } from './mount-table.ts';
-import type { Client } from './waiting-line.ts';
+import type { Client } from './client.ts';
 
 /** How the node is set to lock out. */
 export interface NodeLockout {

@@ -1,5 +1,5 @@
 import type { OffLoopWork } from '@coffer/sdk';
-import type { Client } from './waiting-line.ts';
+import type { Client } from './client.ts';
 
 /** Runs what would block the loop (bcrypt, RSA key generation) elsewhere. */
 export interface OffLoop {

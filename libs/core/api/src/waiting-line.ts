@@ -1,13 +1,7 @@
 import { FairQueue, clientNetwork, systemClock } from '@coffer/kernel';
-import type { Clock } from '@coffer/kernel';
+import type { Clock, QueueLimits } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { Request } from '@coffer/sdk';
-
-/** For whom something is done. */
-export interface Client extends Pick<Request, 'connection' | 'signal'> {
-  /** Its request has a good token. */
-  readonly hasToken?: boolean;
-}
+import type { Client } from './client.ts';
 
 interface Waiter<T, W> {
   readonly client: string;
@@ -15,19 +9,6 @@ interface Waiter<T, W> {
   readonly take: (thing: T) => void;
   readonly fail: (error: Error) => void;
 }
-
-/** How many may wait in a line, and for how long. */
-export interface LineLimits {
-  readonly lengthMax: number;
-  /** Milliseconds; without limit if left out. */
-  readonly waitMsMax?: number;
-}
-
-/**
- * For logins that wait: some hundred at once from one address are a CI host or an ingress. Clients of Vault give up
- * after 60 seconds. With bodies of 64 KiB, they hold a quarter of what a node holds for clients.
- */
-export const LOGINS_WAITING: LineLimits = { lengthMax: 1000, waitMsMax: 45_000 };
 
 /** The node itself, among the clients. */
 const OWN = '';
@@ -44,7 +25,7 @@ export class WaitingLine<T, W = undefined> {
   readonly #clock: Clock;
 
   /** @param tooLong what a client is told that may not wait, or not any longer */
-  constructor({ lengthMax, waitMsMax }: LineLimits, tooLong: string, clock: Clock = systemClock) {
+  constructor({ lengthMax = 1000, waitMsMax }: QueueLimits, tooLong: string, clock: Clock = systemClock) {
     this.#waiting = new FairQueue(lengthMax);
     this.#waitMsMax = waitMsMax;
     this.#tooLong = tooLong;

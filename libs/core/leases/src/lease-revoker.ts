@@ -1,6 +1,6 @@
 import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
-import { TurnsByName } from '@coffer/sdk';
+import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isAway, isHeld, keyPages, timed } from '@coffer/core-api';
 import type { LiveMount, Meter, Quotas } from '@coffer/core-api';
@@ -57,7 +57,7 @@ const earlier = (storedMs: number, otherMs: number): number => (storedMs === 0 ?
 export class LeaseRevoker {
   readonly #deps: LeaseRevokerDeps;
   /** An engine is asked for one thing at a time to the same secret. */
-  readonly #turns = new TurnsByName();
+  readonly #locks = new KeyedLock();
   /** Roles, of whose leases the last one could not be revoked. */
   readonly #failing = new Set<string>();
   readonly #pace: Pace;
@@ -88,7 +88,7 @@ export class LeaseRevoker {
 
   #tryOut(name: LeaseName): Promise<void> {
     const key = idKey(name.namespaceId, name.id);
-    return this.#turns.take(key, async () => {
+    return this.#locks.run(key, async () => {
       const lease = await this.#deps.backend.getParsed(key, parseLease);
       if (lease && this.#hasFailed(lease)) await this.#end(name, lease.dueMs);
     });
@@ -101,7 +101,7 @@ export class LeaseRevoker {
 
   /** Deals with one lease whose time came. */
   settle(name: LeaseName, dueMs: number): Promise<void> {
-    return this.#turns.take(idKey(name.namespaceId, name.id), () => this.#settle(name, dueMs));
+    return this.#locks.run(idKey(name.namespaceId, name.id), () => this.#settle(name, dueMs));
   }
 
   async #settle(name: LeaseName, dueMs: number): Promise<void> {
@@ -277,7 +277,7 @@ export class LeaseRevoker {
    */
   revokeNow(name: LeaseName, force: boolean): Promise<void> {
     const key = idKey(name.namespaceId, name.id);
-    return this.#turns.take(key, async () => {
+    return this.#locks.run(key, async () => {
       try {
         await this.#end(name, undefined);
       } catch (error) {

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
-import { foldName, loopShare } from '@coffer/kernel';
+import { Semaphore, foldName, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { Client, Lockout, LoginAttempt, MountEntry, NodeLockout } from '@coffer/core-api';
-import { keyPages, placeOf } from '@coffer/core-api';
-import { RequestError } from '@coffer/sdk';
+import { LOGINS_WAITING, keyPages, placeOf } from '@coffer/core-api';
+import { RequestError, overloaded } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { Accounts } from './accounts.ts';
 import { FailureCounters } from './failure-counters.ts';
 import type { LockoutSettings } from './failure-counters.ts';
-import { NamePlaces } from './name-places.ts';
 
 /** Locks, by mount accessor and user: so many milliseconds since 1970 until it ends. */
 const LOCKS = 'core/login-locks/';
@@ -68,12 +67,15 @@ export class LockoutService implements Lockout {
   readonly #sweepFrom = new Map<string, string>();
   readonly #counters: FailureCounters;
   readonly #accounts: Accounts;
-  readonly #places = new NamePlaces();
+  /** A name has as many logins in flight as it has attempts left. */
+  readonly #logins: Semaphore;
 
   constructor(deps: LockoutServiceDeps) {
     this.#deps = deps;
     this.#counters = new FailureCounters(deps.clock);
     this.#accounts = new Accounts(deps.clock);
+    const error = overloaded('too many logins are queued; try again');
+    this.#logins = new Semaphore({ ...LOGINS_WAITING, clock: deps.clock, error });
   }
 
   async begin(mount: MountEntry, aliasName: string, client: Client): Promise<LoginAttempt | undefined> {
@@ -84,7 +86,7 @@ export class LockoutService implements Lockout {
     const key = lockKey(namespace, mount.accessor, user);
     const left = (): number =>
       settings.threshold - this.#counters.of(mount.accessor, user, settings.counterResetSeconds);
-    const giveBack = await this.#places.take(key, left, client);
+    const giveBack = await this.#logins.acquire(client, { key, permits: () => Math.max(1, left()) });
     let begun = false;
     try {
       await this.#endOverlong(key, settings);

@@ -1,14 +1,17 @@
 import { Worker } from 'node:worker_threads';
-import { assert } from '@coffer/kernel';
-import { WaitingLine, workForCore } from '@coffer/core-api';
-import type { Client, LineLimits, OffLoop } from '@coffer/core-api';
-import { RequestError } from '@coffer/sdk';
+import { WaitQueue, assert, systemClock } from '@coffer/kernel';
+import { workForCore } from '@coffer/core-api';
+import type { Client, OffLoop } from '@coffer/core-api';
+import type { Clock, QueueLimits } from '@coffer/kernel';
+import { RequestError, overloaded } from '@coffer/sdk';
 import type { OffLoopWork } from '@coffer/sdk';
 
 export interface OffLoopSettings {
   readonly threadsMax: number;
   /** How much may wait; without limit if left out. */
-  readonly waiting?: LineLimits;
+  readonly waiting?: QueueLimits;
+  /** Times the waits. */
+  readonly clock?: Clock;
   /** How far each thread stands back behind the rest of the server, as `nice` counts: 0 to 19. */
   readonly niceness?: readonly number[];
 }
@@ -62,20 +65,21 @@ interface Thread {
 export class OffLoopPool implements OffLoop {
   readonly #settings: OffLoopSettings;
   readonly #threads: Thread[] = [];
-  readonly #line: WaitingLine<Thread>;
+  readonly #queue: WaitQueue<Thread>;
   #closed = false;
 
   constructor(settings: OffLoopSettings) {
     assert(settings.threadsMax > 0, 'the pool has a thread');
     this.#settings = settings;
-    const tooLong = "too many operations are queued for this node's worker threads; try again";
-    this.#line = new WaitingLine(settings.waiting ?? { lengthMax: Number.POSITIVE_INFINITY }, tooLong);
+    const error = overloaded("too many operations are queued for this node's worker threads; try again");
+    const { clock = systemClock, waiting } = settings;
+    this.#queue = new WaitQueue({ lengthMax: Infinity, ...waiting, clock, error });
   }
 
   async run<A extends readonly unknown[], T>(work: OffLoopWork<A, T>, args: A, client?: Client): Promise<T> {
     if (this.#closed) throw new Error('the worker pool is closed');
     if (client?.signal.aborted) throw new RequestError('gateway-timeout');
-    const thread = this.#take() ?? (await this.#line.wait(undefined, client));
+    const thread = this.#take() ?? (await this.#queue.wait(undefined, client));
     return new Promise<T>((resolve, reject) => {
       // The function's own type is the caller's contract.
       thread.task = { resolve: resolve as (value: unknown) => void, reject };
@@ -93,8 +97,8 @@ export class OffLoopPool implements OffLoop {
   }
 
   #next(): void {
-    const free = this.#line.length > 0 ? this.#take() : undefined;
-    if (free) this.#line.give(free);
+    const free = this.#queue.length > 0 ? this.#take() : undefined;
+    if (free) this.#queue.grant(free);
   }
 
   #start(): Thread {
@@ -135,7 +139,7 @@ export class OffLoopPool implements OffLoop {
 
   async close(): Promise<void> {
     this.#closed = true;
-    this.#line.close(new Error('the worker pool is closed'));
+    this.#queue.rejectAll(new Error('the worker pool is closed'));
     await Promise.all([...this.#threads].map(({ worker }) => worker.terminate()));
   }
 }

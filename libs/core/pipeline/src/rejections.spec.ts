@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { silentLog } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -5,7 +6,7 @@ import { classify } from './classify-error.ts';
 import { ForwardFailure } from './forward-failure.ts';
 import { world } from './pipeline-world.fixture.ts';
 
-afterEach(() => jest.restoreAllMocks());
+afterEach(() => void jest.restoreAllMocks());
 
 it.each([
   ['standby', new StorageError('no-leader', 'no leader')],

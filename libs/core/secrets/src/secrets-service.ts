@@ -1,6 +1,8 @@
-import { OneAtATime } from '@coffer/core-api';
+import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import type { Authorizer, CoreRequestContext, Mounts, Principal, Quotas, Router } from '@coffer/core-api';
+import { Semaphore } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { overloaded } from '@coffer/sdk';
 import type { Backend, Transactor } from '@coffer/storage';
 import { ArchiveRoom } from './archive-room.ts';
 import { KnownMetadata } from './known-metadata.ts';
@@ -26,10 +28,10 @@ export class SecretsService {
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
   readonly #authorizer: Authorizer;
-  readonly transfers: OneAtATime;
+  readonly transfers: Semaphore;
   readonly archives = new ArchiveRoom();
   /** Transfers out of snapshots whose archives have come in. */
-  readonly recoveries: OneAtATime;
+  readonly recoveries: Semaphore;
   readonly #backend: SecretsServiceDeps['backend'];
   #unsubscribe: (() => void) | undefined;
 
@@ -41,8 +43,8 @@ export class SecretsService {
     this.quotas = quotas;
     this.transactor = transactor;
     this.metadata = new KnownMetadata(clock);
-    this.transfers = new OneAtATime(TOO_MANY, clock);
-    this.recoveries = new OneAtATime(TOO_MANY, clock);
+    this.transfers = new Semaphore({ ...EXPENSIVE_WAITING, clock, error: overloaded(TOO_MANY) });
+    this.recoveries = new Semaphore({ ...EXPENSIVE_WAITING, clock, error: overloaded(TOO_MANY) });
   }
 
   /**

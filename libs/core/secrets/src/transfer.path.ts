@@ -37,7 +37,7 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
         // Bad requests are rejected before they wait. After the wait, rights may have changed.
         await places();
         const { overwrite, dry_run: isPreview } = fields;
-        const secrets = await service.transfers.take(context.request, async () =>
+        const secrets = await service.transfers.run(context.request, async () =>
           transfer(service, core, ...(await places()), { kind, overwrite, isPreview }),
         );
         return { data: { dry_run: isPreview, secrets } };

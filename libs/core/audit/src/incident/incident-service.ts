@@ -1,7 +1,7 @@
-import { OneAtATime, reauthorize } from '@coffer/core-api';
+import { EXPENSIVE_WAITING, reauthorize } from '@coffer/core-api';
 import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
-import { KeyedHash, usingThenWipe } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
+import { KeyedHash, Semaphore, usingThenWipe } from '@coffer/kernel';
+import { RequestError, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { NodeScans } from '../search/node-scans.ts';
 import { NodeStreams } from '../search/node-streams.ts';
@@ -42,11 +42,12 @@ export class IncidentService {
   readonly #deps: IncidentDeps;
   readonly #scans: NodeScans;
   readonly #streams: NodeStreams;
-  /** By top-level namespace, while it has requests. */
-  readonly #queues = new Map<string, { readonly turns: OneAtATime; requests: number }>();
+  /** Keyed by top-level namespace. */
+  readonly #semaphore: Semaphore;
 
   constructor(deps: IncidentDeps) {
     this.#deps = deps;
+    this.#semaphore = new Semaphore({ ...EXPENSIVE_WAITING, clock: deps.clock, error: overloaded(BUSY) });
     this.router = deps.router;
     this.#scans = new NodeScans(deps, 'audit-trace');
     this.#streams = new NodeStreams(deps, 'audit-trace-stream');
@@ -100,15 +101,8 @@ export class IncidentService {
   }
 
   /** The root namespace and each tenant run one investigation at a time, and do not wait for each other. */
-  async #inTurn<T>(request: Request, work: () => Promise<T>): Promise<T> {
+  #inTurn<T>(request: Request, work: () => Promise<T>): Promise<T> {
     const [tenant = ''] = request.namespace.path.split('/');
-    const queue = this.#queues.get(tenant) ?? { turns: new OneAtATime(BUSY, this.#deps.clock), requests: 0 };
-    this.#queues.set(tenant, queue);
-    queue.requests++;
-    try {
-      return await queue.turns.take(request, work);
-    } finally {
-      if (--queue.requests === 0) this.#queues.delete(tenant);
-    }
+    return this.#semaphore.run(request, work, { key: tenant, group: tenant });
   }
 }

@@ -1,6 +1,7 @@
-import { isWithin, OneAtATime } from '@coffer/core-api';
+import { EXPENSIVE_WAITING, isWithin } from '@coffer/core-api';
 import type { AuditDeviceRecord, Client, NamespaceTree } from '@coffer/core-api';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { Semaphore } from '@coffer/kernel';
+import { ROOT_NAMESPACE, overloaded } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decodeCursor, encodeCursor } from './cursor.ts';
 import type { Cursor } from './cursor.ts';
@@ -57,12 +58,12 @@ const TOO_MANY = 'too many audit log searches are in progress; try again';
 export class LogSearch {
   readonly #deps: LogSearchDeps;
   readonly #nodes: NodeScans;
-  readonly #turns: OneAtATime;
+  readonly #semaphore: Semaphore;
 
   constructor(deps: LogSearchDeps) {
     this.#deps = deps;
     this.#nodes = new NodeScans(deps, KIND);
-    this.#turns = new OneAtATime(TOO_MANY, deps.clock);
+    this.#semaphore = new Semaphore({ ...EXPENSIVE_WAITING, clock: deps.clock, error: overloaded(TOO_MANY) });
   }
 
   start(): void {
@@ -76,7 +77,7 @@ export class LogSearch {
    * @throws RequestError
    */
   search(question: LogQuestion, namespace: NamespaceRef, client: Client): Promise<LogAnswer> {
-    return this.#turns.take(client, () => this.#search(question, namespace));
+    return this.#semaphore.run(client, () => this.#search(question, namespace));
   }
 
   async #search(question: LogQuestion, namespace: NamespaceRef): Promise<LogAnswer> {

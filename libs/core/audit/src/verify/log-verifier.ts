@@ -1,7 +1,7 @@
-import { OneAtATime } from '@coffer/core-api';
+import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import type { AuditLogs, Client } from '@coffer/core-api';
-import { asFolder, wipe } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { Semaphore, asFolder, wipe } from '@coffer/kernel';
+import { badRequest, overloaded } from '@coffer/sdk';
 import { NodeStreams, continues } from '../search/node-streams.ts';
 import type { NodeStreamsDeps } from '../search/node-streams.ts';
 import { checkingLines } from './check-lines.work.ts';
@@ -52,14 +52,18 @@ async function devicesWithFiles(audit: AuditLogs, name: string | undefined): Pro
 export class LogVerifier {
   readonly #deps: NodeStreamsDeps;
   readonly #streams: NodeStreams;
-  readonly #turns: OneAtATime;
+  readonly #semaphore: Semaphore;
   /** By cursor, the least recently used first. */
   readonly #runs = new Map<string, Run>();
 
   constructor(deps: NodeStreamsDeps) {
     this.#deps = deps;
     this.#streams = new NodeStreams(deps, 'audit-verify');
-    this.#turns = new OneAtATime('too many audit log verifications are in progress; try again', deps.clock);
+    this.#semaphore = new Semaphore({
+      ...EXPENSIVE_WAITING,
+      clock: deps.clock,
+      error: overloaded('too many audit log verifications are in progress; try again'),
+    });
   }
 
   start(): void {
@@ -83,7 +87,7 @@ export class LogVerifier {
 
   /** Adds lines of a client's file. @throws RequestError */
   add(cursor: string, part: FilePart, client: Client): Promise<void> {
-    return this.#turns.take(client, async () => {
+    return this.#semaphore.run(client, async () => {
       const run = this.#runOf(cursor);
       const partId = JSON.stringify([part.file, part.line]);
       if (run.lastPart === partId) return;
@@ -97,7 +101,7 @@ export class LogVerifier {
 
   /** Reads on for a second or two. @returns undefined while more remains @throws RequestError */
   advance(cursor: string, client: Client): Promise<VerifyResult | undefined> {
-    return this.#turns.take(client, async () => {
+    return this.#semaphore.run(client, async () => {
       const { steps, verifications, query } = this.#runOf(cursor);
       if (!(await steps.next()).done) return undefined;
       this.#runs.delete(cursor);

@@ -1,4 +1,4 @@
-import { TurnsByName } from '@coffer/sdk';
+import { KeyedLock } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accountPath, accountsPath, registering } from './accounts.path.ts';
@@ -36,7 +36,7 @@ export class AcmeEngine implements EngineType<Acme> {
   readonly taskTypes = [tending, removingRecords];
 
   create(mount: MountContext): Acme {
-    return { mount, zones: new TurnsByName(), adding: new Set() };
+    return { mount, zones: new KeyedLock(), adding: new Set() };
   }
 
   cleanUp(acme: Acme, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
 import { collection, isOpenAddress, openedOf, singleton } from '@coffer/sdk';
-import type { MountContext, ReadableView, TurnsByName } from '@coffer/sdk';
+import type { MountContext, ReadableView, KeyedLock } from '@coffer/sdk';
 import type { Pair } from '@coffer/x509';
 import type { ProviderSettings } from './dns/dns-provider.ts';
 import { hostAndPort } from './dns/names.ts';
@@ -8,7 +8,7 @@ import { hostAndPort } from './dns/names.ts';
 export interface Acme {
   readonly mount: MountContext;
   /** Changes of a zone take turns. */
-  readonly zones: TurnsByName;
+  readonly zones: KeyedLock;
   /** The zones to which a step adds records, or waits to. */
   readonly adding: Set<string>;
 }

@@ -47,7 +47,7 @@ async function remove(mount: MountContext, which: Laid, signal: AbortSignal): Pr
 
 export const addingRecords = defineIntent('txt-records', {
   undo: ({ mount, zones }: Acme, begun: Laid, signal) =>
-    zones.take(placeOf(begun.settings), async () => {
+    zones.run(placeOf(begun.settings), async () => {
       // The next active node goes on with the same order, and needs the same records.
       const noted = await laid.get(mount.view, begun.orderId);
       const kept = noted && placeOf(noted.settings) === placeOf(begun.settings) ? noted.records : [];
@@ -60,7 +60,7 @@ export const removingRecords = defineTask('remove-records', {
   run: async ({ mount, zones }: Acme, orderId, { signal }) => {
     const found = await laid.get(mount.view, orderId);
     if (!found) return;
-    await zones.take(placeOf(found.settings), async () => {
+    await zones.run(placeOf(found.settings), async () => {
       await remove(mount, found, signal);
       await mount.transact((view) => laid.delete(view, orderId));
     });
@@ -84,7 +84,7 @@ export async function lay(acme: Acme, wanted: Laid, signal: AbortSignal, isWante
 }
 
 function layInTurn({ mount, zones }: Acme, wanted: Laid, signal: AbortSignal, isWanted: IsWanted): Promise<void> {
-  return zones.take(placeOf(wanted.settings), async () => {
+  return zones.run(placeOf(wanted.settings), async () => {
     signal.throwIfAborted();
     const provider = await providerFor(mount, wanted);
     const intent = await addingRecords.record(mount, wanted);
@@ -111,7 +111,7 @@ export async function removeAll({ mount, zones }: Acme, ended: AbortSignal): Pro
   const removeOne = async (orderId: string): Promise<void> => {
     const found = await laid.get(mount.view, orderId);
     try {
-      if (found) await zones.take(placeOf(found.settings), () => remove(mount, found, signal));
+      if (found) await zones.run(placeOf(found.settings), () => remove(mount, found, signal));
     } catch (error) {
       const names = found?.records.map(({ name }) => name).join(', ');
       mount.log.error('failed to delete TXT records while disabling the mount: delete them manually', { names, error });

@@ -67,7 +67,7 @@ async function makeUser(
     const parts = { DisplayName: context.caller?.displayName ?? '', RoleName: roleName };
     const username = newUserName(connection, parts, mount);
     const mayComeAgain = Boolean(connection.details.username_template);
-    return database.turns.take(username, async () => {
+    return database.userLocks.run(username, async () => {
       // A user who was there before must not be dropped, also after a crash.
       if (
         mayComeAgain &&

@@ -1,5 +1,5 @@
 import { within } from '@coffer/kernel';
-import { RequestError, TurnsByName } from '@coffer/sdk';
+import { RequestError, KeyedLock } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
@@ -25,7 +25,7 @@ export class Database {
   readonly mount: MountContext;
   readonly users: BegunUsers;
   /** By the names of new users: Redis would add the rules and the password of a second one to the first. */
-  readonly turns = new TurnsByName();
+  readonly userLocks = new KeyedLock();
   readonly #open = new Map<string, OpenDatabase>();
 
   constructor(mount: MountContext) {

@@ -1,6 +1,6 @@
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
-import { TurnsByName, badRequest } from '@coffer/sdk';
+import { KeyedLock, badRequest } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { Broker } from './broker.ts';
 import { connections } from './connection.ts';
@@ -11,7 +11,7 @@ export class Rabbitmq {
   readonly mount: MountContext;
   readonly http: HttpClient = httpClient();
   /** By names of users: a template may make the same one for two requests. */
-  readonly turns = new TurnsByName();
+  readonly userLocks = new KeyedLock();
 
   constructor(mount: MountContext) {
     this.mount = mount;

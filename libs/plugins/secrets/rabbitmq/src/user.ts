@@ -30,7 +30,7 @@ export const makingUser = defineIntent('user', {
   latestMs: LATEST_MS,
   async undo(rabbitmq: Rabbitmq, { username, passwordHash: hash }: BegunUser, signal: AbortSignal): Promise<void> {
     const broker = await rabbitmq.broker();
-    await rabbitmq.turns.take(username, async () => {
+    await rabbitmq.userLocks.run(username, async () => {
       if ((await broker.passwordHashOf(username, signal)) === hash) await broker.deleteUser(username, signal);
     });
   },
@@ -46,7 +46,7 @@ export const userSecret = defineSecretType('creds', {
     // The name was free for another one, so this user is gone.
     if (holder !== undefined && holder !== id) return;
     const broker = await rabbitmq.broker();
-    await rabbitmq.turns.take(username, () => broker.deleteUser(username, request.signal));
+    await rabbitmq.userLocks.run(username, () => broker.deleteUser(username, request.signal));
     if (holder !== undefined) namedUsers.delete(view, encodeURIComponent(username));
   },
 });
@@ -62,14 +62,14 @@ export async function makeUser(
   context: RequestContext,
 ): Promise<{ readonly user: User; readonly password: string }> {
   const made = await context.outside(makingUser, async (begin, signal) => {
-    const { mount, turns } = rabbitmq;
+    const { mount, userLocks } = rabbitmq;
     const connection = await rabbitmq.connection();
     const broker = await rabbitmq.broker();
     const names = { DisplayName: context.caller?.displayName ?? '', RoleName: roleName };
     const username = newUsername(connection, names, mount);
     const password = await mount.system.generatePassword(connection.passwordPolicy);
     const hash = passwordHash(password, mount.random);
-    await turns.take(username, async () => {
+    await userLocks.run(username, async () => {
       // The broker would give the password to the one who is there.
       if (connection.usernameTemplate !== '' && (await broker.passwordHashOf(username, signal)) !== undefined)
         throw badRequest(`username_template generated "${username}", but that user already exists`);

@@ -1,3 +1,4 @@
+import { KeyedLock } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Collection } from '../collection.ts';
 import type { RequestContext } from '../context.ts';
@@ -6,7 +7,6 @@ import { RequestError } from '../errors.ts';
 import { defineIntent } from './intent.ts';
 import type { IntentType } from './intent.ts';
 import type { StorageView } from '../storage-view.ts';
-import { TurnsByName } from './turns-by-name.ts';
 
 /** What a record says of a password that is being changed, beside the present one. */
 export interface ChangingPassword {
@@ -85,7 +85,7 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
   kind: string,
   { records, isWanted = () => true, make, change, isSet, keep }: PasswordChangeSpec<E, R>,
 ): DefinedPasswordChange<E> {
-  const turns = new WeakMap<E, TurnsByName>();
+  const locks = new WeakMap<E, KeyedLock>();
 
   const edit = ({ mount }: E, name: string, to: (record: R, view: StorageView) => MaybePromise<R>): Promise<void> =>
     mount.transact(async (view) => {
@@ -120,9 +120,9 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
   };
 
   const inTask = (engine: E, name: string, signal: AbortSignal): Promise<void> => {
-    const own = turns.get(engine) ?? new TurnsByName();
-    turns.set(engine, own);
-    return own.take(name, () => run(engine, name, signal));
+    const own = locks.get(engine) ?? new KeyedLock();
+    locks.set(engine, own);
+    return own.run(name, () => run(engine, name, signal));
   };
 
   const intent = defineIntent(kind, {
