@@ -41,7 +41,7 @@ case ${1:-} in
       -dev-listen-address="${VAULT_DEV_LISTEN_ADDRESS:-0.0.0.0:8200}" "$@"
     ;;
   # the shell and busybox have programs of these names
-  read | login | patch) set -- vault "$@" ;;
+  read | login | patch | print | write) set -- vault "$@" ;;
   *) if [ -n "${1:-}" ] && ! command -v "$1" >/dev/null; then set -- vault "$@"; fi ;;
 esac
 
@@ -96,10 +96,13 @@ if [ "${1:-}" = vault ] && [ "${2:-}" = server ] && [ -z "$SKIP_UNSEAL" ]; then
   fi
 fi
 
+# PID 1 has to reap orphaned processes and forward signals.
+init=
+if [ $$ = 1 ]; then init='tini --'; fi
+
 # The server needs no capabilities, so none are set and SKIP_SETCAP has no effect.
 if [ "${1:-}" = vault ] && [ "$(id -u)" = 0 ]; then
   if [ -z "$SKIP_CHOWN" ]; then chown -R 100:1000 /vault/config /vault/data /vault/file /vault/logs || true; fi
-  shift
-  exec start-stop-daemon -S -c 100:1000 -x "$(command -v vault)" -- "$@"
+  exec setpriv --reuid=100 --regid=1000 --clear-groups $init "$@"
 fi
-exec "$@"
+exec $init "$@"

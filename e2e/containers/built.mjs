@@ -1,6 +1,6 @@
-/** The release of this checkout and its image. Each takes about twenty seconds of a processor, so the tests of a run share them. */
+/** The release of this checkout and its image. Both are slow to build, so the tests of a run share them. */
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -23,7 +23,7 @@ export function sharedFolder() {
 async function made(name, script, ...args) {
   const folder = join(sharedFolder(), name);
   const once = `[ -e "$0.done" ] && exit\nrm -rf "$0"\nmkdir "$0"\ncd "$0"\n${script}\ntouch "$0.done"`;
-  await promisify(execFile)('flock', [`${folder}.lock`, 'sh', '-ec', once, folder, ...args]);
+  await promisify(execFile)('flock', [`${folder}.lock`, 'sh', '-ec', once, folder, ...args], { maxBuffer: 2 ** 26 });
   return folder;
 }
 
@@ -33,20 +33,38 @@ const RELEASE = `openssl genpkey -algorithm ed25519 -out release.key
 /** @returns {Promise<string>} a folder with archive, Debian package, checksums, their signature and its key */
 export const release = () => made('release', RELEASE, node, join(root, 'tools/release/release.mjs'));
 
-/** Buildah's mounts end with their namespace, also where it is killed. */
-const IMAGE = `printf '[storage]\\ndriver = "overlay"\\ngraphroot = "%s"\\nrunroot = "%s/run"\\n' "$0" "$0" >storage.conf
-export CONTAINERS_STORAGE_CONF=$0/storage.conf
-unshare --mount sh -ec '
-  "$0" "$1" "$2"/coffer-*.tar.gz --builder=buildah
-  buildah tag "$(buildah images --quiet)" docker.io/hashicorp/vault:1.15
-' "$@"`;
+const BUILD_IMAGE = join(import.meta.dirname, 'build-image.sh');
 
 /** @returns {Promise<string>} podman's folder of images, with ours under its own name and the one that the document asks for */
-export const images = async () => made('images', IMAGE, node, join(root, 'tools/release/image.mjs'), await release());
+export const images = async () => made('images', 'unshare --mount "$@"', BUILD_IMAGE, 'archive', await release());
+
+/** @returns {Promise<string>} the same, built from source by all stages of the Dockerfile. It takes minutes */
+export const imagesFromSource = () => made('images-from-source', 'unshare --mount "$@"', BUILD_IMAGE, 'source');
+
+/**
+ * The image, unpacked. All tests share `root`, so none may write to it.
+ *
+ * @returns {Promise<{root: string, uid: number, gid: number, entrypoint: string[], command: string[],
+ *   environment: Record<string, string>, volumes: string[]}>}
+ */
+export async function imageFiles() {
+  const folder = await images();
+  const { config } = JSON.parse(readFileSync(join(folder, 'image.json'), 'utf8')).OCIv1;
+  const [uid, gid] = config.User.split(':').map(Number);
+  return {
+    root: join(folder, 'rootfs'),
+    uid,
+    gid,
+    entrypoint: config.Entrypoint,
+    command: config.Cmd,
+    environment: Object.fromEntries(config.Env.map((entry) => entry.split(/=(.*)/s, 2))),
+    volumes: Object.keys(config.Volumes),
+  };
+}
 
 /** @returns {string | undefined} what a machine that has sandboxes lacks for containers */
 export function lackedForContainers() {
-  const programs = ['podman', 'buildah', 'crun', 'podman-compose', 'apt-get'];
+  const programs = ['podman', 'buildah', 'crun', 'podman-compose', 'mmdebstrap'];
   const missing = programs.filter((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
   if (missing.length > 0) return missing.join(', ');
   const network = 'ip link add own type bridge && ip link add one type veth peer two && iptables -t nat -N own';

@@ -230,7 +230,7 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
     spawnSync('tar', ['-czf', 'other.tar.gz', 'coffer-0.3.0-darwin-arm64'], { cwd: other });
     assert.match(
       tool('image.mjs', join(other, 'other.tar.gz')).stderr,
-      /expected an archive for linux-\w+, got coffer-/,
+      /expected an archive for linux-x64 or linux-arm64, got coffer-/,
     );
   });
 

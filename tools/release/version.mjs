@@ -12,7 +12,7 @@ const PLACES = [
   ['helm/Chart.yaml', /(?<=^(?:version|appVersion): ).+/gm],
   ['helm/values.yaml', /(?<=^ {4}tag: )\d\S+/gm],
   // Image tags, package names and the reported version.
-  ['{README.md,{deploy,docs}/**/*.{md,yaml}}', /(?<=\bcoffer[:._-])\d+\.\d+\.\d+/g],
+  ['{Dockerfile,README.md,{deploy,docs}/**/*.{md,yaml}}', /(?<=\bcoffer[:._-])\d+\.\d+\.\d+/g],
 ];
 /** These name earlier releases. */
 const EXCLUDED = ['docs/operations/upgrades.md', 'docs/internals/**'];

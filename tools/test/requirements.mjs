@@ -65,6 +65,11 @@ const DEBIAN_TABLE = [
       files('/usr/lib/cni/bridge', '/usr/lib/cni/dnsname')(),
     /'podman'/,
   ],
+  [
+    'mmdebstrap debootstrap debian-archive-keyring',
+    () => programs('mmdebstrap', 'debootstrap')() && files('/usr/share/keyrings/debian-archive-keyring.gpg')(),
+    /'mmdebstrap'/,
+  ],
   ['lego certbot dehydrated uacme', programs('lego', 'certbot', 'dehydrated', 'uacme'), /certbot/],
   ['strongswan-pki libstrongswan-standard-plugins', programs('pki'), /strongSwan/],
   ['pebble', programs('pebble'), /runPebble/],

@@ -1,0 +1,51 @@
+# docker build --tag localhost/coffer:0.4.0 .
+# See docs/operations/containers.md.
+
+# Debian 13, or an image derived from it.
+ARG BASE_IMAGE=docker.io/library/debian:13-slim
+
+# Runs on the builder's architecture: native modules and Node.js for the target are prebuilt.
+FROM --platform=$BUILDPLATFORM ${BASE_IMAGE} AS build
+USER root
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates npm
+WORKDIR /src
+COPY . .
+ARG NPM_CONFIG_REGISTRY
+# Only the install script of `node` is needed: it fetches the Node.js version of the lock file.
+RUN npm ci --ignore-scripts --no-audit --no-fund && npm rebuild node
+ARG TARGETARCH
+ARG SOURCE_DATE_EPOCH
+RUN node_modules/node/bin/node tools/release/npm-package.mjs "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
+ && chmod -R u=rwX,go=rX dist/package
+
+# `--build-context release=DIRECTORY` replaces this stage with an unpacked release archive.
+FROM scratch AS release
+COPY --from=build /src/dist/package/ /
+
+FROM ${BASE_IMAGE}
+USER root
+# BusyBox provides the tools that Debian lacks (wget, nc, ip, killall), and /bin/sh: scripts written for Vault's
+# image use `source` and `[[`, which dash rejects.
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+      busybox ca-certificates libstdc++6 procps tini \
+ && apt-get clean && rm -rf /var/lib/apt/lists/* \
+ && for name in $(busybox --list); do [ -e "/usr/bin/$name" ] || ln -s busybox "/usr/bin/$name" || exit; done \
+ && dpkg-divert --local --no-rename /usr/bin/sh && ln -sf busybox /usr/bin/sh \
+ && find /usr -xdev -type f -perm /6000 -exec chmod ug-s {} + \
+ && echo 'vault:x:100:1000:vault:/home/vault:/bin/sh' >>/etc/passwd && echo 'vault:x:1000:' >>/etc/group \
+ && install -d -o 100 -g 1000 /home/vault /vault /vault/config /vault/data /vault/file /vault/logs \
+ && for name in coffer coffer-csi-provider coffer-injector coffer-operator vault; do \
+      ln -s "../../lib/coffer/$name" /usr/local/bin/ || exit; \
+    done \
+ && ln -s ../lib/coffer/vault /usr/bin/
+COPY --chmod=755 deploy/image/docker-entrypoint.sh /usr/local/bin/
+COPY --from=release / /usr/lib/coffer/
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/home/vault
+USER 100:1000
+VOLUME /vault/data /vault/file /vault/logs
+EXPOSE 8200 8201
+# The script starts tini as PID 1.
+ENTRYPOINT ["docker-entrypoint.sh"]
+CMD ["server", "-dev"]
