@@ -154,8 +154,6 @@ export class Cluster {
    * @param {(node) => string} options.storage storage blocks of the configuration, in the place of raft's
    * @param {string | ((node) => string)} options.settings more lines of each configuration
    * @param {(node) => string} options.storageLines more lines of raft's storage stanza
-   * @param {number | null} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 1.1 s
-   *   loses the lead: only for what measures, or judges elections. `null` leaves the setting out.
    * @param {(node) => number} options.advertise the cluster port that the node gives to its peers, for a proxy between
    * @param {string} options.auditFolder where audit files may be, in the place of the cluster's folder
    */
@@ -167,12 +165,10 @@ export class Cluster {
     storage,
     storageLines,
     settings = '',
-    multiplier = 5,
     initialise = true,
   } = {}) {
     const cluster = new Cluster(mkdtempSync(join(tmpdir(), 'coffer-cluster-')), command);
     cluster.settings = settings;
-    cluster.multiplier = multiplier;
     try {
       for (let number = 1; number <= nodes; number++) await cluster.place(`node-${number}`);
       for (const node of cluster.nodes) {
@@ -374,16 +370,15 @@ export class Cluster {
   }
 }
 
-function raftStorage(node, { nodes, multiplier }) {
+function raftStorage(node, { nodes }) {
   const joins = (node.retryJoin ?? nodes)
     .filter((other) => other !== node)
     .map((other) => `  retry_join {\n    leader_api_addr = "${other.url}"\n  }\n`)
     .join('');
-  const timing = multiplier === null ? '' : `  performance_multiplier = ${multiplier}\n`;
   return `storage "raft" {
   path    = "${node.folder}"
   node_id = "${node.id}"
-${timing}${node.storageLines ?? ''}${joins}}
+${node.storageLines ?? ''}${joins}}
 `;
 }
 

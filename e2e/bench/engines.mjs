@@ -126,7 +126,7 @@ async function withClusters(nodes, services, work) {
   const targets = {};
   try {
     for (const { name, command } of SUBJECTS) {
-      const cluster = await Cluster.start({ multiplier: 1, nodes, command });
+      const cluster = await Cluster.start({ nodes, command });
       targets[name] = { cluster };
       targets[name].place = await prepare(cluster, services);
       targets[name].node = await cluster.active();

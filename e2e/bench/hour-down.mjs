@@ -81,7 +81,7 @@ async function lastIndex(cluster, active, id) {
   return body.data.servers[id]?.last_index ?? 0;
 }
 
-const cluster = await Cluster.start({ multiplier: 1, nodes: 3 });
+const cluster = await Cluster.start({ nodes: 3 });
 try {
   const active = await cluster.active();
   await cluster.mountKv();

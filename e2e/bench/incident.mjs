@@ -91,7 +91,7 @@ async function measure(cluster, leaked) {
   assert.equal(figures.leaderChanges, 0, 'the leader changed');
 }
 
-const cluster = await Cluster.start({ nodes: 3, multiplier: null, command: commandWithOwnLogs() });
+const cluster = await Cluster.start({ nodes: 3, command: commandWithOwnLogs() });
 try {
   const { leaked, requests } = await setUp(cluster);
   for (const sizeMb of sizesMb) {

@@ -19,7 +19,7 @@ const ENDING = 200;
 const ENDING_SECONDS = 60;
 
 const wanted = Number(process.argv[2] ?? 1_000_000);
-const cluster = await Cluster.start({ initialise: false, multiplier: 1 });
+const cluster = await Cluster.start({ initialise: false });
 
 /** What a token has, by which most leases come to be. */
 const TOKEN = {

@@ -30,7 +30,7 @@ async function load(cluster, nodes, watched, name, count = writes) {
   return { peak, failed };
 }
 
-const cluster = await Cluster.start({ multiplier: 1, nodes: 3 });
+const cluster = await Cluster.start({ nodes: 3 });
 const rows = [];
 const show = (what, before, { peak, failed }, after) => {
   rows.push({ what, 'before MiB': before, 'peak MiB': peak, 'after MiB': after, writes, failed });

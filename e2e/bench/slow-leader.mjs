@@ -33,7 +33,7 @@ const DELAYS = {
 const electionsOf = ({ nodes }) => nodes.flatMap((node) => node.process.log.match(/this node is active/g) ?? []).length;
 
 for (const [build, command] of [['this build'], [latestRelease.id, await serverCommandOf(latestRelease)]]) {
-  const cluster = await Cluster.start({ multiplier: null, command });
+  const cluster = await Cluster.start({ command });
   try {
     await cluster.mountKv();
     for (const [name, delay] of Object.entries(DELAYS)) {

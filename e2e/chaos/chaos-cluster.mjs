@@ -44,7 +44,6 @@ export class ChaosCluster {
   constructor(folder, command) {
     this.folder = folder;
     this.#launcher = new Cluster(folder, command);
-    this.#launcher.multiplier = null;
   }
 
   /**

@@ -7,7 +7,7 @@ import { eventually, pause } from '../program.mjs';
 describe('a cluster of three', () => {
   let cluster;
   before(async () => {
-    cluster = await Cluster.start({ multiplier: 1, nodes: 3 });
+    cluster = await Cluster.start({ nodes: 3 });
     const { status } = await cluster.request(cluster.nodes[0], 'POST', 'sys/mounts/kv', { body: { type: 'kv' } });
     assert.equal(status, 204);
   });

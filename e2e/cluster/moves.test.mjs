@@ -19,7 +19,7 @@ const RESTARTS = LONG ? 5 : 1;
 describe('planned moves', () => {
   let cluster;
   before(async () => {
-    cluster = await Cluster.start({ multiplier: LONG ? 1 : undefined, nodes: 3 });
+    cluster = await Cluster.start({ nodes: 3 });
     const { status } = await cluster.request(cluster.nodes[0], 'POST', 'sys/mounts/kv', { body: { type: 'kv' } });
     assert.equal(status, 204);
   });

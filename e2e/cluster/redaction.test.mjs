@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
 import { isLong } from '../long.mjs';
-import { latestRelease, serverCommandOf } from '../releases/releases.mjs';
+import { RELEASE_TIMING, latestRelease, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, link } from './sites.mjs';
 
 const PATHS = [`${DR}/status`, 'sys/replication/status', 'sys/storage/raft/bootstrap/address'];
@@ -34,7 +34,7 @@ it('lets members find each other after all addresses have changed', async () => 
 });
 
 it('lets a member of the latest release find an upgraded one', { skip: !isLong && 'long runs only' }, async (t) => {
-  const mixed = await Site.start({ nodes: 2, command: await serverCommandOf(latestRelease) });
+  const mixed = await Site.start({ nodes: 2, command: await serverCommandOf(latestRelease), ...RELEASE_TIMING });
   t.after(() => mixed.stop());
   await mixed.cluster.upgrade(mixed.nodes[1]);
   await mixed.kill();

@@ -55,7 +55,7 @@ describe('a node behind a forward proxy', () => {
     const command = ['env', ...Object.entries(variables).map((pair) => pair.join('=')), ...serverCommand()];
     const lines = Object.entries(options).map(([name, value]) => `${name} = "${value}"`);
     const settings = `\nseal "${type}" {\n${lines.join('\n')}\n}\n`;
-    const cluster = await Cluster.start({ nodes: 1, command, settings, multiplier: 1, initialise: false });
+    const cluster = await Cluster.start({ nodes: 1, command, settings, initialise: false });
     try {
       const [node] = cluster.nodes;
       const init = await call(node.url, 'PUT', 'sys/init', { body: { recovery_shares: 1, recovery_threshold: 1 } });

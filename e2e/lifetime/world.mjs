@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commandWithOwnLogs, logsOf } from '../cluster/own-logs.mjs';
 import { Site } from '../cluster/sites.mjs';
+import { RELEASE_TIMING } from '../releases/releases.mjs';
 import { Database } from './database.mjs';
 import { Ledger } from './ledger.mjs';
 import { NAMESPACES, Tenant } from './tenant.mjs';
@@ -62,6 +63,7 @@ export class World {
       auditFolder,
       settings: SETTINGS,
       command: this.commandOf(program),
+      ...(Number.isFinite(program.format) && RELEASE_TIMING),
     });
     return Object.assign(site, { name, program, sealKey });
   }

@@ -79,7 +79,7 @@ describe('archives for other platforms', { skip: platforms.length === 0 && 'the 
     mkdirSync(join(folder, 'data'));
     writeFileSync(
       join(folder, 'node.hcl'),
-      `storage "raft" { path = "${join(folder, 'data')}" performance_multiplier = 10 }
+      `storage "raft" { path = "${join(folder, 'data')}" }
        listener "tcp" { address = "${new URL(url).host}" cluster_address = "${new URL(clusterUrl).host}" tls_disable = true }
        api_addr = "${url}"
        cluster_addr = "${clusterUrl}"`,

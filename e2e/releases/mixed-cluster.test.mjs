@@ -5,7 +5,7 @@ import { rootCertificates } from 'node:tls';
 import { Cluster } from '../cluster.mjs';
 import { restore, save } from '../cluster/snapshots.mjs';
 import { eventually } from '../program.mjs';
-import { releaseOf, serverCommandOf } from './releases.mjs';
+import { RELEASE_TIMING, releaseOf, serverCommandOf } from './releases.mjs';
 
 const ROLE = { certificate: rootCertificates[0] };
 const FORMAT_4_FIELD = ['auth/cert/certs/web', { ...ROLE, allowed_organizations: 'bank' }];
@@ -16,7 +16,7 @@ const POLICY = 'path "kv/*" { capabilities = ["list"] }\npath "kv/team/*" { capa
 
 async function startRelease(t, commit, nodes) {
   const command = await serverCommandOf(releaseOf(commit));
-  const cluster = await Cluster.start({ nodes, command });
+  const cluster = await Cluster.start({ nodes, command, ...RELEASE_TIMING });
   t.after(() => cluster.stop());
   await cluster.mountKv();
   await cluster.must('POST', 'kv/team/a', { a: 'b' });

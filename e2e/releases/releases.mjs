@@ -56,3 +56,6 @@ export const supportedReleases = releases.slice(releases.indexOf(releaseOf('851e
 
 /** The environment in which this build behaves as the release did. */
 export const compatibilityWith = ({ format }) => (format <= 3 ? { COFFER_COMPATIBILITY: '0.3' } : {});
+
+/** Options for a cluster with released nodes, whose default election timeout of 300 ms is too short for a busy machine. */
+export const RELEASE_TIMING = { storageLines: () => '  performance_multiplier = 5\n' };

@@ -7,7 +7,7 @@ import { serverCommandOf } from './releases.mjs';
 const settings = 'raw_storage_endpoint = true\n';
 
 /** For `Cluster.start` and `Site.start`: the release with default timing. Raw storage shows the data format. */
-export const optionsFor = async (release) => ({ command: await serverCommandOf(release), multiplier: null, settings });
+export const optionsFor = async (release) => ({ command: await serverCommandOf(release), settings });
 
 /** Runs `steps` while clients that never retry use `kv/` on all nodes, and asserts that no request failed. */
 export async function underLoad(t, cluster, steps) {

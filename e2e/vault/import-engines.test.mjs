@@ -116,7 +116,7 @@ function testImport(storage) {
       command: [vaultProgram, 'server'],
       storage: () => stanza,
       settings: 'raw_storage_endpoint = true\n',
-      ...(isLong && { nodes: 2, multiplier: 5 }),
+      ...(isLong && { nodes: 2 }),
     });
     // In Consul, Coffer cannot store secrets as large as these.
     const converted = storage === 'postgresql' ? await convertedStorage() : undefined;

@@ -33,7 +33,7 @@ describe('beside the real Vault', { skip: skipWithout(vault) }, () => {
 
   async function start(options) {
     const settings = 'raw_storage_endpoint = true\n';
-    const cluster = await Cluster.start({ nodes: 1, multiplier: 1, settings, ...options });
+    const cluster = await Cluster.start({ nodes: 1, settings, ...options });
     clusters.push(cluster);
     const [{ url }] = cluster.nodes;
     await must({ url, token: cluster.token }, 'POST', 'auth/token/create-orphan', { id: 'root' });

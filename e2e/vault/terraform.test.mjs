@@ -119,8 +119,7 @@ describe("a company's Terraform configuration", { skip }, () => {
   }
 
   before(async () => {
-    // The first mount of a type loads its code, which holds the leader's event loop for seconds on a busy machine.
-    cluster = await Cluster.start({ multiplier: 10 });
+    cluster = await Cluster.start();
     const [directory, snapshots] = ['terraform', 'snapshots'].map((name) => join(cluster.folder, name));
     cpSync(company, directory, { recursive: true });
     mkdirSync(snapshots);

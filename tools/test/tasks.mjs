@@ -109,7 +109,6 @@ const TIMED = [
   'cluster/forwarding',
   'cluster/killed-makers',
   'cluster/moves',
-  'cluster/pauses',
   'interface/crowd',
   'interface/first-load',
   'kit/outside',

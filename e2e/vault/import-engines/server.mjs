@@ -2,7 +2,7 @@ import { Cluster } from '../../cluster.mjs';
 
 /** Starts one node with Raft storage. `read` and `write` return the response body, and reject on an error status. */
 export async function startServer(options = {}) {
-  const cluster = await Cluster.start({ nodes: 1, multiplier: 1, ...options });
+  const cluster = await Cluster.start({ nodes: 1, ...options });
   const [node] = cluster.nodes;
   const write = (path, body = {}) => cluster.must('POST', path, body);
   return {

@@ -73,8 +73,7 @@ export class TestCluster {
       apiAddress: `http://${name}:8200`,
       clusterAddress: `https://${name}:8201`,
       listenAddress: '127.0.0.1:0',
-      // With 1, a leader loses its lead when a busy machine stalls it for 300 ms.
-      performanceMultiplier: 3,
+      performanceMultiplier: 1,
       logEntriesMax: 1000,
       logBytesMax: 16 << 20,
       entryBytesMax: 1 << 20,
