@@ -1,9 +1,12 @@
+import { isIP } from 'node:net';
 import { connect } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import type { NodeAddress } from '@coffer/storage';
 import type { Clock } from '@coffer/kernel';
+import { hostAndPort } from '@coffer/outbound';
 import type { PeerId } from 'raft-ts';
 import { Connection } from './connection.ts';
-import { endpointOf } from './endpoint.ts';
+import { endpointOf, parseEndpoint } from './endpoint.ts';
 import { FrameType } from './frame.ts';
 import type { Protocol } from './frame.ts';
 import { decodeHello, decodeRefusal, encodeHello, REFUSAL_TEXTS, sameLineage } from './hello.ts';
@@ -11,8 +14,12 @@ import type { Hello, Refusal } from './hello.ts';
 import { nodeIdOf } from './node-name.ts';
 import type { NodeNames } from './node-names.ts';
 import { ProtocolError } from './protocol-error.ts';
+import type { SourceAddresses } from './source-addresses.ts';
 import type { TlsIdentity } from './tls-identity.ts';
 import type { TransportLimits } from './transport-options.ts';
+
+/** The head start of a node's DNS name over its source address, and how often a newer source is looked for. */
+const FALLBACK_MS = 100;
 
 /**
  * Why a peer could not be reached: `refused` (nobody listens there), `reset` (it broke off before it was known),
@@ -45,6 +52,7 @@ export interface DialMeans {
   readonly messageForm?: number;
   readonly clock: Clock;
   readonly names: NodeNames;
+  readonly sources: SourceAddresses;
   readonly limits: TransportLimits;
 }
 
@@ -54,8 +62,74 @@ export interface DialOutcome {
   onFailed(error: DialError): void;
 }
 
-/** Connects to a node and makes sure that it is that node. Returns what gives up; then neither is called. */
+/**
+ * Connects to a node and verifies its identity. If its DNS name fails or is slow to connect, its source address is
+ * tried too, and the first verified connection wins.
+ *
+ * @returns a function that cancels; then neither callback is called
+ */
 export function dial(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome: DialOutcome): () => void {
+  const endpoint = parseEndpoint(target.clusterAddress);
+  if (endpoint === undefined || isIP(endpoint.host) !== 0) return attempt(target, protocol, means, outcome).cancel;
+  const tried = new Set<string>();
+  let fallback: Attempt | undefined;
+  let nameError: DialError | undefined;
+  const cancel = (): void => {
+    stopTimer();
+    byName.cancel();
+    fallback?.cancel();
+  };
+  const onReady = (connection: Connection, hello: Hello): void => {
+    cancel();
+    outcome.onReady(connection, hello);
+  };
+  const onFailed = (error: DialError): void => {
+    // A rejection comes from the node itself. Other errors of a source address may be those of a proxy.
+    if (error.refusal === undefined) {
+      tryFallback();
+      if (nameError === undefined || fallback !== undefined) return;
+    }
+    cancel();
+    outcome.onFailed(error.refusal === undefined ? (nameError ?? error) : error);
+  };
+  const tryFallback = (): void => {
+    const source = means.sources.fallbackFor(target.nodeId);
+    if (source === undefined || tried.has(source.host)) return;
+    if (nameError === undefined && byName.socket?.connecting !== true) return;
+    tried.add(source.host);
+    fallback?.cancel();
+    fallback = attempt({ ...target, clusterAddress: hostAndPort(source.host, source.port) }, protocol, means, {
+      onReady,
+      onFailed: (error) => {
+        fallback = undefined;
+        onFailed(error);
+      },
+    });
+  };
+  const stopTimer = means.clock.every(FALLBACK_MS, tryFallback);
+  const byName = attempt(target, protocol, means, {
+    onReady: (connection, hello) => {
+      means.sources.reachedByName(target.nodeId, connection.remoteAddress);
+      onReady(connection, hello);
+    },
+    onFailed: (error) => {
+      nameError = error;
+      onFailed(error);
+    },
+  });
+  byName.socket?.on('connectionAttempt', (address: string) => tried.add(address));
+  return cancel;
+}
+
+/** One connection attempt. */
+interface Attempt {
+  /** Undefined for a malformed address. */
+  readonly socket: TLSSocket | undefined;
+  /** Does nothing once it has succeeded or failed. */
+  readonly cancel: () => void;
+}
+
+function attempt(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome: DialOutcome): Attempt {
   let settled = false;
   const settle = (): boolean => {
     if (settled) return false;
@@ -69,12 +143,13 @@ export function dial(target: NodeAddress, protocol: Protocol, means: DialMeans, 
     outcome.onFailed(error);
   };
   let connection: Connection | undefined;
+  let socket: TLSSocket | undefined;
   const cancelTimeout = means.clock.after(means.limits.connectTimeoutMs, () => {
     const isNameAsked = means.names.isAsked(endpointOf(target.clusterAddress).host);
     fail(new DialError('timeout', isNameAsked ? 'timed out resolving the host name' : 'timed out'));
   });
   try {
-    connection = open(target, protocol, means, {
+    [connection, socket] = open(target, protocol, means, {
       onHello: (opened, hello) => {
         if (settle()) outcome.onReady(opened, hello);
       },
@@ -85,9 +160,10 @@ export function dial(target: NodeAddress, protocol: Protocol, means: DialMeans, 
     // Never from within the call: the caller has not got what cancels it yet.
     queueMicrotask(() => fail(new DialError('network', error.message, { cause: error })));
   }
-  return () => {
+  const cancel = (): void => {
     if (settle()) connection?.destroy();
   };
+  return { socket, cancel };
 }
 
 interface OpenOutcome {
@@ -95,7 +171,12 @@ interface OpenOutcome {
   onFailed(error: DialError): void;
 }
 
-function open(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome: OpenOutcome): Connection {
+function open(
+  target: NodeAddress,
+  protocol: Protocol,
+  means: DialMeans,
+  outcome: OpenOutcome,
+): [Connection, TLSSocket] {
   const endpoint = endpointOf(target.clusterAddress);
   const socket = connect({
     ...endpoint,
@@ -130,6 +211,7 @@ function open(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome
         outcome.onFailed(new DialError('identity', REFUSAL_TEXTS.lineage, { refusal: 'lineage' }));
       } else {
         means.names.prove(endpoint.host, socket.remoteAddress ?? '');
+        means.sources.reported(hello.sources ?? []);
         outcome.onHello(connection, hello);
       }
     },
@@ -144,7 +226,7 @@ function open(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome
     }
     connection.send(FrameType.hello, encodeHello(ownHello(means)));
   });
-  return connection;
+  return [connection, socket];
 }
 
 /** How this node introduces itself. */

@@ -8,10 +8,15 @@ export interface Endpoint {
 
 /** Reads a cluster address (`https://10.0.0.1:8201`, or without the scheme). @throws RangeError */
 export function endpointOf(clusterAddress: string): Endpoint {
-  const text = clusterAddress.includes('://') ? clusterAddress : `https://${clusterAddress}`;
-  const url = parseUrl(text);
-  if (url === undefined || url.hostname === '')
-    throw new RangeError('expected a cluster address such as https://10.0.0.1:8201');
+  const endpoint = parseEndpoint(clusterAddress);
+  if (endpoint === undefined) throw new RangeError('expected a cluster address such as https://10.0.0.1:8201');
+  return endpoint;
+}
+
+/** Like `endpointOf`, but undefined for a malformed address. */
+export function parseEndpoint(clusterAddress: string): Endpoint | undefined {
+  const url = parseUrl(clusterAddress.includes('://') ? clusterAddress : `https://${clusterAddress}`);
+  if (url === undefined || url.hostname === '') return undefined;
   return { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port === '' ? 443 : Number(url.port) };
 }
 

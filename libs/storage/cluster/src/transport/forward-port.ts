@@ -1,14 +1,18 @@
 import { LogGate, assert } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { hostAndPort } from '@coffer/outbound';
 import type { NodeAddress } from '@coffer/storage';
 import { ForwardError } from '../cluster.ts';
 import type { ClusterTls, ForwardChannel } from '../cluster.ts';
+import { dial } from './dial.ts';
 import type { DialMeans } from './dial.ts';
 import { ForwardLink } from './forward-link.ts';
 import { serveForward } from './forward-server.ts';
 import type { ForwardHandler } from './forward-server.ts';
+import type { PeerSource } from './hello.ts';
 import { ClusterListener } from './listener.ts';
 import { NodeNames } from './node-names.ts';
+import { SourceAddresses } from './source-addresses.ts';
 import { TlsIdentity } from './tls-identity.ts';
 import { DEFAULT_LIMITS } from './transport-options.ts';
 import type { TransportOptions } from './transport-options.ts';
@@ -41,7 +45,7 @@ export class ForwardPort {
   constructor(options: Omit<TransportOptions, 'codec' | 'limits'>) {
     this.#options = options;
     this.#log = options.log;
-    this.#names = new NodeNames(options.clock, options.log);
+    this.#names = new NodeNames(options.clock, options.log, options.resolveHost);
     this.forward = {
       serve: (kind, handler) => {
         assert(!this.#handlers.has(kind), 'a kind of forwarded request is served once');
@@ -69,6 +73,7 @@ export class ForwardPort {
       lineage: nothing,
       clock,
       names: this.#names,
+      sources: new SourceAddresses((peer) => this.#announceTo(peer)),
       limits: DEFAULT_LIMITS,
     };
     const gate = new LogGate(clock);
@@ -108,6 +113,15 @@ export class ForwardPort {
     open.identity.stop();
     for (const link of [...open.links.values(), ...open.probes.values()]) link.close();
     await open.listener.close();
+  }
+
+  /** Standbys have no connections to each other. One handshake gives the peer this node's address for a failover. */
+  #announceTo({ nodeId, host, port }: PeerSource): void {
+    if (this.#open === undefined) return;
+    dial({ nodeId, apiAddress: '', clusterAddress: hostAndPort(host, port) }, 'coffer-forward/1', this.#open.means, {
+      onReady: (connection) => connection.destroy(),
+      onFailed: ({ message }) => this.#log.debug('cannot reach another standby', { nodeId, reason: message }),
+    });
   }
 
   /** @throws ForwardError while it is closed */

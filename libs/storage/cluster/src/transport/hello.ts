@@ -1,13 +1,23 @@
+import { isIP } from 'node:net';
+import type { Endpoint } from './endpoint.ts';
+import { isNodeId } from './node-name.ts';
 import { ProtocolError } from './protocol-error.ts';
 
 /** The longest hello or refusal, in bytes: all that an end may send before it is known. */
 export const HELLO_BYTES_MAX = 4096;
 const VERSION = 1;
 const TEXT_LENGTH_MAX = 512;
+/** So many fit `HELLO_BYTES_MAX` with the longest node IDs. */
+const SOURCES_MAX = 12;
+
+/** The IP address from which a node has connected, with the port that it advertises. */
+export interface PeerSource extends Endpoint {
+  readonly nodeId: string;
+}
 
 /**
  * How both ends of a connection begin, as JSON
- * `{v, cluster, node, peer, lineage, address, api, window, bytes, messages}`.
+ * `{v, cluster, node, peer, lineage, address, api, window, bytes, messages, sources}`.
  */
 export interface Hello {
   readonly clusterId: string;
@@ -25,6 +35,8 @@ export interface Hello {
   readonly payloadBytesMax: number;
   /** The newest form of raft messages that the sender reads (`MESSAGE_FORM`); where it does not say, the first. */
   readonly messageForm?: number;
+  /** In a listener's hello: its other connected peers. Releases before 0.4 ignore the field. */
+  readonly sources?: readonly PeerSource[];
 }
 
 /** Why a connection is refused; sent instead of a hello. */
@@ -54,6 +66,7 @@ export function encodeHello(hello: Hello): Uint8Array {
       window: hello.requestsMax,
       bytes: hello.payloadBytesMax,
       ...(hello.messageForm === undefined ? {} : { messages: hello.messageForm }),
+      sources: hello.sources?.slice(0, SOURCES_MAX).map(({ nodeId, host, port }) => [nodeId, host, port]),
     }),
   );
 }
@@ -72,6 +85,7 @@ export function decodeHello(payload: Uint8Array): Hello | undefined {
     requestsMax: count(fields, 'window'),
     payloadBytesMax: count(fields, 'bytes'),
     ...(fields.has('messages') ? { messageForm: count(fields, 'messages') } : {}),
+    ...(fields.has('sources') ? { sources: sourcesOf(fields.get('sources')) } : {}),
   };
 }
 
@@ -101,6 +115,18 @@ function parseObject(payload: Uint8Array): ReadonlyMap<string, unknown> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new ProtocolError('malformed handshake');
   return new Map(Object.entries(value));
+}
+
+function sourcesOf(value: unknown): readonly PeerSource[] {
+  if (!Array.isArray(value)) throw new ProtocolError('malformed handshake');
+  return value.slice(0, SOURCES_MAX).map((entry: unknown) => {
+    const [nodeId, host, port] = Array.isArray(entry) ? (entry as unknown[]) : [];
+    const isHost = typeof host === 'string' && isIP(host) !== 0;
+    const isPort = typeof port === 'number' && Number.isInteger(port) && port >= 0 && port <= 65_535;
+    if (typeof nodeId !== 'string' || !isNodeId(nodeId) || !isHost || !isPort)
+      throw new ProtocolError('malformed handshake');
+    return { nodeId, host, port };
+  });
 }
 
 function text(fields: ReadonlyMap<string, unknown>, name: string): string {

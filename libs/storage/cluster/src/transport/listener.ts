@@ -13,7 +13,7 @@ import { Connection } from './connection.ts';
 import { ownHello } from './dial.ts';
 import type { DialMeans } from './dial.ts';
 import { PendingConnections } from './pending-connections.ts';
-import { listenEndpoint } from './endpoint.ts';
+import { listenEndpoint, parseEndpoint } from './endpoint.ts';
 import type { Endpoint } from './endpoint.ts';
 import { FrameType, PROTOCOLS } from './frame.ts';
 import type { Protocol } from './frame.ts';
@@ -219,7 +219,10 @@ export class ClusterListener {
         protocol,
         member: this.#policy.isMember(hello.nodeId),
       });
-      connection.send(FrameType.hello, encodeHello(ownHello(this.#means)));
+      const advertised = parseEndpoint(clusterAddress);
+      if (advertised !== undefined) this.#means.sources.accepted(hello.nodeId, advertised, connection);
+      const sources = this.#means.sources.connected().filter((peer) => peer.nodeId !== hello.nodeId);
+      connection.send(FrameType.hello, encodeHello({ ...ownHello(this.#means), sources }));
       this.#policy.onCaller(connection, {
         node: { nodeId: hello.nodeId, clusterAddress, apiAddress },
         hello,

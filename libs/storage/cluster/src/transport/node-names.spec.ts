@@ -5,6 +5,7 @@ import { dial } from './dial.ts';
 import type { DialError, DialMeans } from './dial.ts';
 import { NodeNames } from './node-names.ts';
 import type { ResolveHost } from './node-names.ts';
+import { SourceAddresses } from './source-addresses.ts';
 import { CLUSTER_ID, recordingLog, TestCluster } from './test-transport.fixture.ts';
 import { TlsIdentity } from './tls-identity.ts';
 import { DEFAULT_LIMITS } from './transport-options.ts';
@@ -34,6 +35,7 @@ async function dialler(server: { does: ResolveHost }, connectTimeoutMs = 60_000)
     lineage: () => undefined,
     clock: systemClock,
     names: new NodeNames(systemClock, log, (host) => server.does(host)),
+    sources: new SourceAddresses(),
     limits: { ...DEFAULT_LIMITS, connectTimeoutMs },
   };
   const named = { ...b.address, clusterAddress: b.address.clusterAddress.replace('127.0.0.1', 'b.example') };

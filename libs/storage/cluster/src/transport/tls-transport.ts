@@ -25,6 +25,7 @@ import { SnapshotTransferError } from './snapshot-frames.ts';
 import { receiveSnapshot } from './snapshot-receiver.ts';
 import type { SnapshotListener } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
+import { SourceAddresses } from './source-addresses.ts';
 import { TlsIdentity } from './tls-identity.ts';
 import { DEFAULT_LIMITS } from './transport-options.ts';
 import type { TransportLimits, TransportOptions } from './transport-options.ts';
@@ -71,7 +72,7 @@ export class TlsTransport implements Transport {
     this.#limits = { ...DEFAULT_LIMITS, ...options.limits };
     this.#log = options.log;
     this.#gate = new LogGate(options.clock);
-    this.#names = new NodeNames(options.clock, options.log);
+    this.#names = new NodeNames(options.clock, options.log, options.resolveHost);
     this.forward = {
       serve: (kind, handler) => {
         assert(!this.#handlers.has(kind), 'a kind of forwarded request is served once');
@@ -108,6 +109,7 @@ export class TlsTransport implements Transport {
       messageForm: codec.form,
       clock,
       names: this.#names,
+      sources: new SourceAddresses(),
       limits: this.#limits,
     };
     const listener = new ClusterListener(

@@ -2,6 +2,7 @@ import type { Clock, Log, Random } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { Message } from 'raft-ts';
 import type { SharedPortServer } from '../cluster.ts';
+import type { ResolveHost } from './node-names.ts';
 
 /** Raft messages as bytes; `encodeMessage`, `decodeMessage` and `MESSAGE_FORM` of raft-ts. */
 export interface MessageCodec {
@@ -70,6 +71,8 @@ export interface TransportOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  /** The system's resolver by default. */
+  readonly resolveHost?: ResolveHost;
   readonly limits?: Partial<TransportLimits>;
   /** How long this node's certificates are good for, in milliseconds; 48 hours where it is not given, and at most. */
   readonly leafLifeMs?: number;
