@@ -45,6 +45,8 @@ export class RemoteMember implements ClusterPart {
   #authority: ClusterAuthority | undefined;
   #stopWatching: CancelTimer | undefined;
   /** When an active node was last known, while this one takes part. */
+  /** Whether it has reached an active node since it was unsealed. */
+  #hasServed = false;
   #leaderAtMs = 0;
   #isEmptied = false;
 
@@ -124,6 +126,7 @@ export class RemoteMember implements ClusterPart {
   async #takePart(): Promise<void> {
     const { backend, clocks, clock } = this.#deps;
     this.#leaderAtMs = clock.monotonicMs();
+    this.#hasServed = false;
     this.#contact?.reset();
     const look = (): void => {
       clocks.tend();
@@ -132,6 +135,7 @@ export class RemoteMember implements ClusterPart {
       const { ha } = backend;
       // With a slow database the lock names holders that lose it at once, or cannot be read.
       const isLed = ha.isServed && (backend.answerMs() < SLOW_ANSWER_MS || ha.isSteady);
+      this.#hasServed ||= ha.isServed;
       if (isLed) this.#leaderAtMs = clock.monotonicMs();
     };
     this.#stopWatching ??= clock.every(CONTACT_TICK_MS, look);
@@ -193,7 +197,7 @@ export class RemoteMember implements ClusterPart {
       clockWrong: clocks.wrong,
       leaderlessMs: clock.monotonicMs() - this.#leaderAtMs,
       lacksDatabase: isCutOff && this.#contact?.lacksDatabase === true,
-      lacksLeader: isCutOff,
+      lacksLeader: isCutOff || !(this.#hasServed || backend.ha.isServed),
       electionFails: backend.ha.fails,
       refusesWrites: backend.refusesWrites,
       dataFailsMs: backend.dataFailsMs(),

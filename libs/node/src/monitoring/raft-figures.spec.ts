@@ -32,6 +32,8 @@ describe('what is wrong with the storage', () => {
   });
 
   it('is that no requests can be served, though raft hears a leader', () => {
+    expect(storageTrouble({ ...well, isStarting: true, leaderKnown: false })?.text).toMatch('no active node');
+    expect(storageTrouble({ ...well, isStarting: true })?.text).toMatch('catching up');
     expect(storageTrouble({ ...well, isCutOff: true })?.status).toBe('no-leader');
     expect(storageTrouble({ ...well, unservedMs: 6000 })?.status).toBe('no-leader');
   });

@@ -14,7 +14,9 @@ export function storageTrouble(health: RaftHealth): StorageTrouble | undefined {
   switch (disk) {
     case 'ok':
       if (health.clockWrong) return { status: 'clock', text: "this node's clock is out of sync with the other nodes" };
-      return health.running && (health.isCutOff || health.unservedMs > UNSERVED_MS_MAX)
+      if (health.isStarting && health.leaderKnown && !health.isCutOff && health.unservedMs === 0)
+        return { status: 'no-leader', text: 'this node is catching up with the active node' };
+      return health.running && (health.isStarting || health.isCutOff || health.unservedMs > UNSERVED_MS_MAX)
         ? { status: 'no-leader', text: 'no active node is known: the other nodes are down, sealed or unreachable' }
         : undefined;
     case 'stuck':

@@ -350,6 +350,8 @@ export interface RaftHealth {
    * leader meanwhile: one that has not proved who it is gets no requests.
    */
   readonly unservedMs: number;
+  /** Since it was unsealed, it has not yet both reached an active node and caught up with its log. */
+  readonly isStarting?: true;
   /** See `HaState.isCutOff`. */
   readonly isCutOff?: true;
   /** How far its clock is ahead of the median of the members' clocks, in milliseconds; 0 while that is not known. */

@@ -94,6 +94,7 @@ export function nodeHealth(parts: {
     leaderKnown: session !== undefined && session.driver.standing.leader !== 0,
     leaderlessMs: session?.leaderlessMs() ?? 0,
     unservedMs: session?.unservedMs() ?? 0,
+    ...(session?.isStarting ? { isStarting: true } : {}),
     ...(role.role === 'standby' && role.isCutOff ? { isCutOff: true } : {}),
     removed,
     clockSkewMs: session === undefined ? 0 : clocks.skewMs,

@@ -82,6 +82,8 @@ export class RaftSession {
   #givesUpTerm = 0;
   #leaderAtMs: number;
   #servedAtMs: number;
+  #hasServed = false;
+  #firstRead: 'due' | 'pending' | 'done' = 'due';
 
   /** Creates the core from what is on disk and lets it run. */
   constructor(host: SessionHost) {
@@ -165,6 +167,13 @@ export class RaftSession {
   /** See `RaftHealth.unservedMs`. */
   unservedMs(): number {
     return this.#host.role.isServed ? 0 : this.#clock.monotonicMs() - this.#servedAtMs;
+  }
+
+  /** See `RaftHealth.isStarting`. */
+  get isStarting(): boolean {
+    const { role } = this.#host;
+    this.#hasServed ||= role.activeTerm !== 0 || (role.isServed && this.#firstRead === 'done');
+    return !this.#hasServed;
   }
 
   /** Does something with raft and then what raft asks for; see `RaftDriver.act`. */
@@ -380,11 +389,23 @@ export class RaftSession {
     this.#takeLead();
     if (this.driver.standing.leader !== 0) this.#leaderAtMs = this.#clock.monotonicMs();
     if (this.#host.role.isServed) this.#servedAtMs = this.#clock.monotonicMs();
+    this.#watchStart();
     writes.expire(this.#clock.monotonicMs());
     reads.tick();
     this.#host.tick();
     this.#watchContact();
     conditions.notice();
+  }
+
+  /** A linearizable read completes once this node has applied all that the leader had committed. */
+  #watchStart(): void {
+    if (!this.isStarting || this.#firstRead !== 'due' || this.leads) return;
+    this.#firstRead = 'pending';
+    this.#host.reads.wait(undefined).then(
+      () => (this.#firstRead = 'done'),
+      // No leader yet, or a long backlog: the node stays unhealthy, and the next tick retries.
+      () => (this.#firstRead = 'due'),
+    );
   }
 
   /** Reads fail with the next tick rather than at once, so that callers who retry in a loop do not spin. */

@@ -25,3 +25,19 @@ it('a standby whose leader proves nothing says that its requests go nowhere, tho
   await until(() => standby.health().unservedMs === 0);
   expect(standby.state()).toMatchObject({ role: 'standby', leader: { nodeId: 'a' } });
 });
+
+it('a restarted node is starting until it has caught up with a leader, but not after it loses that leader', async () => {
+  await cluster.of('a', 'b');
+  await cluster.close('b');
+  await cluster.close('a');
+  const b = await cluster.open('b');
+  await b.connect(tls);
+  expect(b.health().isStarting).toBe(true);
+  const before = b.appliedIndex();
+  await (await cluster.open('a')).connect(tls);
+  await until(() => b.health().isStarting === undefined);
+  expect(b.appliedIndex()).toBeGreaterThan(before);
+  await cluster.close('a');
+  await until(() => !b.health().leaderKnown);
+  expect(b.health().isStarting).toBeUndefined();
+});
