@@ -1,4 +1,5 @@
 import { ConfigError } from '@coffer/config';
+import { urlHost } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { FlagError } from '../settings/server-flags.ts';
 
@@ -10,7 +11,7 @@ export function explainStartFailure(error: unknown): string {
   const code = 'code' in error ? String(error.code) : '';
   if (code === 'EADDRINUSE') {
     const { address, port } = error as NodeJS.ErrnoException & { readonly address?: string; readonly port?: number };
-    return `Error starting the listener: ${address ?? ''}:${String(port ?? '')} is in use by another process`;
+    return `Error starting the listener: ${urlHost(address ?? '')}:${String(port ?? '')} is in use by another process`;
   }
   if (code === 'EACCES') return `Error starting the server: permission denied (${error.message})`;
   if (error instanceof StorageError) return `Error opening the storage: ${error.message}`;

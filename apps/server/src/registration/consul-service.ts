@@ -1,4 +1,5 @@
 import type { Clock } from '@coffer/kernel';
+import { bareHost } from '@coffer/outbound';
 import type { ConsulAgent, ConsulService as Service } from '@coffer/storage-remote';
 import type { RegistrationSettings } from '../settings/consul-settings.ts';
 import { LOOK_MS } from './announcement.ts';
@@ -55,7 +56,7 @@ export class ConsulService implements Registry {
       id,
       name: service,
       tags: [...tags, active ? 'active' : 'standby', ...(initialized ? ['initialized'] : [])],
-      address: address ?? hostname,
+      address: address ?? bareHost(hostname),
       port: reached,
       check: { id: `${id}:vault-sealed-check`, name: 'Vault Sealed Status', ttlSeconds: checkSeconds },
     };

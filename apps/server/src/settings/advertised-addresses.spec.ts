@@ -10,6 +10,8 @@ describe('addresses that Vault accepts', () => {
     ['HTTPS://Vault:8200//', 'https://Vault:8200'],
     ['https://a.test/vault/', 'https://a.test/vault'],
     ['https://[::1]:443', 'https://[::1]:443'],
+    ['http://fd00:10:244::5:8200', 'http://[fd00:10:244::5]:8200'],
+    ['https://1:2:3:4:5:6:7:8/vault', 'https://[1:2:3:4:5:6:7:8]/vault'],
     ['unix:///run/vault.sock', 'unix:///run/vault.sock'],
   ])('api_addr %s', (text, apiAddress) => {
     expect(advertisedAddresses(parse(`api_addr = "${text}"`), {})).toMatchObject({ apiAddress });
@@ -26,6 +28,7 @@ describe('addresses that Vault accepts', () => {
     ['', '127.0.0.1:8200', '127.0.0.1:8201'],
     ['127.0.0.1:', '127.0.0.1:0', '127.0.0.1:0'],
     [':https', ':443', '0.0.0.0:444'],
+    ['fd00::5:8200', '[fd00::5]:8200', '[fd00::5]:8201'],
     ['[localhost]:1', '[localhost]:1', 'localhost:2'],
     ['[fe80::1%eth0]:1', '[fe80::1%eth0]:1', '[fe80::1%eth0]:2'],
   ])('listener address %j', (text, address, clusterListenAddress) => {
@@ -40,6 +43,11 @@ describe('addresses that Vault accepts', () => {
       advertisedAddresses(parse('api_addr = "http://[fd00::1]:8200"', 'address = ":8200"', storage), {}).clusterAddress;
     expect(clusterAddress('storage "consul" {}')).toBe('https://[fd00::1]:8201');
     expect(clusterAddress('storage "raft" { path = "a" }')).toBe('https://127.0.0.1:8201');
+  });
+
+  it('the IPv6 address of a pod as cluster address', () => {
+    const { clusterAddress } = advertisedAddresses(parse(''), { VAULT_CLUSTER_ADDR: 'https://fd00::5:8201' });
+    expect(clusterAddress).toBe('https://[fd00::5]:8201');
   });
 
   it('of proxies', () => {

@@ -24,6 +24,7 @@ export * from './scheduling/fair-room.ts';
 export * from './text/fold-name.ts';
 export * from './crypto/keyed-hash.ts';
 export * from './network/listen-host.ts';
+export * from './network/url-host.ts';
 export * from './caching/load-once.ts';
 export * from './network/local-host.ts';
 export * from './logging/log.ts';

@@ -27,7 +27,7 @@ describe('listener "tcp"', () => {
     expect(listener(`address = "${address}"`).address).toBe(address);
   });
 
-  it.each(['10.0.0.1', 'a:65536', '::1:8200', 'https://a:1', '[::1:1', 'a b:1', 'a:1/'])(
+  it.each(['10.0.0.1', 'a:65536', '::1', 'https://a:1', '[::1:1', 'a b:1', 'a:1/'])(
     'refuses the address %j',
     (address) => {
       expect(complaint(() => listener(`address = "${address}"`))).toContain('2:11: address: expected host:port');

@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import type { Socket } from 'node:dgram';
-import { systemClock, within } from '@coffer/kernel';
+import { systemClock, within, urlHost } from '@coffer/kernel';
 import { addressOutside, badRequest } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { answerOf, requestPacket } from './packet.ts';
@@ -36,7 +36,7 @@ export async function askServer(
       socket.close();
     }
   } catch (error) {
-    throw badRequest(`${host}:${String(port)}: ${(error as Error).message}`);
+    throw badRequest(`${urlHost(host)}:${String(port)}: ${(error as Error).message}`);
   }
 }
 

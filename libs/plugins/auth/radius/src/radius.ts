@@ -1,3 +1,4 @@
+import { urlHost } from '@coffer/kernel';
 import { AskedOnce, PasswordSeal } from '@coffer/outside-login';
 import { RequestError, badRequest, loginSemaphore } from '@coffer/sdk';
 import type { MountContext, Request, Semaphore } from '@coffer/sdk';
@@ -47,7 +48,7 @@ export class Radius {
 
   async #ask(config: Config, credentials: Credentials, signal: AbortSignal): Promise<void> {
     const { random } = this.mount;
-    const server = `${config.host}:${String(config.port)}`;
+    const server = `${urlHost(config.host)}:${String(config.port)}`;
     const packet = {
       ...credentials,
       secret: config.secret,

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hearBrowser, sendToBrowser, terminalSettings } from '@coffer/browser-login/terminal';
 import type { Sent, TerminalLogin, TerminalSettings } from '@coffer/browser-login/terminal';
-import { isUrl } from '@coffer/kernel';
+import { isUrl, urlHost } from '@coffer/kernel';
 import { LoginError } from '@coffer/login-method';
 import type { LoginAnswer, LoginMethod, LoginSession } from '@coffer/login-method';
 import { DONE } from './pages.ts';
@@ -125,7 +125,7 @@ function settingsOf(session: LoginSession): OidcSettings {
   const isDirect = textOf('callbackmode', 'client') === 'direct';
   const base = isDirect
     ? `${session.apiUrl}auth/${session.path}`
-    : `${method}://${host}:${textOf('callbackport', String(port))}`;
+    : `${method}://${urlHost(host)}:${textOf('callbackport', String(port))}`;
   return { ...settings, role: textOf('role', ''), redirectUri: `${base}/oidc/callback`, isDirect };
 }
 
