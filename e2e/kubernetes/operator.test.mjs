@@ -3,7 +3,9 @@
  * cluster of Coffer, upgrades it under load, shrinks it, refuses what cannot be, and keeps a Secret in step.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request } from 'node:https';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { certify } from '../../libs/testing/dist/certificates/index.js';
@@ -59,14 +61,11 @@ describe('the operator', { skip: whyNoKubernetes() }, () => {
       const isReady = status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True');
       return isReady && !metadata.deletionTimestamp;
     });
-    const { code, stdout, stderr } = await new Promise((resolve) => {
-      const pod = cluster.kubelet.pod('vault', ready.metadata.name);
-      const args = ['curl', '-sk', '-X', method, '-H', `X-Vault-Token: ${token}`, '-d', JSON.stringify(body ?? {})];
-      const { status, ...out } = pod.container('vault').exec([...args, `https://127.0.0.1:8200/v1/${path}`]);
-      resolve({ code: status, ...out });
-    });
-    assert.equal(code, 0, stderr);
-    return stdout === '' ? {} : JSON.parse(stdout);
+    const tls = { ca: authority.certPem, servername: 'coffer.vault.svc' };
+    const options = { ...tls, method, agent: false, headers: { 'x-vault-token': token } };
+    const sent = request(`https://${ready.status.podIP}:8200/v1/${path}`, options).end(JSON.stringify(body));
+    const [response] = await once(sent, 'response');
+    return JSON.parse(Buffer.concat(await response.toArray()).toString() || '{}');
   }
 
   /** All members, of which each has to have a vote. */
