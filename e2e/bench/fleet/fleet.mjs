@@ -1,14 +1,12 @@
 // `npm run bench`: measures Coffer beside its peers under the load of a fleet. docs/internals/benchmarks.md has the method.
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { cpus, tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { coffer, root } from '../../program.mjs';
+import { coffer } from '../../program.mjs';
 import { markdown } from '../tables.mjs';
 import { needWrk } from '../wrk.mjs';
-import { Cluster } from './cluster.mjs';
 import { CONNECTIONS, compare, measure } from './measure.mjs';
-import { APPS, WORKLOADS, fill } from './workloads.mjs';
+import { installedPeers, startServer } from './servers.mjs';
+import { APPS, WORKLOADS } from './workloads.mjs';
 
 /** Before anything counts: a compiler at run time needs some seconds of load. */
 const WARM_UP_ROUNDS = 3;
@@ -19,17 +17,12 @@ const USAGE = `npm run bench -- [options]
   --spread LIST       workloads with clients on all nodes (read,mixed)
   --large LIST        workloads at ten times the tokens and secrets (read,mixed)
   --goal read=4       repeatable: exit code 1 below this multiple of the fastest peer's rate
-  --nodes 3  --rounds 3  --seconds 5  --port 23000
+  --nodes 3  --rounds 3  --seconds 10  --port 23000
 A LIST may be "none".`;
 
 function usageError(message) {
   console.error(`${message}\n\n${USAGE}`);
   process.exit(2);
-}
-
-function installedPeers() {
-  const folders = [...process.env.PATH.split(delimiter), join(root, 'node_modules/.cache/vault/bin')];
-  return ['vault', 'bao'].flatMap((name) => folders.map((folder) => join(folder, name)).find(existsSync) ?? []);
 }
 
 function readOptions() {
@@ -44,7 +37,7 @@ function readOptions() {
       goal: { ...text([]), multiple: true },
       nodes: text('3'),
       rounds: text('3'),
-      seconds: text('5'),
+      seconds: text('10'),
       port: text('23000'),
     },
   });
@@ -74,22 +67,9 @@ try {
 }
 needWrk();
 const { rounds, seconds } = options;
-const folder = mkdtempSync(join(tmpdir(), 'fleet-'));
-const clusters = [];
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
-process.on('exit', () => {
-  for (const cluster of clusters) cluster.stop();
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-});
 
-async function startServer(program, apps) {
-  const index = clusters.length;
-  const cluster = new Cluster(program, join(folder, String(index)));
-  clusters.push(cluster);
-  console.error(`starting ${cluster.version} with ${apps} applications`);
-  await cluster.start(options.nodes, options.port + index * 20);
-  const server = { cluster, pods: await fill(cluster, apps) };
-  await cluster.harden();
+async function startWarmServer(program, apps) {
+  const server = await startServer(program, { nodes: options.nodes, port: options.port, apps });
   for (let round = 0; round < WARM_UP_ROUNDS; round++) await measure(server, { workload: 'mixed', seconds });
   return server;
 }
@@ -132,7 +112,7 @@ async function report(title, servers, workloads, { spread = false, ratio = RATE_
 }
 
 const servers = [];
-for (const program of [options.subject, ...options.peers]) servers.push(await startServer(program, APPS));
+for (const program of [options.subject, ...options.peers]) servers.push(await startWarmServer(program, APPS));
 const names = servers.map(({ cluster }) => cluster.version).join(' / ');
 console.log(
   `${cpus().length} cores (${cpus()[0].model}), ${options.nodes} nodes, ${CONNECTIONS} connections, ` +
@@ -142,7 +122,7 @@ await report(`Clients on the active node, ${names}`, servers, options.only, { go
 await report(`Clients on all nodes, ${names}`, servers, options.spread, { spread: true });
 if (options.large.length > 0) {
   for (const { cluster } of servers.slice(1)) cluster.stop();
-  const sizes = [servers[0], await startServer(options.subject, APPS * 10)];
+  const sizes = [servers[0], await startWarmServer(options.subject, APPS * 10)];
   await report('The usual size / ten times the tokens and secrets', sizes, options.large, { ratio: COST_RATIO });
 }
 process.exit();

@@ -1,0 +1,32 @@
+// Clusters with a fleet's data. They are removed when the benchmark exits.
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { root } from '../../program.mjs';
+import { Cluster } from './cluster.mjs';
+import { fill } from './workloads.mjs';
+
+const folder = mkdtempSync(join(tmpdir(), 'fleet-'));
+const clusters = [];
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+process.on('exit', () => {
+  for (const cluster of clusters) cluster.stop();
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+});
+
+export function installedPeers() {
+  const folders = [...process.env.PATH.split(delimiter), join(root, 'node_modules/.cache/vault/bin')];
+  return ['vault', 'bao'].flatMap((name) => folders.map((each) => join(each, name)).find(existsSync) ?? []);
+}
+
+/** @returns {Promise<{cluster: Cluster, pods: object[]}>} */
+export async function startServer(program, { nodes, apps, port = 23000 }) {
+  const index = clusters.length;
+  const cluster = new Cluster(program, join(folder, String(index)));
+  clusters.push(cluster);
+  console.error(`starting ${cluster.version} on ${nodes} nodes with ${apps} applications`);
+  await cluster.start(nodes, port + index * 20);
+  const pods = await fill(cluster, apps);
+  await cluster.harden();
+  return { cluster, pods };
+}

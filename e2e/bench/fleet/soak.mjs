@@ -1,0 +1,90 @@
+// `npm run bench:soak -- [MINUTES [REQUESTS_A_SECOND]]`: mixed load with expiring tokens on three nodes.
+// Fails if a request fails, or if memory, disk or open files still grow in the last third.
+import { readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
+import { coffer } from '../../program.mjs';
+import { check, quantile } from '../figures.mjs';
+import { agentOf, pick, range, send, tally } from '../heavy/client.mjs';
+import { anonymousMebibytes } from '../heavy/processes.mjs';
+import { markdown } from '../tables.mjs';
+import { startServer } from './servers.mjs';
+import { WORKLOADS } from './workloads.mjs';
+
+const [minutes = 60, rate = 100] = process.argv.slice(2).map(Number);
+if (!(minutes >= 1 && rate >= 1)) throw new Error('MINUTES and REQUESTS_A_SECOND must be at least 1');
+
+const APPS = 10;
+const PERIODS = 6;
+const GROWTH_MAX = 1.1;
+
+const { cluster, pods } = await startServer(coffer, { nodes: 3, apps: APPS });
+// Live data must not grow: one version of each secret, and tokens that expire after their pod has logged in again.
+await cluster.send('POST', 'secret/config', { max_versions: 1 });
+for (const app of range(APPS))
+  await cluster.send('POST', `auth/approle/role/app-${app}`, { token_ttl: '4m', token_max_ttl: '4m' });
+const TOKEN_USE_MS = 120_000;
+
+const context = createSecureContext({ ca: readFileSync(cluster.tls.certificate) });
+const keepAlive = agentOf(context, { maxFreeSockets: 32 });
+const reconnect = agentOf(context, { keepAlive: false });
+const errors = {};
+let succeeded = 0;
+
+async function request(agent) {
+  const pod = pick(pods);
+  const hasToken = performance.now() - pod.loggedInMs < TOKEN_USE_MS;
+  const { method, path, token, body } = WORKLOADS[hasToken ? 'mixed' : 'login'](pod);
+  try {
+    const response = await send({ url: pick(cluster.nodes).url, agent, token, timeoutMs: 30_000 }, method, path, body);
+    if (!token) Object.assign(pod, { token: JSON.parse(response).auth.client_token, loggedInMs: performance.now() });
+    succeeded++;
+  } catch (error) {
+    tally(errors, error.message);
+  }
+}
+
+/** Compaction may delete a file between the listing and its `stat`. */
+const directoryMebibytes = (directory) =>
+  readdirSync(directory, { recursive: true })
+    .map((name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0)
+    .reduce((sum, size) => sum + size / 2 ** 20, 0);
+
+const RESOURCES = {
+  'memory, MiB': ({ child }) => anonymousMebibytes(child.pid),
+  'disk, MiB': ({ id }) => directoryMebibytes(join(cluster.folder, id)),
+  'open files': ({ child }) => readdirSync(`/proc/${child.pid}/fd`).length,
+};
+
+/** @returns {Promise<number[]>} for each resource, the median over time of the node that uses most */
+async function runPeriod() {
+  const samples = [];
+  for (const endMs = performance.now() + (minutes * 60_000) / PERIODS; performance.now() < endMs;) {
+    await Promise.all([sleep(1000), ...range(rate).map((index) => request(index === 0 ? reconnect : keepAlive))]);
+    samples.push(Object.values(RESOURCES).map((read) => Math.max(...cluster.nodes.map(read))));
+  }
+  truncateSync(join(cluster.folder, 'audit.log'));
+  const medianOf = (column) =>
+    quantile(
+      samples.map((sample) => sample[column]),
+      0.5,
+    );
+  return samples[0].map((_, column) => Math.round(medianOf(column)));
+}
+
+const rows = [];
+for (let period = 1; period <= PERIODS; period++) {
+  const usage = await runPeriod();
+  const tokens = (await cluster.send('GET', 'auth/token/accessors?list=true')).data.keys.length;
+  rows.push([Math.round((minutes * period) / PERIODS), ...usage, tokens, succeeded]);
+  console.error(rows.at(-1).join(' '));
+}
+console.log(markdown(['until minute', ...Object.keys(RESOURCES), 'live tokens', 'requests'], rows));
+for (const [index, name] of Object.keys(RESOURCES).entries()) {
+  const peakOf = (some) => Math.max(...some.map((row) => row[index + 1]));
+  const [earlier, last] = [peakOf(rows.slice(0, -PERIODS / 3)), peakOf(rows.slice(-PERIODS / 3))];
+  check(`${name}: ${last} in the last third, ${earlier} before`, last <= earlier * GROWTH_MAX);
+}
+check(`failed requests: ${JSON.stringify(errors)}`, Object.keys(errors).length === 0);
+process.exit();
