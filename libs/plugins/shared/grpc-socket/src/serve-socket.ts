@@ -1,7 +1,10 @@
 import { chmodSync, chownSync, lstatSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
+import { replaceAuthority } from './replace-authority.ts';
 
 /** Ids of who may use a socket, and how. */
 export interface SocketAccess {
@@ -31,15 +34,20 @@ export async function serveSocket(
   removeFormer(path);
   const server = new Server();
   server.addService(service, methods);
+  const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
+  const listener = createServer((socket) => {
+    const connection = Duplex.from({ readable: socket.pipe(replaceAuthority()), writable: socket });
+    socket.once('close', () => connection.destroy());
+    connection.once('close', () => socket.destroy());
+    injector.injectConnection(connection);
+  });
   // A socket is open to others until its mode is set: it is made where nobody else can reach it.
   const folder = mkdtempSync(`${dirname(path)}/.`);
   try {
     const hidden = join(folder, 's');
     await new Promise<void>((resolve, reject) => {
-      server.bindAsync(`unix://${hidden}`, ServerCredentials.createInsecure(), (error) => {
-        if (error) reject(new Error(`the socket ${path} cannot be opened: ${error.message}`));
-        else resolve();
-      });
+      listener.on('error', (error) => reject(new Error(`the socket ${path} cannot be opened: ${error.message}`)));
+      listener.listen(hidden, resolve);
     });
     if (owner !== undefined || group !== undefined) chownSync(hidden, owner ?? -1, group ?? -1);
     chmodSync(hidden, mode);
@@ -51,10 +59,15 @@ export async function serveSocket(
     close: async () => {
       rmSync(path, { force: true });
       await new Promise<void>((resolve) => {
-        server.tryShutdown(() => resolve());
+        // gRPC never calls back if a client has just disconnected. The listener does, after the last connection.
+        listener.close(() => resolve());
+        server.tryShutdown(() => undefined);
       });
     },
-    cut: () => server.forceShutdown(),
+    cut: () => {
+      listener.close();
+      server.forceShutdown();
+    },
   };
 }
 
