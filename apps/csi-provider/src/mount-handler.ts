@@ -41,7 +41,9 @@ export class MountHandler {
       const order = readOrder(request, this.#defaults);
       const names = order.unheeded.join(', ').slice(0, UNHEEDED_LENGTH_MAX);
       if (names !== '') this.#log.warn('ignoring unknown parameters of a SecretProviderClass', { targetPath, names });
-      const response = await this.#respond(order);
+      const response = await this.#respond(order, (message) =>
+        this.#log.warn('a mounted secret may not work', { targetPath, reason: message }),
+      );
       this.#log.info('mounted', { targetPath, files: response.files.length });
       answer(null, response);
     } catch (error) {
@@ -53,10 +55,10 @@ export class MountHandler {
     }
   }
 
-  async #respond(order: MountOrder): Promise<MountResponse> {
+  async #respond(order: MountOrder, warn: (message: string) => void): Promise<MountResponse> {
     if (order.login.server.address.startsWith('https:')) checkTlsFiles(order.login.server);
     const key = await this.#versionKey.get();
-    const secrets = await readSecrets(order, this.#sessions);
+    const secrets = await readSecrets(order, this.#sessions, warn);
     return {
       files: secrets.map(({ object, contents }) => ({
         path: object.objectName,

@@ -49,7 +49,8 @@ function orderOf(count: number, member: string, pathOf: (at: number) => string):
   );
 }
 
-const read = (order: MountOrder) => readSecrets(order, new WorkloadSessions(new AccountTokens(undefined), 10));
+const read = (order: MountOrder) =>
+  readSecrets(order, new WorkloadSessions(new AccountTokens(undefined), 10), () => undefined);
 
 it('makes no volume without end of one large secret, or of small values in many', async () => {
   // 15 files, and the answer.

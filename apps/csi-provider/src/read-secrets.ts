@@ -1,8 +1,9 @@
-import type { ApiResponse } from '@coffer/api-client';
+import type { ApiRequest, ApiResponse } from '@coffer/api-client';
 import { AccessFailure, secretMembers } from '@coffer/workload-access';
 import type { WorkloadSessions } from '@coffer/workload-access';
 import type { MountOrder } from './mount-order.ts';
 import type { SecretObject } from './secret-object.ts';
+import { sharedRequests } from './shared-requests.ts';
 
 export interface ReadSecret {
   readonly object: SecretObject;
@@ -18,13 +19,16 @@ export interface ReadSecret {
 const VOLUME_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Reads what a volume is to hold. Objects with the same request share one answer: a user and a password belong
- * together.
+ * Reads what a volume is to hold.
  *
  * @throws AccessFailure that names the object
  */
-export async function readSecrets(order: MountOrder, sessions: WorkloadSessions): Promise<readonly ReadSecret[]> {
-  const answers = new Map<string, ApiResponse>();
+export async function readSecrets(
+  order: MountOrder,
+  sessions: WorkloadSessions,
+  warn: (message: string) => void,
+): Promise<readonly ReadSecret[]> {
+  const answers = new Map<ApiRequest, ApiResponse>();
   const secrets: ReadSecret[] = [];
   let held = 0;
   const hold = (bytes: number): void => {
@@ -32,15 +36,16 @@ export async function readSecrets(order: MountOrder, sessions: WorkloadSessions)
     if (held > VOLUME_BYTES_MAX)
       throw new AccessFailure('mistake', `expected a volume of at most ${String(VOLUME_BYTES_MAX)} bytes`);
   };
-  for (const object of order.objects) {
-    const { method, path, query, secretArgs } = object;
-    const key = JSON.stringify([method, path, query, secretArgs]);
+  for (const [object, request] of sharedRequests(order.objects, warn)) {
     try {
-      const request = { method, path, query, ...(secretArgs === undefined ? {} : { body: secretArgs }) };
-      const known = answers.get(key);
-      const answer = known ?? (await sessions.ask(order.login, request, order.podToken));
-      if (!known) hold(JSON.stringify(answer).length);
-      answers.set(key, answer);
+      let answer = answers.get(request);
+      if (!answer) {
+        const { response, viaCache } = await sessions.request(order.login, request, order.podToken);
+        hold(JSON.stringify(response).length);
+        if (response.lease_id && !(response.renewable && viaCache)) warn(leaseWarning(object, response));
+        answer = response;
+        answers.set(request, answer);
+      }
       const file = contentsOf(object, answer);
       hold(file.contents.length);
       secrets.push({ object, ...file });
@@ -50,6 +55,13 @@ export async function readSecrets(order: MountOrder, sessions: WorkloadSessions)
     }
   }
   return secrets;
+}
+
+function leaseWarning({ objectName, path }: SecretObject, { lease_duration, renewable }: ApiResponse): string {
+  const reason = renewable
+    ? "nothing renews it: run the provider's agent sidecar, and remove vaultAddress from the SecretProviderClass"
+    : 'is not renewable: only rotation by the CSI driver replaces it';
+  return `${objectName}: the lease of ${path} expires in ${String(Number(lease_duration))} s and ${reason}`;
 }
 
 function contentsOf(object: SecretObject, answer: ApiResponse): Pick<ReadSecret, 'contents' | 'essence'> {

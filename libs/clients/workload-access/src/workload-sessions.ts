@@ -1,6 +1,6 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse, Receiver } from '@coffer/api-client';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, jsonObjectIn } from '@coffer/kernel';
 import { AccessFailure } from './access-failure.ts';
 import type { AccountTokens } from './account-tokens.ts';
 import { loginRefusal } from './login-refusal.ts';
@@ -26,12 +26,22 @@ export class WorkloadSessions {
    * @throws AccessFailure that names the path
    */
   async ask(login: WorkloadLogin, request: ApiRequest, accountToken?: string): Promise<ApiResponse> {
-    const answer = await explained(
-      this.#loggedIn(login, (client, token) => client.send({ ...request, token }), accountToken),
+    return (await this.request(login, request, accountToken)).response;
+  }
+
+  /** As `ask`. `viaCache`: the response came through the cache of an agent or proxy, which renews leases. */
+  async request(
+    login: WorkloadLogin,
+    request: ApiRequest,
+    accountToken?: string,
+  ): Promise<{ readonly response: ApiResponse; readonly viaCache: boolean }> {
+    const { headers, body } = await explained(
+      this.#loggedIn(login, (client, token) => client.transfer({ ...request, token }), accountToken),
       request,
       login,
     );
-    if (answer?.data) return answer;
+    const response: ApiResponse | undefined = jsonObjectIn(body.toString('utf8'));
+    if (response?.data) return { response, viaCache: headers['x-cache'] === 'HIT' || headers['x-cache'] === 'MISS' };
     throw new AccessFailure('missing', `${request.path} has no data`);
   }
 
