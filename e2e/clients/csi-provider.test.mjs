@@ -3,14 +3,14 @@
  * server is a real one; pods log in by its `jwt` method, which takes such tokens without a cluster.
  */
 import assert from 'node:assert/strict';
-import { generateKeyPairSync, sign } from 'node:crypto';
+import { X509Certificate, createPrivateKey, generateKeyPairSync, sign } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { credentials, makeClientConstructor } from '@grpc/grpc-js';
-import { PROVIDER_SERVICE } from '../../apps/csi-provider/dist/provider-service.js';
 import { ServerProcess, call, startDevServer } from '../cluster.mjs';
+import { DRIVERS, buildCsiClient, mountVolume } from '../kubernetes/csi-client.mjs';
+import { skipWithoutGo } from '../plugins/programs.mjs';
 import { eventually, freePort, root } from '../program.mjs';
 
 const INVALID_ARGUMENT = 3;
@@ -26,12 +26,14 @@ const OBJECTS = `- objectName: "database-password"
   secretKey: "api_key"
 `;
 
-describe('the CSI provider', () => {
+buildCsiClient();
+
+describe('the CSI provider', { skip: skipWithoutGo }, () => {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   let folder;
   let server;
   let provider;
-  let client;
+  let socket;
 
   /** A token as the API server makes it for a pod. */
   function tokenFor(account, audience = 'vault') {
@@ -49,7 +51,7 @@ describe('the CSI provider', () => {
   };
 
   /** What the driver sends for a volume of a pod. */
-  function mount(parameters = {}, { uid = 'uid-1', account = 'myapp' } = {}) {
+  function mount(parameters = {}, { uid = 'uid-1', account = 'myapp', driver } = {}) {
     const tokens = { vault: { token: tokenFor(account), expirationTimestamp: '2040-01-01T00:00:00Z' } };
     const attributes = {
       vaultAddress: server.url,
@@ -63,10 +65,7 @@ describe('the CSI provider', () => {
       'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(tokens),
       ...parameters,
     };
-    const request = { attributes: JSON.stringify(attributes), targetPath: '/mnt', permission: '420' };
-    return new Promise((resolve, reject) => {
-      client.Mount(request, (error, answer) => (error ? reject(error) : resolve(answer)));
-    });
+    return mountVolume(socket, attributes, { driver });
   }
 
   const refusal = async (...given) => {
@@ -84,6 +83,12 @@ describe('the CSI provider', () => {
       data: { database_password: 'hunter2', api_key: 'k-1', port: 5432, der: 'AAEC' },
     });
     await ask('POST', 'sys/policies/acl/myapp', { policy: 'path "secret/data/myapp/*" { capabilities = ["read"] }' });
+    await ask('POST', 'sys/policies/acl/pki', { policy: 'path "pki/issue/*" { capabilities = ["update"] }' });
+    await ask('POST', 'sys/mounts/pki', { type: 'pki' });
+    await ask('POST', 'pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '48h' });
+    const role = { allow_any_name: true, key_type: 'ec', ttl: '2h' };
+    await ask('POST', 'pki/roles/web', role);
+    await ask('POST', 'pki/roles/leased', { ...role, generate_lease: true });
     await ask('POST', 'sys/auth/jwt', { type: 'jwt' });
     await ask('POST', 'auth/jwt/config', {
       jwt_validation_pubkeys: [publicKey.export({ type: 'spki', format: 'pem' })],
@@ -93,9 +98,9 @@ describe('the CSI provider', () => {
       user_claim: 'sub',
       bound_audiences: ['vault'],
       bound_subject: 'system:serviceaccount:default:myapp',
-      token_policies: ['myapp'],
+      token_policies: ['myapp', 'pki'],
     });
-    const socket = join(folder, 'vault.sock');
+    socket = join(folder, 'vault.sock');
     const health = `127.0.0.1:${await freePort()}`;
     provider = new ServerProcess(
       [join(root, 'apps/csi-provider/bin/coffer-csi-provider'), `--endpoint=${socket}`, `--health-addr=${health}`],
@@ -103,34 +108,56 @@ describe('the CSI provider', () => {
       { HOME: folder, KUBECONFIG: join(folder, 'none') },
     );
     await eventually('the provider is ready', async () => (await fetch(`http://${health}/health/ready`)).ok);
-    const Provider = makeClientConstructor(PROVIDER_SERVICE, 'CSIDriverProvider');
-    client = new Provider(`unix://${socket}`, credentials.createInsecure());
     assert.equal(statSync(socket).mode & 0o077, 0, 'others could ask as any pod');
   });
 
   after(async () => {
-    client?.close();
     await provider?.end();
     await server?.stop();
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('says which version it speaks', async () => {
-    const version = await new Promise((resolve, reject) => {
-      client.Version({ version: 'v1alpha1' }, (error, answer) => (error ? reject(error) : resolve(answer)));
+  for (const driver of Object.keys(DRIVERS))
+    it(`gives the files of a class to drivers ${driver}`, async () => {
+      const { version, files } = await mount({}, { driver });
+      assert.equal(version, 'v1alpha1');
+      assert.deepEqual(
+        files.map(({ path, mode, contents }) => [path, mode, contents.toString()]),
+        [
+          ['database-password', 0o644, 'hunter2'],
+          ['api-key', 0o644, 'k-1'],
+        ],
+      );
     });
-    assert.equal(version.version, 'v1alpha1');
+
+  it('transfers requests and files that span many HTTP/2 frames', async () => {
+    const value = 'x'.repeat(500_000);
+    await ask('POST', 'secret/data/myapp/large', { data: { value } });
+    const objects = '- {objectName: large, secretPath: secret/data/myapp/large, secretKey: value}';
+    const { files } = await mount({ objects, 'csi.storage.k8s.io/padding': value });
+    assert.equal(files[0].contents.toString(), value);
   });
 
-  it('gives the files of a class', async () => {
-    const { files } = await mount();
-    assert.deepEqual(
-      files.map(({ path, mode, contents }) => [path, mode, contents.toString()]),
+  const keyPair = (secretArgs, secretPath = 'pki/issue/web') => ({
+    objects: JSON.stringify(
       [
-        ['database-password', 0o644, 'hunter2'],
-        ['api-key', 0o644, 'k-1'],
-      ],
-    );
+        { objectName: 'crt', secretKey: 'certificate', secretArgs: { common_name: 'a.test', ttl: '1h' } },
+        { objectName: 'key', secretKey: 'private_key', secretArgs },
+      ].map((object) => ({ ...object, secretPath, method: 'PUT' })),
+    ),
+  });
+
+  for (const secretArgs of [{ ttl: '1h', common_name: 'a.test' }, { common_name: 'a.test' }, undefined])
+    it(`mounts one key pair if the key's secretArgs are ${JSON.stringify(secretArgs)}`, async () => {
+      const [certificate, key] = (await mount(keyPair(secretArgs))).files;
+      assert.ok(new X509Certificate(certificate.contents).checkPrivateKey(createPrivateKey(key.contents)));
+    });
+
+  it('warns of keys from different responses, and of a lease that is not renewable', async () => {
+    assert.doesNotMatch(provider.log, /different responses|lease/);
+    await mount(keyPair({ common_name: 'b.test' }, 'pki/issue/leased'));
+    assert.match(provider.log, /crt and key come from different responses/);
+    assert.match(provider.log, /crt: the lease of pki\/issue\/leased expires in \d+ s and is not renewable/);
   });
 
   it('gives values of other kinds, other encodings, modes, and whole answers', async () => {

@@ -1,11 +1,12 @@
 /** What comes from package registries: the packages of the two applications and the stand-in for AWS. Made once, then kept. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { kubernetesPrograms, motoRequirements } from '../../libs/testing/dist/databases/index.js';
 import { images, lackedForContainers } from '../containers/built.mjs';
+import { buildCsiClient } from '../kubernetes/csi-client.mjs';
 import { root } from '../program.mjs';
 import { pythonPrograms } from '../python-venv.mjs';
 
@@ -37,6 +38,11 @@ const MAKERS = {
   python: () => join(pythonPrograms(`${FOLDER}/python`, requirements), 'python'),
   moto: () => join(pythonPrograms('e2e-moto', motoRequirements), 'moto_server'),
   go: goApplication,
+  csi: () => {
+    const program = join(cache, 'csi-client');
+    copyFileSync(buildCsiClient(), program);
+    return program;
+  },
   kubernetes: () => {
     const programs = kubernetesPrograms();
     if (programs === undefined) throw new Error('there is no micromamba');
@@ -55,8 +61,8 @@ async function ownImages() {
 }
 
 /**
- * @param {'python' | 'moto' | 'go' | 'kubernetes' | 'images'} name a Python with the packages, the mock of AWS, the Go application with the given text, the
- *   folder of Kubernetes' programs, or that of podman's images
+ * @param {'python' | 'moto' | 'go' | 'csi' | 'kubernetes' | 'images'} name a Python with the packages, the mock of AWS, the Go application with the given text, the
+ *   CSI client, the folder of Kubernetes' programs, or that of podman's images
  * @returns {Promise<{path: string} | {missing: string} | {failed: string}>} the program, or why this machine does not have it
  */
 export async function fetchPackages(name, text) {

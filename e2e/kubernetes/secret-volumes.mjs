@@ -4,8 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { credentials, makeClientConstructor } from '@grpc/grpc-js';
-import { PROVIDER_SERVICE } from '../../apps/csi-provider/dist/provider-service.js';
+import { mountVolume } from './csi-client.mjs';
 
 /** A kind that the driver brings, as far as programs need it. @returns a manifest */
 const kindOfDriver = (kind, plural) => `
@@ -25,18 +24,17 @@ spec:
 
 export const SECRET_PROVIDER_CLASSES = kindOfDriver('SecretProviderClass', 'secretproviderclasses');
 
-const Provider = makeClientConstructor(PROVIDER_SERVICE, 'CSIDriverProvider');
-
 /**
  * @param {() => import('./kubernetes.mjs').Kubernetes} clusterOf called when a volume is made
  * @param {string} socket of the provider
+ * @param {object} [options] those of `mountVolume`
  * @returns a maker for `Kubernetes.start({ volumes: { csi } })`
  */
-export const secretVolumes = (clusterOf, socket) => ({
-  publish: (source, pod, folder) => publish(clusterOf(), socket, source, pod, folder),
+export const secretVolumes = (clusterOf, socket, options) => ({
+  publish: (source, pod, folder) => publish(clusterOf(), socket, source, pod, folder, options),
 });
 
-async function publish(cluster, socket, source, pod, folder) {
+async function publish(cluster, socket, source, pod, folder, options) {
   const { namespace, name, uid } = pod.metadata;
   const { secretProviderClass } = source.volumeAttributes;
   const classes = `/apis/secrets-store.csi.x-k8s.io/v1/namespaces/${namespace}/secretproviderclasses`;
@@ -48,20 +46,12 @@ async function publish(cluster, socket, source, pod, folder) {
     'csi.storage.k8s.io/pod.namespace': namespace,
     'csi.storage.k8s.io/serviceAccount.name': pod.spec.serviceAccountName,
   };
-  const client = new Provider(`unix://${socket}`, credentials.createInsecure());
-  try {
-    const request = { attributes: JSON.stringify(attributes), targetPath: folder, permission: '420' };
-    const { files } = await new Promise((resolve, reject) => {
-      client.Mount(request, (error, answer) => (error ? reject(error) : resolve(answer)));
-    });
-    for (const { path, mode, contents } of files) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), contents, { mode });
-    }
-    for (const secret of spec.secretObjects ?? []) await keep(cluster, namespace, secret, files);
-  } finally {
-    client.close();
+  const { files } = await mountVolume(socket, attributes, options);
+  for (const { path, mode, contents } of files) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), contents, { mode });
   }
+  for (const secret of spec.secretObjects ?? []) await keep(cluster, namespace, secret, files);
   return folder;
 }
 

@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { cleanEnvironment, must } from '../cluster.mjs';
 import { root } from '../program.mjs';
 
-const built = join(root, 'node_modules/.cache/test-plugins');
+export const built = join(root, 'node_modules/.cache/test-plugins');
 
 /** For the `skip` option of a test. */
 export const skipWithoutGo = spawnSync('go', ['version']).status !== 0 && '"go" is not installed';
@@ -25,7 +25,7 @@ export const skipWithoutGo = spawnSync('go', ['version']).status !== 0 && '"go" 
 const USUAL = ['secrets', 'auth', 'database', 'openbao', 'kv', 'redis'];
 
 /** No optimization and no debug information. The standard library keeps the flags that other Go tests build it with. */
-const QUICK = ['-gcflags=all=-N -l -dwarf=false', '-gcflags=std=', '-ldflags=-s -w'];
+export const QUICK = ['-gcflags=all=-N -l -dwarf=false', '-gcflags=std=', '-ldflags=-s -w'];
 
 /** The first build downloads modules. Tests that run at the same time wait for one build, by the lock. */
 export function buildPlugins(names = USUAL, flags = QUICK) {

@@ -130,7 +130,8 @@ export async function prepareSecrets(t) {
   });
   const socket = t.services.at('vault.sock');
   await startProgram(t, 'csi-provider', [`-endpoint=${socket}`]);
-  cluster.kubelet.volumes = { ...cluster.kubelet.volumes, csi: secretVolumes(() => cluster, socket) };
+  const program = await t.fetched('csi');
+  cluster.kubelet.volumes = { ...cluster.kubelet.volumes, csi: secretVolumes(() => cluster, socket, { program }) };
 }
 
 /** The pod has both secrets, as files and as variables. */
