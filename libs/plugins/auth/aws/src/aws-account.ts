@@ -1,5 +1,4 @@
-import { DescribeInstancesCommand, EC2Client } from '@aws-sdk/client-ec2';
-import type { Instance } from '@aws-sdk/client-ec2';
+import type { EC2Client, Instance } from '@aws-sdk/client-ec2';
 import { GetInstanceProfileCommand, GetRoleCommand, GetUserCommand, IAMClient } from '@aws-sdk/client-iam';
 import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
 import { askAws, awsSettings } from '@coffer/aws-client';
@@ -95,9 +94,11 @@ export class AwsAccount implements IamAsker {
 
   /** @returns undefined where the account has no such instance. @throws RequestError */
   async instance(id: string, accountId: string, signal: AbortSignal): Promise<Instance | undefined> {
+    // Loading this package holds the event loop for half a second, and IAM logins do not need it.
+    const ec2 = await import('@aws-sdk/client-ec2');
     const { Reservations: found = [] } = await askAws(`error looking up ${id}`, signal, this.#ended, (options) => {
-      this.#ec2 ??= new EC2Client(awsSettings(this.#access, this.#access.ec2Endpoint));
-      return this.#ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }), options);
+      this.#ec2 ??= new ec2.EC2Client(awsSettings(this.#access, this.#access.ec2Endpoint));
+      return this.#ec2.send(new ec2.DescribeInstancesCommand({ InstanceIds: [id] }), options);
     });
     const own = found.filter(({ OwnerId }) => OwnerId === accountId).flatMap(({ Instances = [] }) => Instances);
     return own.find(({ InstanceId }) => InstanceId === id);
