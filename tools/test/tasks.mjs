@@ -25,6 +25,7 @@ const FOLDERS = [
 
 const WHOLE_WORKSPACE = {
   unit: ['tools/test/unit.mjs'],
+  image: ['e2e/containers/prebuild.mjs'],
   lint: ['tools/test/lint.mjs'],
   format: ['node_modules/prettier/bin/prettier.cjs', '--check', '.'],
   'conformance/server': ['e2e/conformance/run.mjs', '--part=server'],
@@ -49,6 +50,7 @@ const ALONE = {
 /** What takes longest begins first, so that no lane is left with it at the end. */
 const FIRST = [
   'unit',
+  'image',
   'conformance/commands',
   'document',
   'vault/terraform',
