@@ -199,14 +199,9 @@ seal "transit" {
     );
     await call(service.url, 'PUT', 'sys/mounts/transit', { token: 'root', body: { type: 'transit' } });
     await call(service.url, 'PUT', 'transit/keys/unseal', { token: 'root', body: {} });
-    await eventually(
-      'ann can log in',
-      async () => {
-        const { status } = await call(node.url, 'PUT', 'auth/userpass/login/ann', { body: { password: PASSWORD } });
-        return status === 200;
-      },
-      60_000,
-    );
+    await eventually('it is healthy', async () => (await call(node.url, 'GET', 'sys/health')).status === 200);
+    const login = await call(node.url, 'PUT', 'auth/userpass/login/ann', { body: { password: PASSWORD } });
+    assert.equal(login.status, 200, 'a healthy node has run its initialize requests');
     await eventually('all is done', async () => node.process.log.includes('self-initialization complete'), 60_000);
     await eventually('the log misses the keys', async () => node.process.log.includes('has no recovery keys'));
     assert.match(

@@ -278,7 +278,11 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return this.#ending;
   }
 
+  /** Set while the requests of `initialize` blocks run in a new cluster, where nobody can log in yet. */
+  isSelfInitializing = false;
+
   starting(): boolean {
+    if (this.isSelfInitializing && this.ha().role === 'active') return true;
     return !this.#barrier.sealed && this.#life.current === undefined;
   }
 

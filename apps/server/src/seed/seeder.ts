@@ -94,6 +94,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       await sleep(systemClock, LOOK_MS);
     }
     checkSeeds(this.#seeds, process.env);
+    this.#node.isSelfInitializing = true;
     const { rootToken } = await this.#node.initialize({
       secretShares: 1,
       secretThreshold: 1,
@@ -122,6 +123,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
         this.#stop?.();
       } else this.#log.warn('self-initialization was interrupted; resuming', { error });
     }
+    this.#node.isSelfInitializing = false;
     this.#isAtWork = false;
   }
 
