@@ -345,7 +345,7 @@ injector:
     timeoutSeconds: 5
   readinessProbe: *injectorProbe
   startupProbe:
-    failureThreshold: 12
+    failureThreshold: 60
     initialDelaySeconds: 5
     periodSeconds: 5
     successThreshold: 1

@@ -75,6 +75,11 @@ spec:
             {{- with $csi.volumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          startupProbe:
+            httpGet:
+              path: /health/ready
+              port: 8080
+            {{- include "vault.startupTimes" $csi.livenessProbe | nindent 12 }}
           {{- range $name := list "livenessProbe" "readinessProbe" }}
           {{ $name }}:
             httpGet:

@@ -91,6 +91,9 @@ spec:
           {{- if $server.livenessProbe.enabled }}
           livenessProbe:
             {{- include "vault.probeQuestion" (list . $server.livenessProbe) | nindent 12 }}
+          startupProbe:
+            {{- $startup := merge (include "vault.startupTimes" $server.livenessProbe | fromYaml) (pick $server.livenessProbe "execCommand" "port") }}
+            {{- include "vault.probeQuestion" (list . (set $startup "path" "/v1/sys/seal-status")) | nindent 12 }}
           {{- end }}
           lifecycle:
             preStop:
