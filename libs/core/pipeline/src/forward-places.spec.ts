@@ -15,14 +15,14 @@ const heldIn = (held: (() => void)[], body = ''): Promise<Rendered> =>
   new Promise((done) => void held.push(() => done({ status: 200, headers: {}, body })));
 
 describe('logins that a standby forwards', () => {
-  it('all get their turn, few at a time, and leave places to other clients', async () => {
+  it('all get their turn, many of one address at a time, and leave places to other clients', async () => {
     const logins = new ForwardPlaces();
     const held: (() => void)[] = [];
     const ask = (address: string): Promise<unknown> => logins.run(from(address), true, () => heldIn(held));
     const flood = Array.from({ length: 300 }, () => ask('10.0.0.1'));
-    expect(held.length).toBe(16);
+    expect(held.length).toBe(160);
     const other = ask('10.0.0.2');
-    expect(held.length).toBe(17);
+    expect(held.length).toBe(161);
     const strangers = Array.from({ length: 300 }, (_, index) =>
       ask(`10.1.${String(index >> 8)}.${String(index & 255)}`),
     );

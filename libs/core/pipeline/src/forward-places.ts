@@ -1,5 +1,7 @@
-import { clientNetwork } from '@coffer/kernel';
-import { LOGINS_WAITING, WaitingLine } from '@coffer/core-api';
+import { WaitQueue, clientNetwork, systemClock } from '@coffer/kernel';
+import type { WaitQueueOptions } from '@coffer/kernel';
+import { LOGINS_WAITING } from '@coffer/core-api';
+import { overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { Rendered } from './outcome.ts';
 
@@ -15,13 +17,17 @@ const MIB = 1024 * 1024;
 const ALL: Limit = { requests: 240, bytes: Infinity };
 /** Logins and requests without a known token. They queue again at the active node, so others must get past them. */
 const UNAUTHENTICATED: Limit = { requests: 192, bytes: Infinity };
-/** Logins of one client address. Its other requests are not limited by address: many programs may share one. */
-const LOGINS_OF_CLIENT: Limit = { requests: 16, bytes: Infinity };
+/** Logins of one address, which may be an ingress with a whole fleet behind it. The rest is kept for other addresses. */
+const LOGINS_OF_CLIENT: Limit = { requests: 160, bytes: Infinity };
 /** A top-level namespace with all below it, or the root namespace by itself. */
 const TENANT: Limit = { requests: 192, bytes: 32 * MIB };
 const TOKEN: Limit = { requests: 64, bytes: 8 * MIB };
 
-const TOO_MANY = 'too many requests are waiting to be forwarded; try again';
+const QUEUE: WaitQueueOptions = {
+  ...LOGINS_WAITING,
+  clock: systemClock,
+  error: overloaded('too many requests are waiting to be forwarded; try again'),
+};
 
 /** The groups that a request counts in, by name. The narrowest is the first. */
 type Groups = readonly (readonly [name: string, limit: Limit])[];
@@ -45,9 +51,9 @@ export class ForwardPlaces {
   /** Of groups with requests in flight. */
   readonly #usage = new Map<string, Usage>();
   /** Separate, so that a flood without tokens pushes out no request that has one. */
-  readonly #byAddress = new WaitingLine<undefined, Claim>(LOGINS_WAITING, TOO_MANY);
-  readonly #byToken = new WaitingLine<undefined, Claim>({ ...LOGINS_WAITING, lengthMax: 4096 }, TOO_MANY);
-  readonly #lines = [this.#byAddress, this.#byToken];
+  readonly #byAddress = new WaitQueue<undefined, Claim>(QUEUE);
+  readonly #byToken = new WaitQueue<undefined, Claim>({ ...QUEUE, lengthMax: 4096 });
+  readonly #queues = [this.#byAddress, this.#byToken];
 
   /**
    * @throws what `forward` throws; RequestError 503 where too many wait, or for too long; 504 where the client went
@@ -60,7 +66,8 @@ export class ForwardPlaces {
       bodyBytes: request.rawBody?.length ?? 0,
       bytes: 0,
     };
-    if (!this.#take(claim)) await (token === undefined ? this.#byAddress : this.#byToken).wait(claim, request, token);
+    if (!this.#take(claim))
+      await (token === undefined ? this.#byAddress : this.#byToken).wait(claim, request, { group: token });
     let response: Rendered | undefined;
     try {
       response = await forward();
@@ -96,8 +103,8 @@ export class ForwardPlaces {
       usage.bytes -= bytes;
       if (response) usage.responseBytes = sizeOf(response);
     }
-    // The two lines take turns, too.
-    for (const line of this.#lines.reverse()) while (line.give(undefined, (next) => this.#take(next)));
+    // The two queues take turns, too.
+    for (const queue of this.#queues.reverse()) while (queue.grant(undefined, (next) => this.#take(next)));
     for (const [name] of groups) if (this.#usage.get(name)?.requests === 0) this.#usage.delete(name);
   }
 }
