@@ -10,7 +10,6 @@ const only = process.argv[3];
 const cluster = await Cluster.start({
   nodes: 3,
   settings: FLOOD_SETTINGS,
-  multiplier: 10,
 });
 const rows = [];
 try {

@@ -15,11 +15,9 @@ describe('a flooded cluster port', () => {
   let cluster;
   let place;
   before(async () => {
-    // A slow machine must not change the leader by itself.
     cluster = await Cluster.start({
       nodes: 3,
       settings: FLOOD_SETTINGS,
-      multiplier: 10,
     });
     place = await prepare(cluster);
   });
