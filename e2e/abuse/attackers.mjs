@@ -2,7 +2,7 @@
  * The attackers: a process of its own, so that it shares no thread with those who measure. It reads a job (JSON) on standard
  * input and prints what it did (JSON).
  *
- * Job: { kind, port, tlsPort, seconds, from, percent }; result: { opened, answered, sentBytes, cpuMs }.
+ * Job: { kind, port, tlsPort, nativeTlsPort, seconds, from, percent }; result: { opened, answered, sentBytes, cpuMs }.
  *
  * Real attackers have machines of their own. Here they share the server's cores, so they take at most `percent` of one
  * core: above that they rest before they send the next piece.
@@ -16,8 +16,9 @@ import { KINDS } from './kinds.mjs';
 
 const job = JSON.parse(await text(process.stdin));
 const kind = KINDS.find(({ name }) => name === job.kind);
+const tlsPort = kind.native ? job.nativeTlsPort : job.tlsPort;
 const toSend = kind.piece?.();
-const tls = { port: job.tlsPort, rejectUnauthorized: false, secureContext: createSecureContext(kind.shows?.()) };
+const tls = { port: tlsPort, rejectUnauthorized: false, secureContext: createSecureContext(kind.shows?.()) };
 const ANSWER = Buffer.from('HTTP/1.1 ');
 /** Between the end of a connection and the next one in its place. */
 const REOPEN_MS = 5;
@@ -111,7 +112,7 @@ async function drip(socket) {
 }
 
 async function sendRecords() {
-  const writer = await RecordWriter.open(job.tlsPort, job.from);
+  const writer = await RecordWriter.open(tlsPort, job.from);
   while (!writer.socket.destroyed) {
     await restWhereTooBusy();
     const bytes = Buffer.concat(kind.records(writer));
@@ -131,7 +132,7 @@ async function open() {
   }
   const socket = kind.tls
     ? connectTls({ ...tls, host: '127.0.0.1', localAddress: job.from })
-    : connect({ host: '127.0.0.1', port: kind.plainToTls ? job.tlsPort : job.port, localAddress: job.from });
+    : connect({ host: '127.0.0.1', port: kind.plainToTls ? tlsPort : job.port, localAddress: job.from });
   // being refused or cut off is what attackers expect: `close` follows
   socket.on('error', () => socket.destroy());
   socket.once('close', () => setTimeout(open, REOPEN_MS));

@@ -22,14 +22,16 @@ const CALM_PHASES_MAX = 12;
 /** They agree where the slowest is no more than so many times as slow as the quickest. */
 const AGREEMENT = 2;
 
-/** A cluster with an audit device, KV 2, logins and the web interface on each node, and a listener with TLS beside the plain one. */
+/** A cluster with an audit device, KV 2, logins and the web interface on each node, and two listeners with TLS beside the plain one. */
 async function start(nodes, authority, inspected) {
   const tls = await tlsListeners(authority, nodes);
+  const native = await tlsListeners(authority, nodes, 'tls_disable_client_certs = true');
   const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand()];
-  const settings = (node) => `${tls.settings(node)}ui = true\n`;
-  const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings });
+  const settings = (node) => `${tls.settings(node)}${native.settings(node)}ui = true\n`;
+  const cluster = await Cluster.start({ nodes, command, settings });
   try {
-    for (const node of cluster.nodes) node.tlsPort = tls.portOf(node);
+    for (const node of cluster.nodes)
+      Object.assign(node, { tlsPort: tls.portOf(node), nativeTlsPort: native.portOf(node) });
     // all nodes write to one: they share a machine
     const auditFile = join(cluster.folder, 'audit.log');
     return { cluster, auditFile, token: await prepare(cluster, auditFile) };

@@ -16,13 +16,16 @@ const COST_KEPT = 0.8;
  */
 export class RequestBatches {
   readonly #clock: Clock;
+  readonly #isPaused: () => boolean;
   /** As long as there are requests under way. */
   readonly #waiting = new FairQueue<() => void>(Number.POSITIVE_INFINITY);
   /** For each member of a batch, in milliseconds. */
   #highestCostMs = 0;
   #scheduled = false;
 
-  constructor(clock: Clock = systemClock) {
+  /** @param isPaused whether no batch may begin in this iteration */
+  constructor(clock: Clock = systemClock, isPaused: () => boolean = () => false) {
+    this.#isPaused = isPaused;
     this.#clock = clock;
   }
 
@@ -43,17 +46,18 @@ export class RequestBatches {
     let members = 0;
     let beganMs = 0;
     setImmediate(() => {
+      if (this.#isPaused()) return;
       const fitting = Math.max(1, Math.floor(BATCH_MS_MAX / this.#highestCostMs));
       members = Math.min(this.#waiting.length, MEMBERS_MAX, fitting);
       beganMs = this.#clock.monotonicMs();
       for (let count = 0; count < members; count++) this.#waiting.shift()?.();
     });
     // Between the two Node runs all promises that the members settle: that is most of their work.
-    setImmediate(() => this.#end((this.#clock.monotonicMs() - beganMs) / members));
+    setImmediate(() => this.#end(members, this.#clock.monotonicMs() - beganMs));
   }
 
-  #end(eachMs: number): void {
-    this.#highestCostMs = Math.max(eachMs, this.#highestCostMs * COST_KEPT);
+  #end(members: number, batchMs: number): void {
+    if (members > 0) this.#highestCostMs = Math.max(batchMs / members, this.#highestCostMs * COST_KEPT);
     this.#scheduled = false;
     if (this.#waiting.length > 0) this.#schedule();
   }

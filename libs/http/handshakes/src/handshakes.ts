@@ -5,8 +5,10 @@ import { needsAnother } from './cheap-curves.ts';
 import { keyGroupsIn, readHello, serverNameIn } from './client-hello.ts';
 import { connectionName } from './connection-name.ts';
 
-/** Handshakes that are under way at once: all of them may go on in one turn of the loop, for milliseconds each. */
-const UNDER_WAY_MAX = 256;
+/** Handshakes in flight. All of them may finish in one event loop iteration. */
+const UNDER_WAY_MAX = 1024;
+/** One of TLS 1.2 counts as several: its key exchange is still to come. */
+const TLS_1_2_WEIGHT = 4;
 /**
  * Of these, such that take two hellos. The second costs the signature, and waits for no turn: a client can hold many
  * back and send them at once. Hardly any other client needs it.
@@ -107,14 +109,15 @@ export class Handshakes {
 
   #begin(socket: Socket, hello: Buffer): void {
     const name = connectionName(socket);
-    const room = needsAnother(keyGroupsIn(hello)) ? this.#twice : this.#underWay;
+    const groups = keyGroupsIn(hello);
+    const room = needsAnother(groups) ? this.#twice : this.#underWay;
     const place = room.enter(socket.remoteAddress ?? '', () => socket.destroy());
     this.#places.set(name, place);
     socket.once('close', () => {
       this.#places.delete(name);
       place.leave();
     });
-    place.take(1);
+    place.take(groups ? 1 : TLS_1_2_WEIGHT);
     socket.pause();
     socket.unshift(hello);
     this.#serve(socket, serverNameIn(hello));

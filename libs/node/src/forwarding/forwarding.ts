@@ -122,18 +122,19 @@ export function serveForwarded(
   pipeline: Pick<Pipeline, 'handleForwarded'>,
   clock: Clock,
   streams: BodyStreams,
-  { turns, batches }: Pick<FrontLimits, 'turns' | 'batches'>,
+  { admission, batches }: Pick<FrontLimits, 'admission' | 'batches'>,
 ): void {
   const serve = async (payload: Uint8Array, from: string, signal: AbortSignal): Promise<Uint8Array> => {
     const arrived = openRequest(payload, clock.monotonicMs());
     const address = clientNetwork(arrived.connection.remoteAddress);
     if (!arrived.connection.isStranger) {
-      turns.trustedAsked();
+      admission.authenticatedRequestReceived();
       await new Promise<void>((go) => batches.join(address, go));
-    } else if (!turns.begin(false)) await new Promise<void>((go) => turns.wait(false, address, go));
+    } else if (!admission.tryAdmit(false)) await new Promise<void>((go) => admission.enqueue(false, address, go));
     signal.throwIfAborted();
     const exchange = exchangeWith(streams, from, signal);
     const answer = await pipeline.handleForwarded(arrived.read(signal, exchange, from));
+    if (arrived.connection.isStranger && answer?.givesToken) admission.clientAuthenticated(address);
     return encodeAnswer(answer ?? { status: NOT_ACTIVE, headers: {}, body: undefined }, exchange);
   };
   channel.serve(KIND, serve);

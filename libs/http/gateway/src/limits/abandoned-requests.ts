@@ -57,7 +57,7 @@ export class AbandonedRequests {
     if (!isOwn && all < allBytes) return undefined;
     const whose = isOwn ? 'from this caller' : 'on this node';
     const text = `too many ${kind} ${whose} are still running after their clients disconnected; try again`;
-    return new RequestError('standby', text, { retryAfterSeconds: 1 });
+    return new RequestError('overloaded', text, { retryAfterSeconds: 1 });
   }
 
   /** Counts a request from the end of its socket until the work is done, well or not. */

@@ -157,15 +157,15 @@ describe('messages on one connection', () => {
   it('leave no piece behind that was held back for a client that is gone', () => {
     const socket = new PassThrough();
     let go = (): void => undefined;
-    const turns = {
-      begin: jest.fn(() => false).mockReturnValueOnce(true),
+    const admission = {
+      tryAdmit: jest.fn(() => false).mockReturnValueOnce(true),
       time: (_: boolean, work: () => void) => work(),
-      wait: (_: boolean, __: string, next: () => void) => void (go = next),
+      enqueue: (_: boolean, __: string, next: () => void) => void (go = next),
     };
     const place = { household: 'a', wait: () => undefined, work: () => undefined };
     const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
     const intake = { took: () => undefined, open: true };
-    const means = { turns, intake, place, backlog, refuse: () => undefined } as unknown as ConnectionGateMeans;
+    const means = { admission, intake, place, backlog, refuse: () => undefined } as unknown as ConnectionGateMeans;
     new ConnectionGate(socket as unknown as Socket, means);
     const last = Buffer.from('key-share');
     socket.emit(
@@ -311,7 +311,7 @@ describe('strangers with large bodies', () => {
       incoming.resume();
       if (incoming.url !== '/v1/drained') response.end('<>');
     }, limits);
-    const asking = setInterval(() => limits.turns.begin(true), 5);
+    const asking = setInterval(() => limits.admission.tryAdmit(true), 5);
     await soon(10);
     const sent = Array.from({ length: 8 }, () => flood(port));
     const sum = (): number => sent.reduce((bytes, each) => bytes + each(), 0);
@@ -339,7 +339,7 @@ describe('strangers with large bodies', () => {
       });
       incoming.resume().on('end', () => response.end('<>'));
     }, limits);
-    const asking = setInterval(() => limits.turns.begin(true), 5);
+    const asking = setInterval(() => limits.admission.tryAdmit(true), 5);
     await soon(10);
     const talk = dial(port);
     talk.socket.write('POST /v1/a HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 10000000\r\n\r\n');
@@ -353,9 +353,13 @@ describe('strangers with large bodies', () => {
     const socket = Object.assign(new PassThrough(), { bytesRead: 100_000 });
     const intake = { took: () => undefined, open: false, wait: () => undefined };
     const place = { household: 'a', trust: () => undefined };
-    const turns = { begin: () => true, time: (_: boolean, work: () => void) => work() };
+    const admission = {
+      tryAdmit: () => true,
+      clientAuthenticated: () => undefined,
+      time: (_: boolean, work: () => void) => work(),
+    };
     const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
-    const means = { turns, intake, place, backlog } as unknown as ConnectionGateMeans;
+    const means = { admission, intake, place, backlog } as unknown as ConnectionGateMeans;
     const gate = new ConnectionGate(socket as unknown as Socket, means);
     socket.emit('data', Buffer.from('POST /v1/a HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n'));
     expect(socket.isPaused()).toBe(true);
@@ -366,7 +370,7 @@ describe('strangers with large bodies', () => {
   it('are not even read on new connections before the last are paid for', async () => {
     const limits = new FrontLimits();
     const port = await open((_, response) => response.end('<>'), limits);
-    limits.turns.begin(true);
+    limits.admission.tryAdmit(true);
     limits.intake.took(1e9);
     const beganMs = performance.now();
     const talk = dial(port);

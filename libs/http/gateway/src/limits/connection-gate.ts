@@ -4,7 +4,7 @@ import type { Place } from '@coffer/kernel';
 import type { Holding } from './body-budget.ts';
 import { discard } from './discard.ts';
 import type { Intake } from './intake.ts';
-import type { LoopTurns } from './loop-turns.ts';
+import type { AdmissionScheduler } from './admission-scheduler.ts';
 import { MessageFramer } from '@coffer/kernel/message-framer';
 import type { Doubt } from '@coffer/kernel/message-framer';
 
@@ -24,7 +24,7 @@ export type ServeClient = (message: IncomingMessage, response: ServerResponse, c
 
 /** What a connection needs of its listener. */
 export interface ConnectionGateMeans {
-  readonly turns: LoopTurns;
+  readonly admission: AdmissionScheduler;
   readonly intake: Intake;
   /** The connection's place among all of the node. */
   readonly place: Place;
@@ -42,6 +42,10 @@ const COPIES_OF_HEAD = 4;
 const UNREAD_BYTES = 128 * 1024;
 /** A stranger who has sent no more is read on while others pay for what they sent: small requests get through. */
 const SMALL_BYTES = 4096;
+/** Each TLS record is a chunk, and one read can hold hundreds. An unauthenticated connection yields after so many. */
+const CHUNKS_MAX = 16;
+/** What a chunk counts as at least: a tiny one costs far more than its bytes. */
+const CHUNK_BYTES_MIN = 2048;
 
 /**
  * Stands between a connection and Node's HTTP parser, and lets one message through at a time: the next one when the
@@ -72,6 +76,8 @@ export class ConnectionGate implements Client {
   /** Bytes that were counted as a stranger's, all together and since it was last made to wait. */
   #countedBytes = 0;
   #unpaidBytes = 0;
+  /** Since the last response, or the last pause. */
+  #chunks = 0;
   /** A stranger is not read until the bytes that strangers sent are paid. */
   #mute = false;
   /** Its message asked for more all the same, and the socket holds that. */
@@ -97,7 +103,10 @@ export class ConnectionGate implements Client {
   }
 
   trust(): void {
-    if (!this.#trusted) this.#means.backlog.trust();
+    if (!this.#trusted) {
+      this.#means.backlog.trust();
+      this.#means.admission.clientAuthenticated(this.household);
+    }
     this.#trusted = true;
     this.#means.place.trust();
     this.#unmute();
@@ -125,6 +134,11 @@ export class ConnectionGate implements Client {
 
   get answer(): ServerResponse | undefined {
     return this.#answer;
+  }
+
+  /** Whether the client has sent something that waits for admission. */
+  get isQueued(): boolean {
+    return this.#line === 'waits' || this.#holdsBack || this.#mute;
   }
 
   /** Whether all that was asked here is answered, and nothing more is on its way as far as anybody knows. */
@@ -160,6 +174,7 @@ export class ConnectionGate implements Client {
 
   /** The answer is taken, or its client gone. */
   over(): void {
+    this.#chunks = 0;
     this.#answer = undefined;
     this.#hold();
     if (this.socket.isPaused() && !(this.#mute && this.#unreadBytes === 0)) this.#queue();
@@ -175,7 +190,11 @@ export class ConnectionGate implements Client {
       return;
     }
     this.#take(piece);
-    if (!this.#trusted && this.#unpaidBytes > SMALL_BYTES && !this.#means.intake.open) this.#silence();
+    if (this.#trusted) return;
+    if (++this.#chunks >= CHUNKS_MAX) {
+      this.#means.intake.took(Math.max(0, CHUNKS_MAX * CHUNK_BYTES_MIN - this.#unpaidBytes));
+      this.#silence();
+    } else if (this.#unpaidBytes > SMALL_BYTES && !this.#means.intake.open) this.#silence();
   }
 
   /** Has strangers pay for what came in since the last look. */
@@ -200,6 +219,7 @@ export class ConnectionGate implements Client {
     this.#mute = false;
     this.#heldWhileMute = false;
     this.#unpaidBytes = 0;
+    this.#chunks = 0;
     this.#hold();
     // Otherwise it waits for a turn, or for its answer.
     if (!this.#holdsBack && (this.#unreadBytes === 0 || this.#line === 'called')) this.socket.resume();
@@ -234,14 +254,14 @@ export class ConnectionGate implements Client {
     }
     const message = taken === chunk.length ? chunk : chunk.subarray(0, taken);
     this.#unreadBytes = 0;
-    if (!isNew && this.#framer.between && !this.#means.turns.begin(this.#trusted)) this.#holdBack(message);
+    if (!isNew && this.#framer.between && !this.#means.admission.tryAdmit(this.#trusted)) this.#holdBack(message);
     else this.#hand(message);
     if (taken < chunk.length) this.#keep(chunk.subarray(taken));
     else this.#hold();
   }
 
   #hand(message: Buffer): void {
-    this.#means.turns.time(this.#trusted, () => {
+    this.#means.admission.time(this.#trusted, () => {
       for (const parser of this.#parsers) parser.call(this.socket, message);
     });
     // The parser has copied what it needs: tokens and key shares are not left in freed memory.
@@ -255,7 +275,7 @@ export class ConnectionGate implements Client {
     const { socket } = this;
     this.#holdsBack = true;
     socket.pause();
-    this.#means.turns.wait(this.#trusted, this.#means.place.household, () => {
+    this.#means.admission.enqueue(this.#trusted, this.#means.place.household, () => {
       this.#holdsBack = false;
       if (socket.destroyed || socket.writableEnded) {
         discard(message);
@@ -282,7 +302,7 @@ export class ConnectionGate implements Client {
     if (this.#line === 'waits') return false;
     const called = this.#line === 'called';
     this.#line = 'none';
-    return called || this.#means.turns.begin(this.#trusted);
+    return called || this.#means.admission.tryAdmit(this.#trusted);
   }
 
   /** Puts bytes back that come too early. */
@@ -299,7 +319,7 @@ export class ConnectionGate implements Client {
   #queue(): void {
     if (this.#line === 'waits' || this.#holdsBack) return;
     this.#line = 'waits';
-    this.#means.turns.wait(this.#trusted, this.#means.place.household, () => {
+    this.#means.admission.enqueue(this.#trusted, this.#means.place.household, () => {
       this.#line = 'called';
       this.socket.resume();
     });

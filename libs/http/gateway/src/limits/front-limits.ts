@@ -1,8 +1,8 @@
 import { CertificateGate } from '@coffer/handshakes';
-import { FairRoom } from '@coffer/kernel';
+import { FairRoom, systemClock } from '@coffer/kernel';
 import { BodyBudget } from './body-budget.ts';
 import { Intake } from './intake.ts';
-import { LoopTurns } from './loop-turns.ts';
+import { AdmissionScheduler } from './admission-scheduler.ts';
 import { RequestBatches } from '../request-batches.ts';
 
 /** Connections that a node has at most, however many descriptors there are: each takes memory, more with TLS. */
@@ -12,10 +12,10 @@ export const CONNECTIONS_MAX = 10_000;
 export class FrontLimits {
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
-  readonly turns = new LoopTurns();
-  readonly batches = new RequestBatches();
-  readonly certificates = new CertificateGate(this.turns);
-  readonly intake = new Intake(() => this.turns.othersAsk);
+  readonly admission = new AdmissionScheduler();
+  readonly batches = new RequestBatches(systemClock, () => this.admission.accepts.isDraining);
+  readonly certificates = new CertificateGate(this.admission);
+  readonly intake = new Intake(() => this.admission.hasActiveClients);
 
   constructor(connectionsMax = CONNECTIONS_MAX) {
     this.connections = new FairRoom(connectionsMax);

@@ -20,8 +20,8 @@ export interface Place {
   readonly socket?: SocketFile;
 }
 
-/** Connections that wait to be accepted. */
-const BACKLOG = 1024;
+/** Connections that wait to be accepted. Beyond that, a client retransmits after a second. */
+const BACKLOG = 4096;
 const OWNER_ONLY_UMASK = 0o177;
 
 /**

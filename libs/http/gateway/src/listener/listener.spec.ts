@@ -252,9 +252,9 @@ describe('a listener with TLS', () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it('has few handshakes under way: the oldest gives way, and who goes on gets in', async () => {
+  it('has few TLS 1.2 handshakes under way: the oldest gives way, and who goes on gets in', async () => {
     const port = await open({ tls: first });
-    const hellos = await Promise.all(Array.from({ length: 300 }, () => recordHello()));
+    const hellos = await Promise.all(Array.from({ length: 300 }, () => recordHello('a', 'auto', 'TLSv1.2')));
     let closed = 0;
     const stalling = hellos.map((hello) => {
       const socket = connect({ port, host: '127.0.0.1' }, () => socket.write(hello));

@@ -29,6 +29,8 @@ import type { Serve, ServeClient } from '../limits/connection-gate.ts';
 const CHECK_MS = 1000;
 /** A client that takes nothing of its answer for so long is given up, in milliseconds. */
 const SILENCE_MS_MAX = 60_000;
+/** What kubelets, load balancers and `coffer status` request. */
+const HEALTH_PROBE = /^\/(?:health\/|v1\/sys\/(?:health|seal-status)\b)/;
 
 /** One address on which the API is served. */
 export class Listener {
@@ -56,6 +58,7 @@ export class Listener {
     this.#arrivals = new Arrivals(limits.connections, options.tls !== undefined);
     const serve = this.#connections.admitted((message, response, client) => {
       normalizeRequest(message);
+      if (!client.trusted && HEALTH_PROBE.test(message.url ?? '')) limits.admission.probeReceived(client.household);
       if (options.writeTimeoutMs > 0) endAfter(response, options.writeTimeoutMs);
       if (message.headers.host === undefined && message.httpVersion === '1.1') answerRefusal(response, MISSING_HOST);
       else if (isApiTarget(message.url ?? '')) this.#serveApi(message, response, client);
@@ -76,13 +79,13 @@ export class Listener {
     if (tls && !tls.requestCert && handler.mayAskForCertificates)
       this.#asking = this.#createServer(serve, askingFor(tls));
     const begin = (socket: Socket): void => this.#shakeHands(socket);
-    const handshakes = options.tls && new Handshakes(begin, limits.turns, options.headerTimeoutMs);
+    const handshakes = options.tls && new Handshakes(begin, limits.admission, options.headerTimeoutMs);
     this.#handshakes = handshakes;
     const front =
       options.proxyProtocol &&
       new ProxyFront((socket) => this.#handOn(socket), options.proxyProtocol, options.headerTimeoutMs);
     const accept = (socket: Socket): void => {
-      limits.turns.arrived();
+      limits.admission.accepts.connectionAccepted();
       this.#arrivals.accept(socket);
       this.#whenHeard(socket, () => (front ? front.accept(socket) : this.#handOn(socket)));
     };
@@ -206,12 +209,12 @@ export class Listener {
     this.#handshakes?.finish(socket);
     const refuse = (doubt: Doubt): void =>
       this.#refuse(socket, doubt === 'head-too-large' ? 'HPE_HEADER_OVERFLOW' : doubt);
-    const { turns, intake, bodies } = this.#limits;
+    const { admission, intake, bodies } = this.#limits;
     const backlog = bodies.backlog(socket);
     socket.once('close', () => backlog.leave());
     if (this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
     const { place } = arrival;
-    this.#connections.add(new ConnectionGate(socket, { turns, intake, place, backlog, refuse }));
+    this.#connections.add(new ConnectionGate(socket, { admission, intake, place, backlog, refuse }));
     // A client that half-closes counts as gone: only what is served in this tick still gets a response.
     socket.once('end', () => setImmediate(() => socket.end()));
     socket.setNoDelay(true);
@@ -221,10 +224,15 @@ export class Listener {
   #refuse(socket: Socket, code: string | undefined): void {
     // Each of the pieces that are still to come would cost as much as the last.
     if (code === 'in-crumbs') socket.pause();
+    // There is none after a failed or timed-out TLS handshake.
+    const gate = this.#connections.of(socket);
     // An answer that has begun would go on with this one.
-    const begun = this.#connections.of(socket)?.answer?.headersSent === true;
-    // Destroyed behind it: who sends a byte a minute does not close its end either.
-    if (socket.writable && !begun) socket.end(refusal(code), () => socket.destroy());
+    const canRespond = gate !== undefined && socket.writable && gate.answer?.headersSent !== true;
+    const isTimeout = code === 'ERR_HTTP_REQUEST_TIMEOUT';
+    // A client that is late with its first request retries after a closed connection, but not after a 408.
+    if (canRespond && !(isTimeout && socket.bytesRead === 0))
+      // Destroyed behind it: who sends a byte a minute does not close its end either.
+      socket.end(refusal(isTimeout && gate.isQueued ? 'overloaded' : code), () => socket.destroy());
     else socket.destroy();
   }
 

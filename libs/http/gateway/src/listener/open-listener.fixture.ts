@@ -5,6 +5,7 @@ import { Listener } from './listener.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import type { RequestHandler } from '../request-handler.ts';
 import type { Serve } from '../limits/connection-gate.ts';
+import type { FrontLimits } from '../limits/front-limits.ts';
 
 export const BASE = { host: '127.0.0.1', port: 0, headerTimeoutMs: 10_000, writeTimeoutMs: 0, idleTimeoutMs: 10_000 };
 
@@ -29,11 +30,17 @@ export async function open(
   options: Partial<ListenerOptions> = {},
   handle = tell,
   fallback: Serve = (_, response) => response.end('fallback'),
+  limits?: FrontLimits,
 ): Promise<number> {
-  const listener = new Listener({ handle } as unknown as RequestHandler, fallback, {
-    ...BASE,
-    ...options,
-  });
+  const listener = new Listener(
+    { handle } as unknown as RequestHandler,
+    fallback,
+    {
+      ...BASE,
+      ...options,
+    },
+    limits,
+  );
   await listener.open();
   opened.push(listener);
   return listener.port;

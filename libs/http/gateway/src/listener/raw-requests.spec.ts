@@ -286,7 +286,7 @@ describe('a connection', () => {
 
   it('ends when its client asks nothing in time', async () => {
     const front = await open({ headerTimeoutMs: 300, idleTimeoutMs: 300 });
-    expect(await hear(front, [])).toMatch(/^HTTP\/1\.1 408 /);
+    expect(await hear(front, [])).toBe('');
     expect(await hear(front, [get('a')])).toMatch(/^HTTP\/1\.1 200 /);
     expect(await hear(front, [get('a'), get('a').slice(0, -2)])).toMatch(/200 OK[^]* 408 /);
   });

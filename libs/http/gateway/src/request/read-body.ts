@@ -38,7 +38,7 @@ export function announcesBody({ headers }: IncomingMessage): boolean {
  * Collects a body. A length that is announced too large is refused before a byte is read, one that grows too large as
  * soon as it does, one that trickles in when its time is over, and one that must give way to others when that is found.
  *
- * @throws RequestError `too-large`, `request-timeout`, `standby`, or `bad-request` when the client goes away; what
+ * @throws RequestError `too-large`, `request-timeout`, `overloaded`, or `bad-request` when the client goes away; what
  * `permit` rejects with
  */
 export async function readBody(
@@ -124,7 +124,7 @@ function endedEarly(cause?: unknown): RequestError {
 }
 
 function noRoom(): RequestError {
-  return new RequestError('standby', 'too much request data is in flight on this node; try again', {
+  return new RequestError('overloaded', 'too much request data is in flight on this node; try again', {
     retryAfterSeconds: 1,
   });
 }

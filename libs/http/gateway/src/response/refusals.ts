@@ -24,6 +24,7 @@ const REFUSALS: ReadonlyMap<string | undefined, Refusal> = new Map([
     { status: 400, reason: 'Bad Request', text: 'the request arrived in too many small chunks: send larger ones' },
   ],
   ['ERR_HTTP_REQUEST_TIMEOUT', { status: 408, reason: 'Request Timeout', text: 'the request took too long to arrive' }],
+  ['overloaded', { status: 503, reason: 'Service Unavailable', text: 'too many requests are queued; try again' }],
 ]);
 
 const bodyOf = ({ text }: Refusal): string => `{"errors":[${JSON.stringify(text)}]}\n`;
@@ -32,7 +33,8 @@ const bodyOf = ({ text }: Refusal): string => `{"errors":[${JSON.stringify(text)
 export function refusal(code: string | undefined): string {
   const told = REFUSALS.get(code) ?? MALFORMED;
   const body = bodyOf(told);
-  return `HTTP/1.1 ${String(told.status)} ${told.reason}\r\nContent-Type: application/json\r\nCache-Control: no-store\r\nContent-Length: ${String(body.length)}\r\nConnection: close\r\n\r\n${body}`;
+  const retryAfter = told.status === 503 || told.status === 408 ? 'Retry-After: 1\r\n' : '';
+  return `HTTP/1.1 ${String(told.status)} ${told.reason}\r\nContent-Type: application/json\r\nCache-Control: no-store\r\nContent-Length: ${String(body.length)}\r\n${retryAfter}Connection: close\r\n\r\n${body}`;
 }
 
 /** The same by `node:http`. */

@@ -1,0 +1,75 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { setImmediate as nextIteration } from 'node:timers/promises';
+import { jest } from '@jest/globals';
+import { RecordWriter, recordHello } from '@coffer/testing';
+import { certify } from '@coffer/testing/certificates';
+import { FrontLimits } from '../limits/front-limits.ts';
+import { GET, open, talk, tell } from './open-listener.fixture.ts';
+
+const { certPem: cert, keyPem: key } = await certify('CN=server');
+const tls = { cert, key };
+
+describe('an overloaded listener', () => {
+  it('responds 503 with Retry-After where the header timeout ends in its own queue', async () => {
+    const limits = new FrontLimits();
+    jest.spyOn(limits.admission, 'tryAdmit').mockReturnValue(false);
+    jest.spyOn(limits.admission, 'enqueue').mockReturnValue();
+    const port = await open({ headerTimeoutMs: 1500 }, tell, tell, limits);
+    expect(await talk(port, [GET])).toMatch(/^HTTP\/1\.1 503 [^]*\r\nRetry-After: 1\r\n/);
+  });
+
+  it('closes a connection whose handshake timed out, instead of holding a 400 for it', async () => {
+    const port = await open({ tls, headerTimeoutMs: 200 });
+    await expect(talk(port, [await recordHello()])).resolves.not.toContain('HTTP/1.1');
+  });
+
+  it('resets none of 300 slow handshakes from one address', async () => {
+    const limits = new FrontLimits();
+    const port = await open({ tls, headerTimeoutMs: 300_000 }, tell, tell, limits);
+    const hello = await recordHello('a', 'X25519');
+    const sockets = Array.from({ length: 300 }, () => connect(port, '127.0.0.1'));
+    for (const socket of sockets) socket.write(hello);
+    await Promise.all(sockets.map((socket) => once(socket, 'data')));
+    expect(limits.connections.used).toBe(300);
+    for (const socket of sockets) socket.destroy();
+  });
+
+  it('learns the addresses of health probes', async () => {
+    const limits = new FrontLimits();
+    const probeReceived = jest.spyOn(limits.admission, 'probeReceived');
+    const port = await open({}, tell, tell, limits);
+    for (const path of ['/v1/sys/health?standbyok=true', '/health/ready', '/v1/sys/seal-status', '/v1/kv/health/a'])
+      await talk(port, [GET.replace('/v1/x', path)]);
+    expect(probeReceived.mock.calls).toEqual(Array(3).fill(['127.0.0.1']));
+  });
+
+  it('begins no batch while it drains the accept backlog', async () => {
+    const limits = new FrontLimits();
+    const isDraining = jest.spyOn(limits.admission.accepts, 'isDraining', 'get').mockReturnValue(true);
+    const begin = jest.fn();
+    limits.batches.join('a', begin);
+    await nextIteration();
+    isDraining.mockRestore();
+    expect(begin).not.toHaveBeenCalled();
+    await nextIteration();
+    expect(begin).toHaveBeenCalledTimes(1);
+  });
+
+  it('parses few tiny TLS records of an unauthenticated client per iteration', async () => {
+    let received = 0;
+    const port = await open(
+      { tls },
+      (message) => void message.on('data', (chunk: Buffer) => (received += chunk.length)),
+    );
+    const writer = await RecordWriter.open(port);
+    const head = writer.data('POST /v1/x HTTP/1.1\r\nHost: x\r\nContent-Length: 200\r\n\r\n');
+    writer.socket.write(Buffer.concat([head, ...Array.from({ length: 200 }, () => writer.data('a'))]));
+    let most = 0;
+    for (let before = 0; received < 200; before = received) {
+      await nextIteration();
+      most = Math.max(most, received - before);
+    }
+    expect(most).toBeLessThanOrEqual(32);
+  });
+});
