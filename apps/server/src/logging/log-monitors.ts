@@ -94,7 +94,9 @@ export class LogMonitors {
   /** @throws RequestError `quota-exceeded` */
   open(level: LogLevel, format: LogFormat): AsyncIterable<Uint8Array> {
     if (this.#open.size >= STREAMS_MAX)
-      throw new RequestError('quota-exceeded', `too many open log streams: this node allows ${String(STREAMS_MAX)}`);
+      throw new RequestError('quota-exceeded', `too many open log streams: this node allows ${String(STREAMS_MAX)}`, {
+        retryAfterSeconds: 1,
+      });
     const monitor = new Monitor(LOG_LEVELS.indexOf(level), format, this.#clock, (closed) => this.#open.delete(closed));
     this.#open.add(monitor);
     return monitor;

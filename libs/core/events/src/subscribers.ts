@@ -70,6 +70,7 @@ export class Subscribers {
       throw new RequestError(
         'quota-exceeded',
         `too many subscribers: a node allows ${String(TENANT_MAX)} per top-level namespace, including its children`,
+        { retryAfterSeconds: 1 },
       );
     const holder = holderOf(asker);
     const own = [...this.#all].filter((other) => holderOf(other) === holder).length;
@@ -80,6 +81,7 @@ export class Subscribers {
     throw new RequestError(
       'quota-exceeded',
       `${text}; the limits are ${String(SUBSCRIBERS_MAX)} and ${String(HOLDER_MAX)}`,
+      { retryAfterSeconds: 1 },
     );
   }
 

@@ -50,6 +50,7 @@ export function requestHandler(
       if (status >= 500) site.world.metrics.count('agent.proxy.error');
       if (status === 500) site.world.log.error('a request failed', { error });
       const text = status === 500 ? 'internal error' : (error as Error).message;
+      if (status === 503) response.setHeader('Retry-After', '1');
       sendJson(response, status, { errors: [text] });
     });
   };
