@@ -9,3 +9,4 @@ export { relay } from './relay.ts';
 export { SeededRandom } from './sim/seeded-random.ts';
 export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';
 export { withSwitchingServer } from './switching-server.ts';
+export { loopIterationsDuring } from './loop-iterations.ts';

@@ -1,0 +1,20 @@
+import { SLICE_LENGTH } from '../scheduling/slices.ts';
+import { parseExactJson } from './exact-json.ts';
+import { jsonChunks } from './json-chunks.ts';
+
+describe('jsonChunks', () => {
+  it.each<[string, unknown]>([
+    ['scalars', [null, true, -0, 1.5, NaN, '', 'a"\n\ud800']],
+    ['empty containers', { a: {}, b: [], c: [[], {}] }],
+    ['omitted values', { a: undefined, b: [undefined, () => 1], c: Symbol('c'), d: { toJSON: () => undefined } }],
+    ['own serializations', [new Date(0), Buffer.of(1), Uint8Array.of(2), new Map(), Object('x'), { toJSON: 1 }]],
+    ['exact numbers and odd names', parseExactJson('{"__proto__":1.50,"\\"":[12345678901234567890],"1":2}')],
+    ['a pair at the end of a slice', `x${'😀'.repeat(SLICE_LENGTH * 2)}`],
+    ['a long list', { list: Array.from({ length: 20_000 }, (_, at) => ({ at, text: 'é' })) }],
+    ['a long map', Object.fromEntries(Array.from({ length: 20_000 }, (_, at) => [`name ${String(at)}`, at]))],
+  ])('writes %s as JSON.stringify does, in bounded chunks', (_, value) => {
+    const chunks = [...jsonChunks(value, '\n')];
+    expect(chunks.join('')).toBe(`${JSON.stringify(value)}\n`);
+    expect(chunks.filter((chunk) => !chunk.isWellFormed() || chunk.length > 2 * SLICE_LENGTH)).toEqual([]);
+  });
+});

@@ -1,0 +1,75 @@
+import { isBoxedPrimitive } from 'node:util/types';
+import { SLICE_LENGTH, textSlices } from '../scheduling/slices.ts';
+import { isRawJson } from './exact-json.ts';
+
+/** The chunk being written. */
+interface Output {
+  text: string;
+}
+
+/**
+ * The text of `JSON.stringify(value)`, produced lazily in chunks of about `SLICE_LENGTH` characters. No chunk ends
+ * within a surrogate pair. The value must not change until the last chunk is taken.
+ *
+ * @param suffix appended to the last chunk
+ */
+export function* jsonChunks(value: unknown, suffix = ''): Generator<string, void> {
+  const output = { text: '' };
+  if (isDivisible(value)) yield* write(value, output);
+  else output.text = leafJson(value) ?? 'null';
+  yield output.text + suffix;
+}
+
+function isDivisible(value: unknown): value is string | object {
+  if (typeof value === 'string') return value.length > SLICE_LENGTH;
+  if (typeof value !== 'object' || value === null) return false;
+  return typeof (value as { toJSON?: unknown }).toJSON !== 'function' && !isRawJson(value) && !isBoxedPrimitive(value);
+}
+
+/** Undefined for a value that JSON omits. */
+const leafJson = (value: unknown): string | undefined => JSON.stringify(value);
+
+function write(value: string | object, output: Output): Generator<string, void> {
+  if (typeof value === 'string') return writeString(value, output);
+  return Array.isArray(value) ? writeArray(value, output) : writeObject(value as Record<string, unknown>, output);
+}
+
+function* writeString(value: string, output: Output): Generator<string, void> {
+  output.text += '"';
+  for (const slice of textSlices(value)) yield flush(output) + JSON.stringify(slice).slice(1, -1);
+  output.text += '"';
+}
+
+function* writeArray(items: readonly unknown[], output: Output): Generator<string, void> {
+  output.text += '[';
+  for (let index = 0; index < items.length; index++) {
+    const item = items[index];
+    if (index > 0) output.text += ',';
+    if (isDivisible(item)) yield* write(item, output);
+    else output.text += leafJson(item) ?? 'null';
+    if (output.text.length >= SLICE_LENGTH) yield flush(output);
+  }
+  output.text += ']';
+}
+
+function* writeObject(members: Readonly<Record<string, unknown>>, output: Output): Generator<string, void> {
+  output.text += '{';
+  let separator = '';
+  for (const name of Object.keys(members)) {
+    const member = members[name];
+    const divisible = isDivisible(member);
+    const json = divisible ? '' : leafJson(member);
+    if (json === undefined) continue;
+    output.text += `${separator}${JSON.stringify(name)}:${json}`;
+    separator = ',';
+    if (divisible) yield* write(member, output);
+    if (output.text.length >= SLICE_LENGTH) yield flush(output);
+  }
+  output.text += '}';
+}
+
+function flush(output: Output): string {
+  const { text } = output;
+  output.text = '';
+  return text;
+}
