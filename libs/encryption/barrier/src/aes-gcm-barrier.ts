@@ -1,4 +1,4 @@
-import { whenReady } from '@coffer/kernel';
+import { forEachSharing, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { timed } from '@coffer/metrics';
 import type { Meter } from '@coffer/metrics';
@@ -35,6 +35,16 @@ import type { CacheFigures } from './value-cache.ts';
  */
 export const ENCRYPTIONS_MAX = 2 ** 31;
 
+/** Records that are encrypted between two chances for other requests: a millisecond or two. */
+const RECORDS_PER_SLICE = 64;
+
+/** Ciphertexts that `prepare` made, in the order of the batch's operations. */
+interface PreparedBatch {
+  readonly keyring: Keyring;
+  readonly term: number;
+  readonly sealed: (WriteOp | undefined)[];
+}
+
 export interface BarrierDeps {
   readonly backend: Backend;
   readonly ha: Pick<HaCoordinator, 'state'>;
@@ -68,6 +78,7 @@ export class AesGcmBarrier implements Barrier {
   readonly #cache: ValueCache;
   readonly #listeners = new Set<AppliedListener>();
   readonly #unsubscribe: () => void;
+  readonly #prepared = new WeakMap<readonly WriteOp[], PreparedBatch>();
   #wrap: ValueWrap | undefined;
   /** Changes with every applied batch: a read that began before must not fill the cache. */
   #generation = 0;
@@ -358,6 +369,29 @@ export class AesGcmBarrier implements Barrier {
 
   // ---- writing
 
+  /**
+   * Encrypts in slices what `write`, which cannot yield, would encrypt at once. A ciphertext counts against its key
+   * when it is written: until then it does not leave the process.
+   *
+   * @throws BarrierError `sealed`
+   */
+  prepare(ops: readonly WriteOp[]): MaybePromise<void> {
+    const { keyring } = this.#keys.open();
+    const batch: PreparedBatch = { keyring, term: keyring.newest.term, sealed: [] };
+    this.#prepared.set(ops, batch);
+    const encrypt = (op: WriteOp): void => {
+      // The seal wrap key may be replaced before the write, so its values are left to that.
+      const isWanted = op.kind === 'put' && !this.#wrap?.covers(op.key) && this.#isCurrent(batch);
+      batch.sealed.push(isWanted ? sealedOp(keyring, op.key, op.value, this.#deps.random) : undefined);
+    };
+    return forEachSharing(ops, encrypt, RECORDS_PER_SLICE);
+  }
+
+  /** False once the key was rotated or the keyring replaced. @throws BarrierError `sealed` */
+  #isCurrent({ keyring, term }: PreparedBatch): boolean {
+    return keyring === this.#keys.open().keyring && term === keyring.newest.term;
+  }
+
   write(batch: WriteBatch): Promise<WriteResult> {
     const { backend, random, encryptionsMax = ENCRYPTIONS_MAX } = this.#deps;
     let opened: OpenKeys;
@@ -398,10 +432,13 @@ export class AesGcmBarrier implements Barrier {
   #sealedOps(ops: readonly WriteOp[], { keyring }: OpenKeys): WriteOp[] {
     const { random } = this.#deps;
     const wrap = this.#wrap;
-    return ops.map((op) => {
+    const prepared = this.#prepared.get(ops);
+    this.#prepared.delete(ops);
+    const sealed = prepared && this.#isCurrent(prepared) ? prepared.sealed : [];
+    return ops.map((op, index) => {
       if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this storage key is reserved for the barrier');
       if (op.kind === 'delete') return op;
-      if (!wrap?.covers(op.key)) return sealedOp(keyring, op.key, op.value, random);
+      if (!wrap?.covers(op.key)) return sealed[index] ?? sealedOp(keyring, op.key, op.value, random);
       return sealedOp(keyring, op.key, wrap.wrap(op.key, op.value), random, true);
     });
   }

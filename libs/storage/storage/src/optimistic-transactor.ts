@@ -1,6 +1,7 @@
 import { isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
+import type { WriteOp } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
 import type { CommitCheck, CommitGuard } from './commit-guard.ts';
 import type { HaCoordinator } from './ha.ts';
@@ -91,14 +92,19 @@ export class OptimisticTransactor implements Transactor {
     const began = this.#changes.begin();
     let ended: { readonly result: T } | { readonly error: unknown };
     const checks: CommitCheck[] = [];
+    let ops: readonly WriteOp[] = [];
     try {
       ended = { result: await body(tx) };
-      if (tx.dirty && tx.epoch !== undefined)
+      if (tx.dirty && tx.epoch !== undefined) {
         for (const guard of this.#guards) {
           const pending = guard(tx);
           const check = isPromise(pending) ? await pending : pending;
           if (check) checks.push(check);
         }
+        ops = tx.ops();
+        const preparing = this.#backend.prepare?.(ops);
+        if (preparing) await preparing;
+      }
     } catch (error) {
       ended = { error };
     }
@@ -112,7 +118,7 @@ export class OptimisticTransactor implements Transactor {
     if (!tx.dirty) return ended;
     const contended = this.#mustWait(tx, isItsTurn);
     if (contended !== undefined) return { contended };
-    await this.#commit(tx, checks);
+    await this.#commit(tx, ops, checks);
     return ended;
   }
 
@@ -137,10 +143,9 @@ export class OptimisticTransactor implements Transactor {
     return tx.keysRead.find((key) => this.#queues.has(key));
   }
 
-  async #commit(tx: RunningTransaction, checks: readonly CommitCheck[]): Promise<void> {
+  async #commit(tx: RunningTransaction, ops: readonly WriteOp[], checks: readonly CommitCheck[]): Promise<void> {
     const { epoch } = tx;
     if (epoch === undefined) throw new StorageError('not-active', 'only the active node can write');
-    const ops = tx.ops();
     for (const each of checks) each.check();
     const written = this.#backend.write({ ops, epoch });
     for (const each of checks) each.committing(written);

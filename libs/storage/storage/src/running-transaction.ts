@@ -9,6 +9,8 @@ import { compareKeys } from './inmem/sorted-keys.ts';
 /** A store that keeps parsed values with its entries (the barrier). */
 export interface ParsingBackend extends Backend {
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined>;
+  /** Does the CPU work for a later `write` of this very array, yielding to the event loop. Writes nothing. */
+  prepare?(ops: readonly WriteOp[]): MaybePromise<void>;
   /** The length of what `get` returns, where the store knows it at less cost. */
   sizeOf?(key: string): MaybePromise<number | undefined>;
 }
@@ -147,7 +149,9 @@ export class RunningTransaction implements PendingCommit {
     const before = this.#written && new Map(this.#written);
     try {
       await body();
-      const refusal = this.#backend.refuseSize(this.ops());
+      const ops = this.ops();
+      await this.#backend.prepare?.(ops);
+      const refusal = this.#backend.refuseSize(ops);
       if (refusal) throw refusal;
     } finally {
       this.#written = before;
