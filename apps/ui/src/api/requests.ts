@@ -44,7 +44,7 @@ export interface Requests {
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/incidents/exposed/{path}': { path: string };
-  'GET sys/internal/specs/openapi': Record<string, never>;
+  'GET sys/internal/specs/openapi': { mount?: string };
   'GET sys/internal/ui/mounts': Record<string, never>;
   'GET sys/internal/ui/namespaces': Record<string, never>;
   'GET sys/internal/ui/resultant-acl': Record<string, never>;

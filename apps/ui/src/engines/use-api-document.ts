@@ -10,14 +10,15 @@ declare module '../api/ask.ts' {
   }
 }
 
-/** The API of all mounts that the session may use. It is large: only screens that make forms ask for it. */
-export const apiDocumentQuery = queryOptions({
-  queryKey: ['api'],
-  queryFn: ({ signal }) => ask('GET sys/internal/specs/openapi', {}, { signal }),
-  staleTime: 300_000,
-});
+/** The API of one mount. @param mount `database/`, `auth/userpass/` or `sys/` */
+export const apiDocumentQuery = (mount: string) =>
+  queryOptions({
+    queryKey: ['api', mount],
+    queryFn: ({ signal }) => ask('GET sys/internal/specs/openapi', { mount }, { signal }),
+    staleTime: 300_000,
+  });
 
-export const useApiDocument = (): UseQueryResult<ApiDocument> => useQuery(apiDocumentQuery);
+export const useApiDocument = (mount: string): UseQueryResult<ApiDocument> => useQuery(apiDocumentQuery(mount));
 
 /** A secrets engine or a login. */
 export interface AnyMount {
@@ -27,17 +28,18 @@ export interface AnyMount {
   readonly description: string;
 }
 
-export const useAllMounts = (): UseQueryResult<readonly AnyMount[]> =>
-  useQuery({
-    queryKey: ['mounts', 'all'],
-    queryFn: async ({ signal }) => {
-      const { secret, auth } = await askData('GET sys/internal/ui/mounts', {}, { signal });
-      const named = (prefix: string, mounts: typeof auth): AnyMount[] =>
-        Object.entries(mounts).map(([path, mount]) => ({
-          path: prefix + path,
-          type: servingType(mount),
-          description: mount.description,
-        }));
-      return [...named('', secret), ...named('auth/', auth)];
-    },
-  });
+export const allMountsQuery = queryOptions({
+  queryKey: ['mounts', 'all'],
+  queryFn: async ({ signal }) => {
+    const { secret, auth } = await askData('GET sys/internal/ui/mounts', {}, { signal });
+    const named = (prefix: string, mounts: typeof auth): AnyMount[] =>
+      Object.entries(mounts).map(([path, mount]) => ({
+        path: prefix + path,
+        type: servingType(mount),
+        description: mount.description,
+      }));
+    return [...named('', secret), ...named('auth/', auth)];
+  },
+});
+
+export const useAllMounts = (): UseQueryResult<readonly AnyMount[]> => useQuery(allMountsQuery);

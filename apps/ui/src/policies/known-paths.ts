@@ -1,7 +1,10 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { mountsQuery, keepsVersions, mountOf } from '../api/mounts.ts';
-import { apiDocumentQuery } from '../engines/use-api-document.ts';
+import { allMountsQuery, apiDocumentQuery } from '../engines/use-api-document.ts';
 import { listFolder } from '../secrets/layout.ts';
+
+/** While more mounts match a text, only their names are offered. */
+const DESCRIBED_MOUNTS_MAX = 8;
 
 /**
  * The paths that begin with a text, as rules name them: those that the API has for this session, and names of secrets
@@ -10,8 +13,15 @@ import { listFolder } from '../secrets/layout.ts';
  * @throws ApiError
  */
 export async function knownPaths(queries: QueryClient, begun: string): Promise<readonly string[]> {
-  const { paths } = await queries.fetchQuery(apiDocumentQuery);
-  const declared = Object.keys(paths)
+  const all = await queries.fetchQuery({ ...allMountsQuery, staleTime: 30_000 });
+  const mounts = all
+    .map(({ path }) => path)
+    .filter((path) => path.startsWith(begun) || begun.startsWith(path))
+    .sort();
+  if (mounts.length > DESCRIBED_MOUNTS_MAX) return mounts;
+  const documents = await Promise.all(mounts.map((mount) => queries.fetchQuery(apiDocumentQuery(mount))));
+  const declared = documents
+    .flatMap(({ paths }) => Object.keys(paths))
     .map((path) =>
       path
         .slice(1)

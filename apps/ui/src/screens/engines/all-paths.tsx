@@ -23,7 +23,7 @@ const showInList = (link: HTMLElement | null): void => link?.scrollIntoView({ bl
 
 /** Any engine or login, by the fields that it declares. */
 export function AllPaths({ mount, at, name }: AllPathsProps): ReactElement {
-  const { data, error, isPending, refetch } = useApiDocument();
+  const { data, error, isPending, refetch } = useApiDocument(mount);
   const resources = data ? resourcesOf(data, mount) : [];
   const chosen = resources.find(({ template }) => template === at) ?? resources[0];
   return (

@@ -22,7 +22,7 @@ interface EnableMountProps {
 /** Asks for the type, the path and the first settings of a new engine or login. */
 export function EnableMount({ kind, types, initial, close }: EnableMountProps): ReactElement {
   const queries = useQueryClient();
-  const { data: document } = useApiDocument();
+  const { data: document } = useApiDocument('sys/');
   const [type, setType] = useState(initial?.type ?? '');
   const [typedPath, setTypedPath] = useState(initial?.path);
   const [listing, setListing] = useState<boolean>();

@@ -28,7 +28,7 @@ interface MakeFormProps {
 /** Asks for a name and the first settings of a new thing. */
 export function MakeForm({ mount, template, kind, ask, also, done }: MakeFormProps): ReactElement {
   const queries = useQueryClient();
-  const { data: document } = useApiDocument();
+  const { data: document } = useApiDocument(mount);
   const [name, setName] = useState('');
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   const { names } = useNames(mount + template.replace(/\{\w+\}$/, ''));

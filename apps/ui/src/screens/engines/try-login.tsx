@@ -13,7 +13,7 @@ import { WriteElsewhere } from './write-elsewhere.tsx';
 
 /** Whether somebody gets in by a login, and what the person may do then. @param mount `auth/ldap/` */
 export function TryLogin({ mount, title = 'Test' }: { readonly mount: string; readonly title?: string }): ReactElement {
-  const { data: document } = useApiDocument();
+  const { data: document } = useApiDocument(mount);
   if (!document) return <Wait />;
   const [login] = loginsOf(document, mount);
   return (

@@ -44,7 +44,7 @@ export function describeHelp(route: Pick<Route, 'mount' | 'relativePath' | 'path
 }
 
 function answer(help: string, mount: LiveMount, paths: readonly PathDeclaration<unknown>[], version: string): Response {
-  const document = openApiDocument(version, [{ prefix: '', tag: tagOf(mount), paths }]);
+  const document = openApiDocument(version, { prefix: '', tag: tagOf(mount), paths });
   // These four, as Vault has them: people count on what `path-help -format=json` prints.
   const { openapi, info, paths: described, components } = document;
   return { bare: true, data: { help, openapi: { openapi, info, paths: described, components }, see_also: null } };

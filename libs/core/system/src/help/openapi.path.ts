@@ -2,9 +2,9 @@ import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-api';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, asFolder, mapSharing } from '@coffer/kernel';
 import { tagOf } from './describe-help.ts';
-import { openApiDocument } from './openapi.ts';
+import { openApiJson } from './openapi-json.ts';
 import type { OpenApiSource } from './openapi.ts';
 
 export interface OpenApiDeps {
@@ -12,13 +12,15 @@ export interface OpenApiDeps {
   readonly version: string;
 }
 
-/** Documents take a processor milliseconds and more. So many characters of them are kept. */
+/** Documents take a processor milliseconds and more. So many bytes of them are kept. */
 const KEPT_LENGTH_MAX = 16 * 1024 * 1024;
 
 /** `sys/internal/specs/openapi`: the API of all mounts that the caller may use, made from the paths as declared. */
 export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknown>[] {
   /** By the mounts that they show, and how much of each. */
-  const kept = new BoundedCache<string, string>(KEPT_LENGTH_MAX, (text) => text.length);
+  const kept = new BoundedCache<string, Buffer>(KEPT_LENGTH_MAX, (json) => json.length);
+  /** Concurrent requests for one document share it, even where it is too large for the cache. */
+  const building = new Map<string, Promise<Buffer>>();
   /** One type may have several sets of paths, as `kv` has for its versions, and a plugin for each start. */
   const numbers = new WeakMap<object, number>();
   let sets = 0;
@@ -27,13 +29,14 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
     numbers.set(paths, number);
     return number;
   };
-  const answer = async (context: RequestContext): Promise<Response> => {
+  const answer = async (context: RequestContext, only: string | undefined): Promise<Response> => {
     const { acl } = coreContext(context);
     const { namespace } = context.request;
     const isRoot = namespace.id === ROOT_NAMESPACE.id;
     const visible = deps
       .router()
       .all(namespace)
+      .filter(({ prefix }) => !only || prefix === asFolder(only))
       .map((mount) => ({ mount, part: partFor(mount, acl?.touches(namespace, mount.prefix) ?? false) }))
       .filter(({ part }) => part !== 'none');
     const shown = await Promise.all(
@@ -43,17 +46,20 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
       }),
     );
     const key = JSON.stringify([isRoot, ...shown.map(({ mount, part, number }) => [mount.prefix, number, part])]);
-    let text = kept.get(key);
-    if (text === undefined) {
-      const sources = shown.map(({ mount, part, plugin }) => sourceOf(mount, part, isRoot, plugin));
-      text = `${JSON.stringify(openApiDocument(deps.version, sources))}\n`;
-      kept.set(key, text);
-    }
-    return { raw: { status: 200, contentType: 'application/json', body: text } };
+    const build = async (): Promise<Buffer> => {
+      const sources = await mapSharing(shown, ({ mount, part, plugin }) => sourceOf(mount, part, isRoot, plugin));
+      const json = await openApiJson(deps.version, sources);
+      kept.set(key, json);
+      return json;
+    };
+    let body = kept.get(key) ?? building.get(key);
+    if (!body) building.set(key, (body = build().finally(() => building.delete(key))));
+    return { raw: { status: 200, contentType: 'application/json', body: await body } };
   };
   return [
     definePath('internal/specs/openapi', {
       fields: {
+        mount: field.string('Describe only this mount, such as `pki/`, `auth/ldap/` or `sys/`.', { inQuery: true }),
         context: field.string('Accepted for compatibility and ignored.'),
         generic_mount_paths: field.bool('Accepted for compatibility and ignored: the actual mount paths are used.', {
           default: false,
@@ -64,11 +70,14 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
       optionalToken: true,
       keepsUseCount: true,
       neverWrapped: true,
-      read: { summary: 'Read the OpenAPI document', handler: (_: unknown, _fields, context) => answer(context) },
+      read: {
+        summary: 'Read the OpenAPI document',
+        handler: (_: unknown, { mount }, context) => answer(context, mount),
+      },
       update: {
         summary: 'Read the OpenAPI document',
         runs: 'any',
-        handler: (_: unknown, _fields, context) => answer(context),
+        handler: (_: unknown, { mount }, context) => answer(context, mount),
       },
     }),
   ];

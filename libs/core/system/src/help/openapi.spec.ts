@@ -1,11 +1,14 @@
 import { definePath, field, ROOT_NAMESPACE, PathTable } from '@coffer/sdk';
 import type { EngineType, PathDeclaration } from '@coffer/sdk';
 import type { Acl, LiveMount, Route, Router } from '@coffer/core-api';
+import { jest } from '@jest/globals';
 import { describeHelp } from './describe-help.ts';
 import { openApiPaths } from './openapi.path.ts';
-import { openApiDocument, schemaOf } from './openapi.ts';
+import { schemaOf } from './openapi.ts';
 import { routeText } from './path-text.ts';
 import { caller } from '../test-world.fixture.ts';
+import { openApiJson } from './openapi-json.ts';
+import type { OpenApiDocument } from './openapi.ts';
 
 const handler = () => undefined;
 const paths: readonly PathDeclaration<unknown>[] = [
@@ -67,17 +70,16 @@ describe('a field as a schema', () => {
   });
 });
 
+// The first two give the same names.
+const sources = ['b/c/', 'b-c/', 'a/', '__proto__/'].map((prefix) => ({ prefix, tag: 'secrets' as const, paths }));
+const document = JSON.parse(String(await openApiJson('1.0.0', sources))) as OpenApiDocument;
+
 describe('the OpenAPI document', () => {
-  const document = openApiDocument('1.0.0', [
-    { prefix: 'a/', tag: 'secrets', paths },
-    { prefix: 'a/b/', tag: 'secrets', paths },
-    { prefix: '__proto__/', tag: 'secrets', paths },
-  ]);
   const items = document.paths as Record<string, Item>;
 
   it('has every path that is not hidden, and nothing else', () => {
     expect(Object.keys(document.paths)).toEqual(
-      ['__proto__', 'a/b', 'a']
+      ['__proto__', 'b/c', 'b-c', 'a']
         .flatMap((mount) => ['data/{path}', 'login', 'roles', 'roles/{name}'].map((path) => `/${mount}/${path}`))
         .sort(),
     );
@@ -93,6 +95,14 @@ describe('the OpenAPI document', () => {
     const there = [...Object.keys(schemas).map((name) => `schemas/${name}`), 'responses/Refusal'];
     expect([...new Set(used)].sort()).toEqual(there.sort());
     expect(responses).toMatchObject({ Refusal: { description: 'Error response' } });
+  });
+
+  it('yields to the event loop between mounts', async () => {
+    let nowMs = performance.now();
+    const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10));
+    const built = openApiJson('1', sources).finally(() => clock.mockRestore());
+    expect(await Promise.race([built, new Promise((resolve) => setImmediate(resolve, 'loop'))])).toBe('loop');
+    await built;
   });
 
   it('says what is special', () => {
@@ -140,13 +150,31 @@ describe('sys/internal/specs/openapi', () => {
       router: () => ({ all: () => all }) as unknown as Router,
     }),
   );
-  const seenBy = async (acl?: Pick<Acl, 'touches'>): Promise<readonly string[]> => {
-    const answer = await call('read', 'internal/specs/openapi', {}, { request: { namespace: ROOT_NAMESPACE }, acl });
+  const seenBy = async (acl?: Pick<Acl, 'touches'>, fields = {}): Promise<readonly string[]> => {
+    const answer = await call('read', 'internal/specs/openapi', fields, {
+      request: { namespace: ROOT_NAMESPACE },
+      acl,
+    });
     return Object.keys((JSON.parse(answer?.raw?.body as string) as { paths: object }).paths);
   };
 
   it('shows strangers only what needs no token', async () => {
     expect(await seenBy()).toEqual(['/auth/open/login', '/sys/login']);
+  });
+
+  it('describes one mount on request, and a hidden one like a missing one', async () => {
+    const acl = { touches: (_: unknown, path: string) => path === 'secret/' };
+    const own = (await seenBy(acl)).filter((path) => path.startsWith('/secret/'));
+    for (const mount of ['secret', 'secret/']) expect(await seenBy(acl, { mount })).toEqual(own);
+    expect(await seenBy(acl, { mount: 'auth/open/' })).toEqual(['/auth/open/login']);
+    for (const mount of ['hidden/', 'missing/']) expect(await seenBy(acl, { mount })).toEqual([]);
+  });
+
+  it('builds one document for concurrent requests', async () => {
+    const context = { request: { namespace: ROOT_NAMESPACE }, acl: { touches: () => true } };
+    const [first, second] = await Promise.all([1, 2].map(() => call('read', 'internal/specs/openapi', {}, context)));
+    expect(first?.raw?.body).toBeInstanceOf(Buffer);
+    expect(second?.raw?.body).toBe(first?.raw?.body);
   });
 
   it('shows the mounts that the caller may use', async () => {

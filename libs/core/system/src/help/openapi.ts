@@ -86,11 +86,15 @@ function displayOf({ display, secret }: Field<unknown>): Schema {
   return { 'x-vault-displayAttrs': { ...display, ...(secret ? { sensitive: true } : {}) } };
 }
 
-/** Makes a document; names of operations and schemas are unique in it. */
-export function openApiDocument(version: string, sources: readonly OpenApiSource[]): OpenApiDocument {
-  const maker = new DocumentMaker();
-  for (const source of sources) for (const path of source.paths) maker.add(source, path);
-  for (const { prefix, plugin } of sources) if (plugin) maker.addPlugin(prefix, plugin);
+/** The paths and schemas of one mount. */
+export interface MountDescription {
+  readonly paths: Readonly<Record<string, unknown>>;
+  readonly schemas: Readonly<Record<string, unknown>>;
+}
+
+/** The document of one mount; without one, the frame that all documents share. */
+export function openApiDocument(version: string, source?: OpenApiSource): OpenApiDocument {
+  const { paths, schemas } = source ? new DocumentMaker().describe(source) : { paths: {}, schemas: {} };
   return {
     openapi: '3.0.2',
     info: {
@@ -99,25 +103,27 @@ export function openApiDocument(version: string, sources: readonly OpenApiSource
       version,
     },
     security: NEEDS_TOKEN,
-    paths: maker.paths(),
-    components: { schemas: maker.schemas(), responses: RESPONSES, securitySchemes: SECURITY_SCHEMES },
+    paths,
+    components: { schemas, responses: RESPONSES, securitySchemes: SECURITY_SCHEMES },
   };
 }
 
-class DocumentMaker {
+/** Describes mount after mount. Names of operations and schemas are unique among all of them. */
+export class DocumentMaker {
   readonly #paths = new Map<string, Record<string, unknown>>();
   readonly #schemas = new Map<string, Schema>();
   readonly #ids = new Set<string>();
+  readonly #schemaNames = new Set<string>();
 
-  paths(): Record<string, unknown> {
-    return sorted(this.#paths);
+  describe(source: OpenApiSource): MountDescription {
+    this.#paths.clear();
+    this.#schemas.clear();
+    for (const path of source.paths) this.#add(source, path);
+    if (source.plugin) this.#addPlugin(source.prefix, source.plugin);
+    return { paths: sorted(this.#paths), schemas: sorted(this.#schemas) };
   }
 
-  schemas(): Record<string, unknown> {
-    return sorted(this.#schemas);
-  }
-
-  add(source: OpenApiSource, path: PathDeclaration<unknown>): void {
+  #add(source: OpenApiSource, path: PathDeclaration<unknown>): void {
     if (path.hidden) return;
     for (const template of pathTemplates(path.pattern)) {
       const key = `/${source.prefix}${template.template}`;
@@ -129,14 +135,12 @@ class DocumentMaker {
   }
 
   /** Operations and schemas get the mount's name before their own, as those of other mounts have. */
-  addPlugin(prefix: string, { paths, schemas }: PluginApi): void {
+  #addPlugin(prefix: string, { paths, schemas }: PluginApi): void {
     const names = new Map<string, string>();
     const refer = (own: string): string => {
       let name = names.get(own);
       if (name === undefined) {
         names.set(own, (name = this.#schemaNameFor([prefix, own])));
-        // Taken before the schemas that it refers to get their names.
-        this.#schemas.set(name, {});
         this.#schemas.set(name, renamed(schemas[own] ?? {}));
       }
       return SCHEMA_REFERENCE + name;
@@ -206,7 +210,8 @@ class DocumentMaker {
   #schemaNameFor(words: readonly string[]): string {
     const base = pascal(words);
     let name = base;
-    for (let count = 2; this.#schemas.has(name); count++) name = base + String(count);
+    for (let count = 2; this.#schemaNames.has(name); count++) name = base + String(count);
+    this.#schemaNames.add(name);
     return name;
   }
 

@@ -39,7 +39,7 @@ export function ObjectEditor(props: ObjectEditorProps): ReactElement {
   const path = mount + kind.path + (name ?? '');
   const isNew = isList(kind) && name === undefined;
   const { may, known } = useCapabilities([path]);
-  const document = useApiDocument();
+  const document = useApiDocument(mount);
   const stored = useStored(path, kind, !isNew && may(path, 'read'));
   if (!document.data && document.error)
     return <Failure error={document.error} path="sys/internal/specs/openapi" retry={document.refetch} />;

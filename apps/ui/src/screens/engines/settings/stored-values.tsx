@@ -17,7 +17,7 @@ interface StoredValuesProps {
 /** The settings of an object that have a value. The token must be allowed to read it. */
 export function StoredValues({ mount, kind, name = '' }: StoredValuesProps): ReactElement {
   const path = mount + kind.path + name;
-  const document = useApiDocument();
+  const document = useApiDocument(mount);
   const { data, error, refetch } = useStored(path, kind);
   if (error) return <Failure error={error} path={path} retry={refetch} />;
   if (document.error)
