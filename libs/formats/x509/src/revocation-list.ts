@@ -1,6 +1,6 @@
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { AlgorithmIdentifier, Time } from '@peculiar/asn1-x509';
-import { parseIsoTime } from '@coffer/kernel';
+import { mapSharing, parseIsoTime } from '@coffer/kernel';
 import { decimalSerial } from './bounds.ts';
 import type { Certificate } from './certificate.ts';
 import { bytesOfBits, derElements } from './der.ts';
@@ -20,13 +20,13 @@ export interface Revocation {
 export interface RevocationList {
   /** As `Certificate.issuerName`: it says nothing of certificates of others. */
   readonly issuerName: string;
-  /** Decimal. */
+  /** Decimal. Parsed at each access. @throws X509Error */
   readonly serialNumbers: readonly string[];
   readonly thisUpdateMs: number;
   /** When the next one is due; undefined where it does not say. */
   readonly nextUpdateMs?: number;
   /** The numbers again, with the time of each. @throws X509Error */
-  revocations(): readonly Revocation[];
+  revocations(): Promise<readonly Revocation[]>;
   isSignedBy(authority: Certificate): boolean;
 }
 
@@ -69,9 +69,13 @@ function parsed(bytes: Uint8Array): RevocationList {
   const identifier = AsnConvert.parse(algorithm.whole, AlgorithmIdentifier);
   return {
     issuerName: Buffer.from(issuer.whole).toString('hex'),
-    serialNumbers: members().map(serialNumberOf),
-    revocations: () =>
-      reading(() => members().map((one) => ({ serialNumber: serialNumberOf(one), revokedMs: revokedMsOf(one) }))),
+    get serialNumbers() {
+      return reading(() => members().map(serialNumberOf));
+    },
+    revocations: async () =>
+      mapSharing(members(), (one) =>
+        reading(() => ({ serialNumber: serialNumberOf(one), revokedMs: revokedMsOf(one) })),
+      ),
     thisUpdateMs: timeOf(issued),
     ...(next && { nextUpdateMs: timeOf(next) }),
     isSignedBy: ({ publicKey, maySignLists = true }) =>

@@ -1,4 +1,4 @@
-import { der } from '@coffer/kernel';
+import { der, mapSharing } from '@coffer/kernel';
 import { extension } from './extensions.ts';
 import type { Signer } from './signed.ts';
 import { algorithmOf } from './signed.ts';
@@ -30,8 +30,8 @@ export interface ListParts {
  * The signed part of a CRL (RFC 5280, section 5.1). `X509CrlGenerator` compares each entry with all earlier ones, which
  * rules out large CRLs, and writes an empty `crlEntryExtensions`, which the RFC forbids.
  */
-export function tbsCertList(parts: ListParts, signer: Signer): Buffer {
-  const revoked = parts.revoked.map(({ serialNumber, revokedMs, extensions = [] }) =>
+export async function tbsCertList(parts: ListParts, signer: Signer): Promise<Buffer> {
+  const revoked = await mapSharing(parts.revoked, ({ serialNumber, revokedMs, extensions = [] }) =>
     sequence(integer(serialNumber), time(revokedMs), ...(extensions.length === 0 ? [] : [sequence(...extensions)])),
   );
   return sequence(

@@ -83,7 +83,7 @@ describe('the library reads what the writer signs', () => {
     const times = { thisUpdateMs: EARLY_MS, nextUpdateMs: LATE_MS };
     const revoked = [{ serialNumber: Buffer.of(0, 0xff), revokedMs: EARLY_MS }];
     const authorityKeyId = extensions.authorityKeyId(Buffer.of(1));
-    const content = tbsCertList({ issuer: NAME, ...times, number: 128, revoked, authorityKeyId }, signer);
+    const content = await tbsCertList({ issuer: NAME, ...times, number: 128, revoked, authorityKeyId }, signer);
     const list = await signed(signer, content, offLoop);
     readBack(list, asn.CertificateList);
     expect(readRevocationList(list)).toMatchObject({ ...times, serialNumbers: ['255'] });
@@ -158,7 +158,7 @@ describe('the writer makes the bytes that the library makes', () => {
     expect(hex(sync)).toBe(hex(tbsCertificateRaw));
   });
 
-  it('of a list', () => {
+  it('of a list', async () => {
     const [early, late] = [new asn.Time(new Date(EARLY_MS)), new asn.Time(new Date(LATE_MS))];
     const extension = (extnID: string, value: unknown, critical = false): asn.Extension =>
       new asn.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
@@ -187,7 +187,7 @@ describe('the writer makes the bytes that the library makes', () => {
       revoked: [{ serialNumber: Buffer.of(0xff), revokedMs: EARLY_MS }],
       authorityKeyId: extensions.authorityKeyId(Buffer.of(1)),
     };
-    expect(hex(tbsCertList(parts, EC))).toBe(hex(AsnConvert.serialize(theirs)));
+    expect(hex(await tbsCertList(parts, EC))).toBe(hex(AsnConvert.serialize(theirs)));
   });
 });
 

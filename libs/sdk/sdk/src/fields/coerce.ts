@@ -41,6 +41,8 @@ const COMMA_LENGTH_MAX = 1_000_000;
 const NUMBER_LENGTH_MAX = 100;
 /** Characters of a field with keys or certificates: a thousand of them. To look at more takes long. */
 const PEM_LENGTH_MAX = 1_000_000;
+/** The same of a field that holds only CRLs: about 75,000 entries. */
+const CRL_LENGTH_MAX = 4_000_000;
 /**
  * Characters of a field with names, paths or addresses, all items together. To spell them takes twenty times as long as
  * to read them, and it is done before any policy is asked.
@@ -99,8 +101,9 @@ export function coerce(name: string, declared: Field<unknown>, sent: unknown): u
 function refuseDearKeys(name: string, value: unknown): void {
   const pem = pemIn(value);
   if (pem === '') return;
-  if (pem.length > PEM_LENGTH_MAX)
-    throw badRequest(`${name}: expected at most ${String(PEM_LENGTH_MAX)} characters of keys and certificates`);
+  const isOnlyCrls = !/-----BEGIN (?!X509 CRL-----)/.test(pem.slice(0, CRL_LENGTH_MAX));
+  const [lengthMax, what] = isOnlyCrls ? [CRL_LENGTH_MAX, 'CRLs'] : [PEM_LENGTH_MAX, 'keys and certificates'];
+  if (pem.length > lengthMax) throw badRequest(`${name}: expected at most ${String(lengthMax)} characters of ${what}`);
   if (pemBringsOwnCurve(pem))
     throw badRequest(
       `${name}: keys with explicit curve parameters are not supported: use a named curve, such as P-256`,

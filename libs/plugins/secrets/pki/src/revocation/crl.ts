@@ -179,7 +179,7 @@ async function signLists(offLoop: OffLoop, plan: Plan, all: readonly Revoked[]):
   const signer = listSigner(issuer, key);
   /** @param base the whole list that it adds to */
   const list = async (own: number, base?: Pick<Lists, 'wholeNumber' | 'builtMs'>): Promise<string> => {
-    const content = tbsCertList(
+    const content = await tbsCertList(
       {
         issuer: Buffer.from(certificate.subjectName, 'hex'),
         thisUpdateMs: nowMs,

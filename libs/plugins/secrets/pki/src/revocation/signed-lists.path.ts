@@ -1,3 +1,4 @@
+import { forEachSharing, loopShare, mapSharing, ownTurn } from '@coffer/kernel';
 import { badRequest, coerce, definePath, field } from '@coffer/sdk';
 import type { FieldValues, ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { X509Error, der, extensions, tbsCertList, pemBlocks, pemOf, readRevocationList, signed } from '@coffer/x509';
@@ -46,7 +47,7 @@ async function signList(
   const signer = listSigner(issuer, key);
   const list = await signed(
     signer,
-    tbsCertList(
+    await tbsCertList(
       {
         ...content,
         issuer: Buffer.from(certificate.subjectName, 'hex'),
@@ -71,12 +72,15 @@ function checkListFormat(format: string): void {
 }
 
 /** What a list names that the issuer signed. @throws RequestError */
-function ownList(text: string, index: number, { certificate }: FoundIssuer): readonly Revocation[] {
+async function ownList(text: string, index: number, { certificate }: FoundIssuer): Promise<readonly Revocation[]> {
   const place = `crls[${String(index)}]`;
-  if (pemBlocks(text, 'X509 CRL').length !== 1) throw badRequest(`${place}: expected one CRL in PEM format`);
+  await ownTurn(text.length);
+  const [block, another] = pemBlocks(text, 'X509 CRL');
+  if (!block || another) throw badRequest(`${place}: expected one CRL in PEM format`);
+  await ownTurn(text.length);
   try {
-    const list = readRevocationList(Buffer.from(text));
-    if (list.isSignedBy(certificate)) return list.revocations();
+    const list = readRevocationList(block);
+    if (list.isSignedBy(certificate)) return await list.revocations();
   } catch (error) {
     if (error instanceof X509Error) throw badRequest(`${place}: ${error.message}`);
     throw error;
@@ -102,14 +106,16 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
       checkListFormat(sent.format);
       const issuer = await listIssuer(context.view, sent.issuer_ref);
       const oldest = new Map<string, number>();
-      for (const [index, text] of sent.crls.entries())
-        for (const { serialNumber, revokedMs } of ownList(text, index, issuer)) {
+      for (const [index, text] of sent.crls.entries()) {
+        await loopShare();
+        await forEachSharing(await ownList(text, index, issuer), ({ serialNumber, revokedMs }) => {
           const known = oldest.get(serialNumber);
           if (known !== undefined && known !== revokedMs)
             context.warn(`${serialNumber} has several revocation times: the first one is used`);
           oldest.set(serialNumber, Math.min(known ?? revokedMs, revokedMs));
-        }
-      const revoked = [...oldest].map(([serial, revokedMs]) => ({
+        });
+      }
+      const revoked = await mapSharing([...oldest], ([serial, revokedMs]) => ({
         serialNumber: serialBytes(serialTextOf({ serialNumber: serial })),
         revokedMs,
       }));
@@ -151,9 +157,9 @@ function extensionsOf(sent: unknown, place: string): readonly Uint8Array[] {
 }
 
 /** @throws RequestError */
-function revokedIn(sent: unknown): readonly ListMember[] {
+function revokedIn(sent: unknown): Promise<readonly ListMember[]> {
   const seen = new Set<string>();
-  return membersOf(sent, 'revoked_certs').map((member, index) => {
+  return mapSharing([...membersOf(sent, 'revoked_certs').entries()], ([index, member]) => {
     const here = `revoked_certs[${String(index)}]`;
     const serial = typeof member.serial_number === 'string' ? serialKey(member.serial_number) : undefined;
     if (serial === undefined) throw badRequest(`${here}.serial_number: expected a number in hex`);
@@ -183,7 +189,7 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
     handler: async (_: Pki, sent, context): Promise<Response> => {
       checkListFormat(sent.format);
       const content = {
-        revoked: revokedIn(sent.revoked_certs),
+        revoked: await revokedIn(sent.revoked_certs),
         extensions: extensionsOf(sent.extensions, 'extensions'),
       };
       return signList(sent, await listIssuer(context.view, sent.issuer_ref), content, context);
