@@ -6,11 +6,7 @@ import { badRequest } from '@coffer/sdk';
  * @returns undefined for one that is
  */
 export function base64Fault(text: string): number | undefined {
-  const isUsual = text.length % 4 === 0 && !/[^A-Za-z0-9+/]/.test(text.replace(/={0,2}$/, ''));
-  if (isUsual) return undefined;
-  const end = /[^A-Za-z0-9+/\r\n]/.exec(text)?.index ?? text.length;
-  let letters = 0;
-  for (let at = 0; at < end; at++) if (!isLineBreak(text.charCodeAt(at))) letters++;
+  const { end, letters } = leadingLetters(text);
   const inLastGroup = letters % 4;
   if (end === text.length) return inLastGroup === 0 ? undefined : end - inLastGroup;
   if (text[end] !== '=' || inLastGroup < 2) return end;
@@ -20,6 +16,37 @@ export function base64Fault(text: string): number | undefined {
     at = afterLineBreaks(text, at + 1);
   }
   return at === text.length ? undefined : at;
+}
+
+const SLICE_LENGTH = 64 * 1024;
+const scratch = Buffer.alloc((SLICE_LENGTH / 4) * 3);
+
+/** Where the alphabet and line breaks end, and how many letters precede that. */
+function leadingLetters(text: string): { readonly end: number; readonly letters: number } {
+  const padding = text.indexOf('=');
+  const end = padding === -1 ? text.length : padding;
+  let letters = 0;
+  for (let start = 0; start < end; start += SLICE_LENGTH) {
+    const slice = text.slice(start, Math.min(end, start + SLICE_LENGTH));
+    const joined = withoutLineBreaks(slice);
+    if (!isInAlphabet(joined)) {
+      const at = slice.search(/[^A-Za-z0-9+/\r\n]/);
+      return { end: start + at, letters: letters + withoutLineBreaks(slice.slice(0, at)).length };
+    }
+    letters += joined.length;
+  }
+  return { end, letters };
+}
+
+const withoutLineBreaks = (text: string): string => text.replaceAll('\n', '').replaceAll('\r', '');
+
+/** Only the alphabet survives decoding and encoding, which is many times faster than a regular expression. */
+function isInAlphabet(slice: string): boolean {
+  const groups = slice.padEnd(Math.ceil(slice.length / 4) * 4, 'A');
+  const length = scratch.write(groups, 'base64');
+  const encoded = scratch.toString('base64', 0, length);
+  scratch.fill(0, 0, (groups.length / 4) * 3);
+  return encoded === groups;
 }
 
 const isLineBreak = (code: number): boolean => code === 0x0a || code === 0x0d;

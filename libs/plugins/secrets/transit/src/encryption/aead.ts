@@ -1,13 +1,14 @@
 import { createCipheriv, createDecipheriv, createHmac, createSecretKey } from 'node:crypto';
-import type { CipherGCMTypes, KeyObject } from 'node:crypto';
-import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
+import type { CipherGCMTypes, Cipheriv, Decipheriv, KeyObject } from 'node:crypto';
 import { badRequest } from '@coffer/sdk';
-import { usingThenWipe } from '@coffer/kernel';
+import type { OffLoop } from '@coffer/sdk';
+import { byteSlices, forEachSharing, usingThenWipe, wipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { derived } from '../keys/derive.ts';
 import type { Key, KeyVersion } from '../keys/key.ts';
 import { secretKeyOf } from '../keys/key-material.ts';
 import type { Aead } from '../keys/key-types.ts';
+import { decryptingXChaCha, encryptingXChaCha } from './xchacha.work.ts';
 
 const HMAC_KEY_BYTES = 32;
 const TAG_BYTES = 16;
@@ -23,96 +24,117 @@ export interface Binding {
 }
 
 /** @returns nonce, ciphertext and tag. @throws RequestError */
-export function seal(
+export async function seal(
   { cipher, keyBytes }: Aead,
   key: Key,
   version: KeyVersion,
   plain: Buffer,
   { context, associatedData }: Binding,
   random: Random,
-): Buffer {
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const bytes = nonceBytes(cipher);
-  if (!key.isDerived) return sealWith(cipher, secretKeyOf(version), random.bytes(bytes), plain, associatedData);
-  return usingThenWipe(derived(key, version, context, keyBytes + HMAC_KEY_BYTES), (made) => {
+  if (!key.isDerived)
+    return sealWith(cipher, secretKeyOf(version), random.bytes(bytes), plain, associatedData, offLoop);
+  const made = derived(key, version, context, keyBytes + HMAC_KEY_BYTES);
+  try {
     const nonce = key.isConvergent
-      ? nonceOf(made.subarray(keyBytes), plain, associatedData).subarray(0, bytes)
+      ? (await nonceOf(made.subarray(keyBytes), plain, associatedData)).subarray(0, bytes)
       : random.bytes(bytes);
-    return sealWith(cipher, createSecretKey(made.subarray(0, keyBytes)), nonce, plain, associatedData);
-  });
+    return await sealWith(cipher, createSecretKey(made.subarray(0, keyBytes)), nonce, plain, associatedData, offLoop);
+  } finally {
+    wipe(made);
+  }
 }
 
 /** @param nonce must not repeat under this key. @returns nonce, ciphertext and tag */
-export function sealWith(
+export async function sealWith(
   cipher: Aead['cipher'],
   key: KeyObject,
   nonce: Uint8Array,
   plain: Uint8Array,
   associatedData: Uint8Array,
-): Buffer {
-  if (cipher === XCHACHA) {
-    const sealed = usingThenWipe(key.export(), (raw) => xchacha20poly1305(raw, nonce, associatedData).encrypt(plain));
-    return Buffer.concat([nonce, sealed]);
-  }
+  offLoop: OffLoop,
+): Promise<Buffer> {
+  if (cipher === XCHACHA)
+    return Buffer.concat([nonce, await offLoop(encryptingXChaCha, plain, key, nonce, associatedData)]);
   const encrypting = createCipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
   encrypting.setAAD(associatedData);
-  return Buffer.concat([nonce, encrypting.update(plain), encrypting.final(), encrypting.getAuthTag()]);
+  const sealed = Buffer.alloc(nonce.length + plain.length + TAG_BYTES);
+  sealed.set(nonce);
+  await transform(encrypting, plain, sealed, nonce.length);
+  sealed.set(encrypting.getAuthTag(), nonce.length + plain.length);
+  return sealed;
+}
+
+/** Runs a stream cipher to its end, yielding to the event loop. @throws Error if a tag does not match */
+async function transform(cipher: Cipheriv | Decipheriv, input: Uint8Array, output: Buffer, start = 0): Promise<void> {
+  let offset = start;
+  await forEachSharing(byteSlices(input), (slice) => (offset += cipher.update(slice).copy(output, offset)));
+  cipher.final();
 }
 
 /**
  * The same text gets the same nonce, as in Vault, so that it gives the same ciphertext. Associated data counts as well:
  * one nonce for two tags would give the key of the tags away.
  */
-function nonceOf(hmacKey: Buffer, plain: Buffer, associatedData: Buffer): Buffer {
-  const hmac = createHmac('sha256', hmacKey).update(plain);
+async function nonceOf(hmacKey: Buffer, plain: Buffer, associatedData: Buffer): Promise<Buffer> {
+  const hmac = createHmac('sha256', hmacKey);
+  await forEachSharing(byteSlices(plain), (slice) => hmac.update(slice));
   if (associatedData.length > 0) hmac.update(createHmac('sha256', hmacKey).update(associatedData).digest());
   return hmac.digest();
 }
 
 /** @throws RequestError for what this key did not make, or with another binding */
-export function unseal(
+export async function unseal(
   { cipher, keyBytes }: Aead,
   key: Key,
   version: KeyVersion,
   sealed: Buffer,
   { context, associatedData }: Binding,
-): Buffer {
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const secret = key.isDerived
     ? usingThenWipe(derived(key, version, context, keyBytes), (made) => createSecretKey(made))
     : secretKeyOf(version);
-  return unsealWith(cipher, secret, sealed, associatedData);
+  return unsealWith(cipher, secret, sealed, associatedData, offLoop);
 }
 
 /** Opens what `sealWith` made. @throws RequestError for what another key made, or with other associated data */
-export function unsealWith(
+export async function unsealWith(
   cipher: Aead['cipher'],
   key: KeyObject,
   sealed: Uint8Array,
   associatedData: Uint8Array,
-): Buffer {
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const bytes = nonceBytes(cipher);
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
-  try {
-    return decrypt(cipher, key, sealed.subarray(0, bytes), sealed.subarray(bytes), associatedData);
-  } catch {
-    // Both libraries throw a plain Error for a tag that is too short or does not match.
-    throw badRequest('cipher: message authentication failed');
-  }
+  const [nonce, rest] = [sealed.subarray(0, bytes), sealed.subarray(bytes)];
+  const plain = await (cipher === XCHACHA
+    ? offLoop(decryptingXChaCha, rest, key, nonce, associatedData)
+    : decrypt(cipher, key, nonce, rest, associatedData));
+  if (!plain) throw badRequest('cipher: message authentication failed');
+  return Buffer.from(plain.buffer, plain.byteOffset, plain.length);
 }
 
-function decrypt(
+/** @returns undefined if the tag is too short or does not match */
+async function decrypt(
   cipher: Aead['cipher'],
   key: KeyObject,
   nonce: Uint8Array,
   sealed: Uint8Array,
   associatedData: Uint8Array,
-): Buffer {
-  if (cipher === XCHACHA) {
-    const plain = usingThenWipe(key.export(), (raw) => xchacha20poly1305(raw, nonce, associatedData).decrypt(sealed));
-    return Buffer.from(plain.buffer, plain.byteOffset, plain.length);
+): Promise<Uint8Array | undefined> {
+  const ciphertext = sealed.subarray(0, -TAG_BYTES);
+  const plain = Buffer.alloc(ciphertext.length);
+  try {
+    const decrypting = createDecipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
+    decrypting.setAAD(associatedData).setAuthTag(sealed.subarray(-TAG_BYTES));
+    await transform(decrypting, ciphertext, plain);
+    return plain;
+  } catch {
+    // Node throws a plain Error for both.
+    return undefined;
   }
-  const decrypting = createDecipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
-  decrypting.setAAD(associatedData).setAuthTag(sealed.subarray(-TAG_BYTES));
-  const plain = decrypting.update(sealed.subarray(0, -TAG_BYTES));
-  decrypting.final();
-  return plain;
 }

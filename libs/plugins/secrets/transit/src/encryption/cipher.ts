@@ -1,4 +1,5 @@
 import { constants, publicEncrypt } from 'node:crypto';
+import { ownTurn } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Random } from '@coffer/kernel';
 import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
@@ -32,26 +33,36 @@ const PADDINGS = {
  * @param wanted version of the key; 0 for the latest
  * @throws RequestError
  */
-export function encrypt(
+export async function encrypt(
   key: Key,
   plaintext: string,
   wanted: number,
   binding: Binding,
   random: Random,
+  offLoop: OffLoop,
   scheme: PaddingScheme,
-): Encrypted {
+): Promise<Encrypted> {
   const type = typeOf(key);
   if (!encrypts(type)) throw badRequest(`message encryption not supported for key type ${key.type}`);
+  await ownTurn(plaintext.length);
   const plain = decodeBase64(plaintext);
+  await ownTurn(plain.length);
   const keyVersion = versionFor(key, wanted, 'encryption');
   const version = versionOf(key, keyVersion);
   const { aead, rsaBits = 0, kem } = type;
   const made = aead
-    ? seal(aead, key, version, plain, binding, random)
+    ? await seal(aead, key, version, plain, binding, random, offLoop)
     : kem
-      ? sealFor(publicKeyOf(version), plain, binding.associatedData, random)
+      ? await sealFor(publicKeyOf(version), plain, binding.associatedData, random, offLoop)
       : encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
-  return { ciphertext: versionedText(keyVersion, made.toString('base64')), keyVersion };
+  return { ciphertext: versionedText(keyVersion, await toBase64(made)), keyVersion };
+}
+
+async function toBase64(bytes: Buffer): Promise<string> {
+  await ownTurn(bytes.length);
+  const text = bytes.toString('base64');
+  await ownTurn(text.length);
+  return text;
 }
 
 function encryptRsa(key: ReturnType<typeof publicKeyOf>, bits: number, scheme: PaddingScheme, plain: Buffer): Buffer {
@@ -72,13 +83,15 @@ export async function decrypt(
   const type = typeOf(key);
   if (!encrypts(type)) throw badRequest(`message decryption not supported for key type ${key.type}`);
   const { version: number, text } = readVersioned(key, ciphertext, 'ciphertext');
+  await ownTurn(text.length);
   if (base64Fault(text) !== undefined) throw badRequest('invalid ciphertext: could not decode base64');
+  await ownTurn(text.length);
   const sealed = Buffer.from(text, 'base64');
   const version = versionOf(key, number);
-  if (type.aead) return unseal(type.aead, key, version, sealed, binding).toString('base64');
+  if (type.aead) return toBase64(await unseal(type.aead, key, version, sealed, binding, offLoop));
   if (version.secret === '')
     throw badRequest('cannot decrypt ciphertext, key version does not have a private counterpart');
-  if (type.kem) return unsealBy(privateKeyOf(version), sealed, binding.associatedData).toString('base64');
+  if (type.kem) return toBase64(await unsealBy(privateKeyOf(version), sealed, binding.associatedData, offLoop));
   const plain = await (scheme === 'oaep'
     ? offLoop(decryptingOaep, version.secret, 'sha256', sealed)
     : offLoop(decryptingPkcs1, version.secret, sealed));

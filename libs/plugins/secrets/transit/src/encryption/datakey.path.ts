@@ -27,7 +27,7 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
   update: {
     summary: 'A new data key',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, { view, isLegacy, warn }): Promise<Response> => {
+    handler: async ({ mount }: Transit, sent, { view, offLoop, isLegacy, warn }): Promise<Response> => {
       if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
         throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
       const key = await usableKey(view, sent.name, 'encryption key not found');
@@ -35,12 +35,13 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
       rejectNonce(sent);
       const padding = encryptionPadding(key, sent, { isLegacy, warn });
       const plaintext = Buffer.from(mount.random.bytes(sent.bits / 8)).toString('base64');
-      const { ciphertext, keyVersion } = encrypt(
+      const { ciphertext, keyVersion } = await encrypt(
         key,
         plaintext,
         sent.key_version,
         bindingOf(key, sent),
         mount.random,
+        offLoop,
         padding,
       );
       const data = { ciphertext, key_version: keyVersion };

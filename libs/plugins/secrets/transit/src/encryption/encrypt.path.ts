@@ -60,21 +60,22 @@ export const encryptPath = definePath('encrypt/:name', {
       checkContexts(batch ?? []);
       const key = await keyFor({ mount }, sent, batch?.[0] ?? sent, context);
       if (batch) warnOfFieldsBesideBatch(sent, context.warn);
-      const one = (item: BatchItem, wanted: number, index = 0): BatchResult => {
+      const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
         rejectNonce(item);
         const plain = textOf(item, 'plaintext') ?? '';
         const binding = bindingOf(key, item, index);
-        const { ciphertext, keyVersion } = encrypt(
+        const { ciphertext, keyVersion } = await encrypt(
           key,
           plain,
           wanted,
           binding,
           mount.random,
+          context.offLoop,
           encryptionPadding(key, item, context),
         );
         return { ciphertext, key_version: keyVersion };
       };
-      if (!batch) return { data: one(sent, sent.key_version) };
+      if (!batch) return { data: await one(sent, sent.key_version) };
       return batchAnswer(
         await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index)),
         sent.partial_failure_response_code,
@@ -178,7 +179,7 @@ export const rewrapPath = definePath('rewrap/:name', {
           encryptionPadding(key, item, context, 'encrypt_padding_scheme'),
         ];
         const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
-        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, to);
+        const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, mount.random, offLoop, to);
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch)

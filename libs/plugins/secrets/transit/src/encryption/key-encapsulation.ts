@@ -3,6 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { usingThenWipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import type { OffLoop } from '@coffer/sdk';
 import { sealWith, unsealWith } from './aead.ts';
 
 const CIPHER = 'aes-256-gcm';
@@ -22,14 +23,25 @@ const aesKey = (sharedKey: Buffer): KeyObject => usingThenWipe(sharedKey, (raw) 
  *
  * @returns the encapsulated AES key, then nonce, ciphertext and tag of AES-256-GCM
  */
-export function sealFor(publicKey: KeyObject, plain: Uint8Array, associatedData: Uint8Array, random: Random): Buffer {
+export async function sealFor(
+  publicKey: KeyObject,
+  plain: Uint8Array,
+  associatedData: Uint8Array,
+  random: Random,
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const { sharedKey, ciphertext } = encapsulate(publicKey);
   const nonce = random.bytes(NONCE_BYTES);
-  return Buffer.concat([ciphertext, sealWith(CIPHER, aesKey(sharedKey), nonce, plain, associatedData)]);
+  return Buffer.concat([ciphertext, await sealWith(CIPHER, aesKey(sharedKey), nonce, plain, associatedData, offLoop)]);
 }
 
 /** @throws RequestError for what was not encrypted for this key */
-export function unsealBy(privateKey: KeyObject, sealed: Uint8Array, associatedData: Uint8Array): Buffer {
+export async function unsealBy(
+  privateKey: KeyObject,
+  sealed: Uint8Array,
+  associatedData: Uint8Array,
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const bytes = ENCAPSULATED_BYTES[privateKey.asymmetricKeyType ?? ''] ?? 0;
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
   return unsealWith(
@@ -37,5 +49,6 @@ export function unsealBy(privateKey: KeyObject, sealed: Uint8Array, associatedDa
     aesKey(decapsulate(privateKey, sealed.subarray(0, bytes))),
     sealed.subarray(bytes),
     associatedData,
+    offLoop,
   );
 }

@@ -23,17 +23,18 @@ describe('nonces', () => {
     expect(seen.size).toBe(COUNT);
   });
 
-  it('of XChaCha20 have 24 bytes (draft-irtf-cfrg-xchacha, section A.3.1)', () => {
+  it('of XChaCha20 have 24 bytes (draft-irtf-cfrg-xchacha, section A.3.1)', async () => {
     const rising = (from: number, length: number) => Uint8Array.from({ length }, (_, at) => from + at);
     const plain =
       "Ladies and Gentlemen of the class of '99: If I could offer you only one tip for the future, sunscreen would be it.";
     const associated = Buffer.from('50515253c0c1c2c3c4c5c6c7', 'hex');
-    const sealed = sealWith(
+    const sealed = await sealWith(
       'xchacha20-poly1305',
       createSecretKey(rising(0x80, 32)),
       rising(0x40, 24),
       Buffer.from(plain),
       associated,
+      async (work, ...args) => work.run(...args),
     );
     expect(sealed.subarray(-16).toString('hex')).toBe('c0875924c1c7987947deafd8780acf49');
   });

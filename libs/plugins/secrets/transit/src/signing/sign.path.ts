@@ -1,4 +1,4 @@
-import { equalInConstantTime } from '@coffer/kernel';
+import { equalInConstantTime, ownTurn } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
@@ -27,10 +27,14 @@ const ODD_DIGEST =
 const INPUT = 'unable to decode input as base64: ';
 
 /** @throws RequestError */
-function inputOf(item: BatchItem, missing = 'missing input'): Buffer {
+async function inputOf(item: BatchItem, missing = 'missing input'): Promise<Buffer> {
   const input = textOf(item, 'input');
   if (input === undefined) throw badRequest(missing);
-  return decodeBase64(input, INPUT);
+  await ownTurn(input.length);
+  const bytes = decodeBase64(input, INPUT);
+  // The caller copies them to a worker thread.
+  await ownTurn(bytes.length);
+  return bytes;
 }
 
 /** @throws RequestError */
@@ -60,7 +64,7 @@ export const signPaths = both((end) =>
         let isWarned = false;
         // In a batch the public key has another name, as in Vault.
         const one = async (item: BatchItem, keyField: string): Promise<BatchResult> => {
-          const input = inputOf(item);
+          const input = await inputOf(item);
           const signed = await signText(key, input, sent.key_version, contextOf(item), options, offLoop);
           if (!isWarned && isOddDigest(key, input, options)) {
             warn(ODD_DIGEST);
@@ -101,7 +105,7 @@ export const hmacPaths = both((end) =>
         if (version < Math.max(key.minEncryptionVersion, key.minDecryptionVersion))
           throw badRequest('cannot generate HMAC: version is too old (disallowed by policy)');
         const one = async (item: BatchItem): Promise<BatchResult> => {
-          const hmac = await hmacOf(key, version, hash, inputOf(item, 'missing input for HMAC'), offLoop);
+          const hmac = await hmacOf(key, version, hash, await inputOf(item, 'missing input for HMAC'), offLoop);
           return {
             hmac: versionedText(version, hmac),
           };
@@ -157,10 +161,10 @@ function kindOf(items: readonly BatchItem[]): 'signature' | 'hmac' {
 function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { offLoop }: RequestContext): Judge {
   if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support verification`);
   const options = signatureOptions(sent, typeOf(key));
-  return (item) =>
+  return async (item) =>
     isSigned(
       key,
-      decodeBase64(textOf(item, 'input') ?? '', INPUT),
+      await inputOf({ input: textOf(item, 'input') ?? '' }),
       textOf(item, 'signature') ?? '',
       contextOf(item),
       options,
@@ -175,7 +179,7 @@ function hmacJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { off
     decodeBase64(text, 'unable to decode verification HMAC as base64: ');
     // One that was read from a file ends with a line break.
     const given = text.trimEnd();
-    const hmac = await hmacOf(key, version, hash, inputOf(item), offLoop);
+    const hmac = await hmacOf(key, version, hash, await inputOf(item), offLoop);
     return equalInConstantTime(given, hmac);
   };
 }
