@@ -1,4 +1,4 @@
-import { SerialQueue, asFolder, usingThenWipe } from '@coffer/kernel';
+import { SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
@@ -36,6 +36,7 @@ import type { EntryType } from './entry-group.ts';
 import { EntryWaits } from './entry-waits.ts';
 import { Digests } from './hasher.ts';
 import { OpenDevice } from './open-device.ts';
+import { largeValuesOf } from './large-values.ts';
 
 export interface AuditServiceDeps extends ChainRegistrationDeps {
   readonly chainKey: AuditLogs['chainKey'];
@@ -82,6 +83,9 @@ export class AuditService implements AuditBroker, AuditLogs {
   #retryMs = FIRST_RETRY_MS;
   readonly #waits: EntryWaits;
   #cancelMeasuring: CancelTimer | undefined;
+  /** By `AuditEvent.notes`: resolves when the request entry of a large request is hashed. */
+  readonly #hashing = new WeakMap<object, Promise<void>>();
+  #stopped = false;
   readonly #chainKey: ChainKey;
   readonly #coverage: CoverageStore;
   readonly #registration: ChainRegistration;
@@ -132,6 +136,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       this.#retry = undefined;
       const devices = [...this.#devices.values()];
       this.#devices.clear();
+      this.#stopped = true;
       await Promise.all(devices.map((device) => device.close()));
     });
   }
@@ -178,16 +183,29 @@ export class AuditService implements AuditBroker, AuditLogs {
   }
 
   request(event: AuditEvent): MaybePromise<void> {
-    return this.#writeOnce('request', event);
+    return this.#record('request', event);
   }
 
   response(event: AuditEvent): MaybePromise<void> {
-    return this.#writeOnce('response', event);
+    // Both entries of a rejected request are submitted at once, and must stay in order.
+    return this.#record('response', event, event.notes && this.#hashing.get(event.notes));
   }
 
-  #writeOnce(type: EntryType, event: AuditEvent): MaybePromise<void> {
+  #record(type: EntryType, event: AuditEvent, after?: Promise<void>): MaybePromise<void> {
     if (!this.enabled) return;
-    const [digests, begunMs] = [new Digests(), this.#deps.clock.monotonicMs()];
+    const digests = new Digests();
+    let hashed = after;
+    for (const value of largeValuesOf(type, event)) hashed = Promise.resolve(hashed).then(() => digests.prepare(value));
+    if (hashed && event.notes && type === 'request') this.#hashing.set(event.notes, hashed);
+    return whenReady(hashed, () => this.#writeOnce(type, event, digests));
+  }
+
+  #writeOnce(type: EntryType, event: AuditEvent, digests: Digests): MaybePromise<void> {
+    if (!this.enabled) {
+      if (this.#stopped) throw new Error('the audit devices were closed before the entry was written');
+      return;
+    }
+    const begunMs = this.#deps.clock.monotonicMs();
     const devices = [...this.#devices.values()];
     const written = devices.map((device) =>
       device.write(type, begunMs, (formatter) => formatter.format(type, event, this.#headers, digests)),

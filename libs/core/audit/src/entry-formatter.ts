@@ -25,7 +25,7 @@ export interface FormatterOptions {
 }
 
 /** How many members of a request's or an answer's data stand in a line one by one. */
-const MEMBERS_MAX = 256;
+export const MEMBERS_MAX = 256;
 /** The same of requests without a good token, which cost their sender nothing. */
 const MEMBERS_MAX_OF_STRANGERS = 32;
 /** How many warnings of an answer stand in its line, and how many of its headers. */

@@ -1,8 +1,8 @@
-import { hash } from 'node:crypto';
-import { KeyedHash } from '@coffer/kernel';
+import { createHash, hash } from 'node:crypto';
+import { KeyedHash, byteSlices, forEachSharing, jsonChunks, ownTurn, textSlices } from '@coffer/kernel';
 
 /** Of longer texts the SHA-256 is hashed in their place: that is the same for all devices. In characters or bytes. */
-const PLAIN_LENGTH_MAX = 65_536;
+export const PLAIN_LENGTH_MAX = 65_536;
 
 /** What takes long to find for one entry, found once for all devices. */
 export class Digests {
@@ -10,7 +10,26 @@ export class Digests {
   #known: Map<string | Uint8Array, string> | undefined;
   #json: Map<object, string> | undefined;
 
-  /** JSON of a value that is hashed as a whole. */
+  /** Computes what `of` or `json` returns for a large value, yielding to the event loop. */
+  async prepare(value: string | object): Promise<void> {
+    const sha256 = createHash('sha256');
+    if (typeof value === 'string' || value instanceof Uint8Array) {
+      // Slicing a concatenated string first copies all of it.
+      await ownTurn(value.length);
+      const slices = typeof value === 'string' ? textSlices(value) : byteSlices(value);
+      await forEachSharing<string | Uint8Array>(slices, (slice) => sha256.update(slice));
+      (this.#known ??= new Map()).set(value, `sha256:${sha256.digest('hex')}`);
+      return;
+    }
+    let start = '';
+    await forEachSharing(jsonChunks(value), (chunk) => {
+      sha256.update(chunk);
+      if (start.length <= PLAIN_LENGTH_MAX) start += chunk;
+    });
+    (this.#json ??= new Map()).set(value, start.length > PLAIN_LENGTH_MAX ? `sha256:${sha256.digest('hex')}` : start);
+  }
+
+  /** JSON of a value that is hashed as a whole, or the digest of long JSON: both have the same HMAC. */
   json(value: object): string {
     this.#json ??= new Map();
     const known = this.#json.get(value) ?? JSON.stringify(value);

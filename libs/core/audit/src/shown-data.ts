@@ -256,11 +256,11 @@ function fitting<T>(items: readonly T[], textsOf: (item: T) => readonly string[]
   });
 }
 
-const isLeaf = (value: object): boolean =>
+export const isLeaf = (value: object): boolean =>
   value instanceof Uint8Array || value instanceof Secret || (!Array.isArray(value) && isRawJson(value));
 
 /** Of all depths. Stops counting beyond `limit`. */
-function countMembers(value: unknown, limit: number): number {
+export function countMembers(value: unknown, limit: number): number {
   if (typeof value !== 'object' || value === null || isLeaf(value)) return 0;
   const inner: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
   let members = inner.length;

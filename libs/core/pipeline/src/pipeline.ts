@@ -96,7 +96,7 @@ export class Pipeline {
     const flight = this.#inFlight.add(request, run.nowMs);
     try {
       const passage = await runLifecycle(run, this.#context);
-      const rendered = isOutcome(passage) ? this.#render(request, passage) : await unanswered(passage);
+      const rendered = isOutcome(passage) ? await this.#render(request, passage) : await unanswered(passage);
       if (!rendered) return rendered;
       this.#observe(request, run, rendered.status, clock.monotonicMs() - begunMs);
       return withHeaders(run, rendered);
@@ -175,8 +175,8 @@ export class Pipeline {
   }
 
   /** What a write has brought about is told beside its answer, for reads that must see it. */
-  #render(request: Request, outcome: Outcome): Rendered {
-    const rendered = render(request, outcome);
+  async #render(request: Request, outcome: Outcome): Promise<Rendered> {
+    const rendered = await render(request, outcome);
     if (isRead(request.operation) || outcome.kind !== 'answered') return rendered;
     const services = this.#context.node.services();
     if (!services) return rendered;

@@ -1,10 +1,12 @@
 import { RequestError, withJson } from '@coffer/sdk';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
+import { loopIterationsDuring } from '@coffer/testing';
 import { render } from './render.ts';
+import type { Rendered } from './outcome.ts';
 
 const request = { id: 'r1', operation: 'update' } as unknown as Request;
 const rendered = (response: Response): Record<string, unknown> => {
-  const { body } = render(request, { kind: 'answered', response, warnings: [], mountType: 'system' });
+  const { body } = render(request, { kind: 'answered', response, warnings: [], mountType: 'system' }) as Rendered;
   return JSON.parse(String(body)) as Record<string, unknown>;
 };
 
@@ -34,7 +36,10 @@ describe('an answer', () => {
 
   it('says that it gives a token, and only where it does', () => {
     const answered = { kind: 'answered', response: { data: { auth: 'x' } }, warnings: [], mountType: 'kv' } as const;
-    expect(render(request, { ...answered, auth: { clientToken: 't' } as TokenAuth }).givesToken).toBe(true);
+    expect(render(request, { ...answered, auth: { clientToken: 't' } as TokenAuth })).toHaveProperty(
+      'givesToken',
+      true,
+    );
     expect(render(request, answered)).not.toHaveProperty('givesToken');
   });
 });
@@ -46,7 +51,7 @@ describe('the headers of an answer', () => {
       response,
       warnings: [],
       mountType: 'pki',
-    });
+    }) as Rendered;
 
   it('are the handler’s where it has its own, in whatever case', () => {
     const headers = { 'Cache-Control': 'max-age=3600', 'Replay-Nonce': 'n' };
@@ -80,5 +85,17 @@ describe('an error', () => {
       headers: { 'cache-control': 'no-store', 'content-type': 'application/problem+json', 'replay-nonce': 'n' },
       body: '{}',
     });
+  });
+});
+
+describe('a large response', () => {
+  it('is written in slices', async () => {
+    const data = { keys: Array.from({ length: 1000 }, () => 'é'.repeat(1000)) };
+    let body: Rendered['body'];
+    const iterations = await loopIterationsDuring(async () => {
+      ({ body } = await render(request, { kind: 'answered', response: { data }, warnings: [], mountType: 'kv' }));
+    });
+    expect(iterations).toBeGreaterThan(5);
+    expect(JSON.parse(String(body))).toMatchObject({ data, mount_type: 'kv' });
   });
 });

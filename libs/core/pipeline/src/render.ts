@@ -1,7 +1,10 @@
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { describeDemand } from './describe-demand.ts';
 import type { Outcome, Rendered } from './outcome.ts';
 import { errorsInAList } from '@coffer/sdk';
 import type { ErrorCode, RawResponse, Request, Response, TokenAuth } from '@coffer/sdk';
+import { jsonLine } from './json-response.ts';
 
 type Asked = Pick<Request, 'id' | 'operation'>;
 
@@ -20,7 +23,9 @@ const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'ov
 const INVALID_TOKEN: readonly string[] = [errorsInAList(['permission denied', 'invalid token'])];
 
 /** Puts an outcome into Vault's envelope. */
-export function render(request: Asked, outcome: Outcome): Rendered {
+export function render(request: Asked, outcome: Outcome & { readonly kind: 'failed' }): Rendered;
+export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>;
+export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered> {
   switch (outcome.kind) {
     case 'relayed':
       return outcome.rendered;
@@ -50,7 +55,7 @@ const renderRaw = ({ status, contentType, body, headers }: RawResponse): Rendere
   body,
 });
 
-function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): Rendered {
+function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): MaybePromise<Rendered> {
   const { response } = outcome;
   if (response?.raw) return renderRaw(response.raw);
   if (isEmpty(outcome)) {
@@ -68,9 +73,10 @@ function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answe
   }
   const status = response?.status ?? 200;
   if (STATUS_WITHOUT_BODY.has(status)) return { status, headers: headersOf(response), body: undefined };
-  if (response?.bare) return { status, headers: headersOf(response), body: `${JSON.stringify(response.data)}\n` };
-  const [headers, body] = [headersOf(response), envelope(request, outcome)];
-  return outcome.auth ? { status, headers, body, givesToken: true } : { status, headers, body };
+  const headers = headersOf(response);
+  return whenReady(jsonLine(response?.bare ? response.data : envelope(request, outcome)), (body): Rendered =>
+    outcome.auth && !response?.bare ? { status, headers, body, givesToken: true } : { status, headers, body },
+  );
 }
 
 /** Whether there is nothing to tell: then the status alone says so. */
@@ -103,50 +109,24 @@ function withHeaders(
   return { ...usual, ...Object.fromEntries(named.filter(([name]) => !FRAMING.has(name))) };
 }
 
-/** The members in Vault's order; written by hand around `data`, which is what takes the time. */
-export function envelope(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): string {
-  const { response, warnings } = outcome;
+/** The members in Vault's order. */
+export function envelope(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): object {
+  const { response, warnings, auth, demand } = outcome;
   const wrap = response?.wrapInfo;
   const lease = response?.lease;
-  const data = response?.data === undefined ? 'null' : JSON.stringify(response.data);
-  const top = response?.alsoAtTopLevel && response.data ? atTopLevel(response.data) : '';
-  return (
-    `{"request_id":"${request.id}"` +
-    `,"lease_id":${JSON.stringify(lease?.id ?? '')}` +
-    `,"renewable":${String(lease?.renewable ?? false)}` +
-    `,"lease_duration":${String(lease?.durationSeconds ?? 0)}` +
-    `,"data":${data}` +
-    `,"wrap_info":${wrap ? JSON.stringify(describeWrap(wrap)) : 'null'}` +
-    `,"warnings":${warnings.length > 0 ? JSON.stringify(warnings) : 'null'}` +
-    `,"auth":${authJson(outcome)}` +
-    `,"mount_type":${JSON.stringify(outcome.mountType)}` +
-    `${top === '' ? '' : `,${top}`}}\n`
-  );
-}
-
-function authJson({ auth, demand }: Outcome & { readonly kind: 'answered' }): string {
-  if (demand) return JSON.stringify(describeDemand(demand));
-  return auth ? JSON.stringify(describeAuth(auth)) : 'null';
-}
-
-const ENVELOPE: readonly string[] = [
-  'request_id',
-  'lease_id',
-  'renewable',
-  'lease_duration',
-  'data',
-  'wrap_info',
-  'warnings',
-  'auth',
-  'mount_type',
-];
-
-/** The members of the data, but for those that are named as a member of the envelope: that one stays what it is. */
-function atTopLevel(data: Readonly<Record<string, unknown>>): string {
-  const members = ENVELOPE.some((name) => Object.hasOwn(data, name))
-    ? Object.fromEntries(Object.entries(data).filter(([name]) => !ENVELOPE.includes(name)))
-    : data;
-  return JSON.stringify(members).slice(1, -1);
+  const members = {
+    request_id: request.id,
+    lease_id: lease?.id ?? '',
+    renewable: lease?.renewable ?? false,
+    lease_duration: lease?.durationSeconds ?? 0,
+    data: response?.data ?? null,
+    wrap_info: wrap ? describeWrap(wrap) : null,
+    warnings: warnings.length > 0 ? warnings : null,
+    auth: demand ? describeDemand(demand) : auth ? describeAuth(auth) : null,
+    mount_type: outcome.mountType,
+  };
+  // The envelope's members come first, and win over data of the same name.
+  return response?.alsoAtTopLevel ? Object.assign({ ...members, ...response.data }, members) : members;
 }
 
 function describeWrap(wrap: NonNullable<Response['wrapInfo']>): Record<string, unknown> {

@@ -1,6 +1,6 @@
 import { createHash, createSecretKey, hash } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, byteSlices, forEachSharing } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { ForwardSlot, Request } from '@coffer/sdk';
 
@@ -51,14 +51,14 @@ export const placeOfName = (name: string): string => KEYS + name;
  * @param given the header `Idempotency-Key`
  * @throws RequestError `bad-request`
  */
-export function keyPlace(request: Request, given: unknown): Place {
+export async function keyPlace(request: Request, given: unknown): Promise<Place> {
   if (typeof given !== 'string' || !KEY_FORM.test(given))
     throw badRequest('Idempotency-Key: expected 16 to 255 visible ASCII characters without spaces');
-  const secret = digestOf('key', given, request.token?.reveal() ?? '');
-  const name = digestOf('name', secret).toString('base64url');
+  const secret = await digestOf('key', given, request.token?.reveal() ?? '');
+  const name = (await digestOf('name', secret)).toString('base64url');
   return {
     key: placeOfName(name),
-    by: contentOf(request),
+    by: await contentOf(request),
     number: 0,
     cipherKey: createSecretKey(secret),
     name,
@@ -66,15 +66,19 @@ export function keyPlace(request: Request, given: unknown): Place {
 }
 
 /** What is asked for: one key does not stand for two requests. */
-function contentOf({ operation, namespace, path, data, rawBody, wrapTtlSeconds }: Request): string {
+async function contentOf({ operation, namespace, path, data, rawBody, wrapTtlSeconds }: Request): Promise<string> {
   const body = rawBody?.length ? rawBody : JSON.stringify(data);
   // An answer that may only be told wrapped is not told in the clear.
-  return digestOf(operation, namespace.id, path, body, String(wrapTtlSeconds)).toString('base64url');
+  return (await digestOf(operation, namespace.id, path, body, String(wrapTtlSeconds))).toString('base64url');
 }
 
 /** SHA-256. The length before each part keeps them apart. */
-function digestOf(...parts: readonly (string | Uint8Array)[]): Buffer {
+async function digestOf(...parts: readonly (string | Uint8Array)[]): Promise<Buffer> {
   const digest = createHash('sha256');
-  for (const part of parts) digest.update(`${String(Buffer.byteLength(part))}:`).update(part);
+  for (const part of parts) {
+    digest.update(`${String(Buffer.byteLength(part))}:`);
+    if (typeof part === 'string') digest.update(part);
+    else await forEachSharing(byteSlices(part), (slice) => digest.update(slice));
+  }
   return digest.digest();
 }

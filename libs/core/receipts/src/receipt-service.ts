@@ -1,3 +1,4 @@
+import { jsonChunks } from '@coffer/kernel';
 import { openEnvelope, sealEnvelope } from '@coffer/barrier';
 import { DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
 import type { Former, Receipt, Receipts } from '@coffer/core-api';
@@ -68,7 +69,7 @@ export class ReceiptService implements Receipts {
 
   async open(request: Request, key?: unknown): Promise<Receipt | undefined> {
     const { slot } = request;
-    if (key !== undefined) return this.#inTurn(keyPlace(request, key));
+    if (key !== undefined) return this.#inTurn(await keyPlace(request, key));
     return slot && this.#inTurn(this.#slots.of(slot));
   }
 
@@ -109,12 +110,21 @@ export class ReceiptService implements Receipts {
 
   #keep(tx: Transaction, place: Place, atMs: number, answer: object | undefined): void {
     const { by, number, cipherKey, name } = place;
-    const text = answer && Buffer.from(JSON.stringify(answer));
-    const isKept = text !== undefined && text.length <= ANSWER_BYTES_MAX;
-    const sealed = isKept ? sealEnvelope(0, cipherKey, nameOf(place), text, this.#deps.random) : undefined;
+    const text = answer && storableJson(answer);
+    const sealed = text ? sealEnvelope(0, cipherKey, nameOf(place), text, this.#deps.random) : undefined;
     tx.put(place.key, encodeReceipt({ by, number, atMs, answer: sealed }));
     if (name !== undefined) tx.put(keyEnds.key(atMs + KEY_LIFE_MS, name), EMPTY);
   }
+}
+
+/** Undefined for a response that is too large to store, of which only the beginning is serialized. */
+function storableJson(response: object): Buffer | undefined {
+  let json = '';
+  for (const chunk of jsonChunks(response)) {
+    json += chunk;
+    if (Buffer.byteLength(json) > ANSWER_BYTES_MAX) return undefined;
+  }
+  return Buffer.from(json);
 }
 
 /** What an answer is bound to. */

@@ -10,6 +10,7 @@ import { IncomingBody, drain } from './request/incoming-body.ts';
 import { announcesBody, readBody } from './request/read-body.ts';
 import type { BodyLimits, LargeBodies } from './request/read-body.ts';
 import { dropStream, sendStream } from './response/send-stream.ts';
+import { sendBytes } from './response/send-bytes.ts';
 
 /** An answer as it goes to the client. */
 export interface Answer {
@@ -121,7 +122,8 @@ export class Exchange {
     // Node writes the head in the encoding of a string body, which would encode the echoed namespace's bytes again.
     else if (typeof body === 'string' && /[\x80-\xff]/.test(String(this.#message.headers['x-vault-namespace'])))
       response.end(Buffer.from(body));
-    else response.end(body as string | Uint8Array);
+    else if (typeof body === 'string') response.end(body);
+    else sendBytes(response, body as Uint8Array);
   }
 
   /** Whether something is left of a body that nobody read: it would be taken for the next request, or never come. */

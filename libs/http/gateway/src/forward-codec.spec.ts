@@ -7,7 +7,7 @@ const { signal } = new AbortController();
 /** A write of JSON, as the gateway makes it. */
 const written = (text: string): Pick<Request, 'rawBody' | 'data'> => ({
   rawBody: Buffer.from(text),
-  data: parseJsonBody(Buffer.from(text), NO_JSON_LIMITS),
+  data: parseJsonBody(Buffer.from(text), NO_JSON_LIMITS) as Record<string, unknown>,
 });
 
 const REQUEST = {
@@ -27,9 +27,9 @@ const REQUEST = {
 } as unknown as Request;
 
 describe('requests between nodes', () => {
-  it('arrive as they were sent, with what is left of their time', () => {
+  it('arrive as they were sent, with what is left of their time', async () => {
     const text = '{"n":12345678901234567890}';
-    const decoded = openRequest(encodeRequest({ ...REQUEST, ...written(text) }, 2000), 100).read(signal);
+    const decoded = await openRequest(encodeRequest({ ...REQUEST, ...written(text) }, 2000), 100).read(signal);
     expect(decoded).toMatchObject({
       path: 'secret/a',
       connection: { remoteAddress: '10.0.0.1', remotePort: 7 },
@@ -43,40 +43,40 @@ describe('requests between nodes', () => {
     expect(Buffer.from(decoded.rawBody ?? []).toString()).toBe(text);
   });
 
-  it('leave a body alone of which nothing was read', () => {
+  it('leave a body alone of which nothing was read', async () => {
     for (const rawBody of [Buffer.from([0x30, 0x82, 0xff, 0]), Buffer.from('{"csr":1}'), Buffer.from('{}')]) {
-      const decoded = openRequest(encodeRequest({ ...REQUEST, rawBody }, 0), 0).read(signal);
+      const decoded = await openRequest(encodeRequest({ ...REQUEST, rawBody }, 0), 0).read(signal);
       expect({ ...decoded.data }).toEqual({});
       expect(Buffer.from(decoded.rawBody ?? [])).toEqual(rawBody);
     }
   });
 
-  it('carry data that has no body in JSON', () => {
+  it('carry data that has no body in JSON', async () => {
     const read = { ...REQUEST, data: { version: '2' } };
-    expect({ ...openRequest(encodeRequest(read, 0), 0).read(signal).data }).toEqual({ version: '2' });
+    expect({ ...(await openRequest(encodeRequest(read, 0), 0).read(signal)).data }).toEqual({ version: '2' });
     const form = {
       ...read,
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
       rawBody: Buffer.from('version=2'),
     };
-    expect({ ...openRequest(encodeRequest(form, 0), 0).read(signal).data }).toEqual({ version: '2' });
+    expect({ ...(await openRequest(encodeRequest(form, 0), 0).read(signal)).data }).toEqual({ version: '2' });
     // What curl sends: JSON that is called a form.
     const text = '{"id":12345678901234567890}';
     const json = { ...form, ...written(text) };
-    expect(JSON.stringify(openRequest(encodeRequest(json, 0), 0).read(signal).data)).toBe(text);
-    expect(openRequest(encodeRequest(REQUEST, 9000), 100).read(signal).deadlineMs).toBe(100);
+    expect(JSON.stringify((await openRequest(encodeRequest(json, 0), 0).read(signal)).data)).toBe(text);
+    expect((await openRequest(encodeRequest(REQUEST, 9000), 100).read(signal)).deadlineMs).toBe(100);
   });
 
-  it('are bound by the limits of the listener that took them in, not by others over there', () => {
+  it('are bound by the limits of the listener that took them in, not by others over there', async () => {
     const depth = 400;
     const text = `{"a":${'['.repeat(depth)}${']'.repeat(depth)}}`;
-    const decoded = openRequest(encodeRequest({ ...REQUEST, ...written(text) }, 0), 0).read(signal);
+    const decoded = await openRequest(encodeRequest({ ...REQUEST, ...written(text) }, 0), 0).read(signal);
     expect(JSON.stringify(decoded.data)).toBe(text);
   });
 
-  it('ask for the same state and the same client as where they came in', () => {
+  it('ask for the same state and the same client as where they came in', async () => {
     const asked = { ...REQUEST, requiredState: 'djE6', whenBehind: 'forward', toActive: true } as const;
-    expect(openRequest(encodeRequest(asked, 0), 0).read(signal)).toMatchObject({
+    expect(await openRequest(encodeRequest(asked, 0), 0).read(signal)).toMatchObject({
       requiredState: 'djE6',
       whenBehind: 'forward',
       toActive: true,

@@ -109,7 +109,7 @@ export function encodeRequest(request: Request, nowMs: number, streams?: StreamE
 export interface ArrivedRequest {
   readonly connection: Request['connection'];
   /** @param from id of the node that sent it @throws RequestError, Error */
-  read(signal: AbortSignal, streams?: StreamExchange, from?: string): Request;
+  read(signal: AbortSignal, streams?: StreamExchange, from?: string): Promise<Request>;
 }
 
 /** @param nowMs monotonic milliseconds, from which the time counts that is left. @throws Error */
@@ -120,14 +120,14 @@ export function openRequest(bytes: Uint8Array, nowMs: number): ArrivedRequest {
   return { connection: known.connection, read: (...means) => readRequest(known, body, nowMs, ...means) };
 }
 
-function readRequest(
+async function readRequest(
   { request, token, connection, remainingMs, dataInBody, data, stream }: RequestHeader,
   body: Uint8Array,
   nowMs: number,
   signal: AbortSignal,
   streams?: StreamExchange,
   from?: string,
-): Request {
+): Promise<Request> {
   const bodyStream = stream && streams?.fetch(stream);
   const whole: WholeRequest = {
     id: request.id,
@@ -136,7 +136,7 @@ function readRequest(
     path: request.path,
     // The limits are the listener's that took it in, and were checked there.
     data: dataInBody
-      ? parseJsonBody(body, NO_JSON_LIMITS)
+      ? await parseJsonBody(body, NO_JSON_LIMITS)
       : Object.assign(Object.create(null) as Record<string, unknown>, data),
     token: token === undefined ? undefined : new Secret(token),
     wrapTtlSeconds: request.wrapTtlSeconds,

@@ -239,7 +239,7 @@ export class RequestHandler {
     const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
     const measured = measureBody(exchange, body, limits, form === 'any-patch');
     if (measured.members > GUEST_MEMBERS_MAX) await this.#unlessGuest(exchange, tooManyMembersForGuest(), target);
-    return this.#run(exchange, target, operation, { bytes: body, data: measured.parse() });
+    return this.#run(exchange, target, operation, { bytes: body, data: await measured.parse() });
   }
 
   #collect(exchange: Exchange, target: Target): Promise<Uint8Array> {

@@ -133,7 +133,7 @@ export function serveForwarded(
     } else if (!admission.tryAdmit(false)) await new Promise<void>((go) => admission.enqueue(false, address, go));
     signal.throwIfAborted();
     const exchange = exchangeWith(streams, from, signal);
-    const answer = await pipeline.handleForwarded(arrived.read(signal, exchange, from));
+    const answer = await pipeline.handleForwarded(await arrived.read(signal, exchange, from));
     if (arrived.connection.isStranger && answer?.givesToken) admission.clientAuthenticated(address);
     return encodeAnswer(answer ?? { status: NOT_ACTIVE, headers: {}, body: undefined }, exchange);
   };

@@ -96,7 +96,7 @@ export async function cubbyholeResponse(
   const wrapped = await run.services.wrapping.responseOf(transaction, token);
   if (!wrapped) return undefined;
   return {
-    data: { response: envelope(run.request, answer(run, wrapped, wrapped.warnings ?? [])).trimEnd() },
+    data: { response: JSON.stringify(envelope(run.request, answer(run, wrapped, wrapped.warnings ?? []))) },
     warnings: ['cubbyhole/response is deprecated: use sys/wrapping/unwrap'],
   };
 }

@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { parseJsonBody } from './json-body.ts';
 
 const parse = (text: string, limits?: { depthMax: number; membersMax: number }): Record<string, unknown> =>
-  parseJsonBody(Buffer.from(text), limits);
+  parseJsonBody(Buffer.from(text), limits) as Record<string, unknown>;
 
 describe('a body in JSON', () => {
   it('is an object or nothing', () => {

@@ -1,4 +1,5 @@
-import { isRawJson, parseExactJson } from '@coffer/kernel';
+import { isRawJson, ownTurn, parseExactJson, whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { DEFAULT_JSON_LIMITS, RequestError, badRequest } from '@coffer/sdk';
 import type { JsonLimits } from '@coffer/sdk';
 import { mayHoldHalves, wellFormed } from './well-formed.ts';
@@ -120,18 +121,31 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
  *
  * @throws RequestError `bad-request`
  */
-export function parseJsonBody(body: Uint8Array, limits: JsonLimits = DEFAULT_JSON_LIMITS): Record<string, unknown> {
+export function parseJsonBody(
+  body: Uint8Array,
+  limits: JsonLimits = DEFAULT_JSON_LIMITS,
+): MaybePromise<Record<string, unknown>> {
   return parseMeasured(body, measureJson(body, limits));
 }
 
 /** The same for a body that was measured. @throws RequestError `bad-request` */
-export function parseMeasured(body: Uint8Array, { delicateNumbers }: JsonShape): Record<string, unknown> {
-  let text: string;
+export function parseMeasured(body: Uint8Array, shape: JsonShape): MaybePromise<Record<string, unknown>> {
+  // Neither step can be sliced, so each is kept apart from the work before and after it.
+  const inOwnTurn = <T>(step: () => T): MaybePromise<T> => whenReady(ownTurn(body.length), step);
+  const decoded = inOwnTurn(() => decode(body));
+  const parsed = whenReady(decoded, (text) => inOwnTurn(() => parseObject(text, shape)));
+  return whenReady(parsed, (data) => inOwnTurn(() => data));
+}
+
+function decode(body: Uint8Array): string {
   try {
-    text = decoder.decode(body);
+    return decoder.decode(body);
   } catch (cause) {
     throw new RequestError('bad-request', 'failed to decode JSON input: invalid UTF-8', { cause });
   }
+}
+
+function parseObject(text: string, { delicateNumbers }: JsonShape): Record<string, unknown> {
   if (text.trim() === '') return Object.create(null) as Record<string, unknown>;
   let value: unknown;
   try {

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { concatSharing } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { tooLargeForAnybody } from '@coffer/core-pipeline';
 import { RequestError } from '@coffer/sdk';
@@ -111,7 +112,7 @@ function collect(
       holding.change(size);
       holding.work();
       const pieces = chunks.splice(0);
-      resolve(pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? NOTHING));
+      resolve(pieces.length > 1 ? concatSharing(pieces) : (pieces[0] ?? NOTHING));
     });
     message.on('error', (cause) => refuse(endedEarly(cause)));
     message.on('aborted', () => refuse(endedEarly()));

@@ -1,3 +1,4 @@
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Exchange } from '../exchange.ts';
 import { formFields, formLength } from './form-fields.ts';
@@ -15,7 +16,7 @@ export interface BodyJsonLimits extends JsonLimits {
 export interface MeasuredBody {
   readonly members: number;
   /** @throws RequestError `bad-request` */
-  readonly parse: () => Record<string, unknown>;
+  readonly parse: () => MaybePromise<Record<string, unknown>>;
 }
 
 const EMPTY: MeasuredBody = { members: 0, parse: () => Object.create(null) as Record<string, unknown> };

@@ -216,7 +216,7 @@ describe('bodies between nodes', () => {
       signal: new AbortController().signal,
       bodyStream: Object.assign(body(), { begun: false }),
     } as unknown as Request;
-    const arrived = openRequest(encodeRequest(request, 0, streams), 0).read(request.signal, streams);
+    const arrived = await openRequest(encodeRequest(request, 0, streams), 0).read(request.signal, streams);
     expect(arrived.rawBody).toBeUndefined();
     expect(await sizeOf(arrived.bodyStream)).toBe(5);
     const rendered = { status: 200, headers: {}, body: body() };

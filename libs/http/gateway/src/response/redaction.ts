@@ -46,11 +46,11 @@ export async function answerRedacted(
   // Unwrapping would return the whole response.
   const skipsWrapping = request.wrapTtlSeconds !== undefined && !(await isKnown());
   const rendered = await pipeline.handle(skipsWrapping ? { ...request, wrapTtlSeconds: undefined } : request);
+  if (await isKnown()) return rendered;
   const { status, headers, body } = rendered;
   // What the active node sent to a standby comes as bytes.
   const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : body;
   if (typeof text !== 'string') return rendered;
-  if (await isKnown()) return rendered;
   const fields = jsonObjectIn(text);
   if (!fields) return rendered;
   const data = fieldsIn(fieldsIn(fields.data).dr ?? fields.data);

@@ -3,6 +3,8 @@ import { FRAME_HEADER_BYTES } from './frame.ts';
 
 /** A write takes frames until it is so long; so much is handed to the socket at a time. */
 const BATCH_BYTES = 256 * 1024;
+/** A longer body takes several writes: TLS encrypts all of a write at once, into a copy. */
+const BODY_BYTES_AT_ONCE = 4 * BATCH_BYTES;
 const LENGTH_BYTES = 4;
 export const NO_BYTES = new Uint8Array(0);
 
@@ -27,6 +29,8 @@ export class SendQueue {
   /** Where the queue begins in `#frames`. */
   #first = 0;
   #bytes = 0;
+  /** The unwritten end of a frame that has begun. It goes first, and cannot be dropped. */
+  #rest: Uint8Array = NO_BYTES;
   #writing = false;
   #scheduled = false;
   #closed = false;
@@ -68,6 +72,7 @@ export class SendQueue {
   /** Nothing more is written. Returns the frames that never reached the socket. */
   close(): QueuedFrame[] {
     this.#closed = true;
+    this.#rest = NO_BYTES;
     const unsent = this.#frames.slice(this.#first);
     this.#frames = [];
     this.#first = 0;
@@ -96,9 +101,17 @@ export class SendQueue {
       this.#finish?.();
       return;
     }
-    const batch = this.#nextBatch();
     this.#writing = true;
-    this.#socket.write(batch, (error) => {
+    this.#write(this.#nextBatch());
+  }
+
+  #write(bytes: Uint8Array): void {
+    if (this.#closed) return;
+    this.#socket.write(bytes, (error) => {
+      if (!error && this.#rest.length > 0) {
+        setImmediate(() => this.#write(this.#startOf(this.#rest)));
+        return;
+      }
       this.#writing = false;
       if (error !== null && error !== undefined) return;
       this.#onDrained();
@@ -111,7 +124,7 @@ export class SendQueue {
     let end = this.#first;
     for (; end < this.#frames.length && length < BATCH_BYTES; end++) {
       const frame = this.#frames[end] as QueuedFrame;
-      length += FRAME_HEADER_BYTES + frame.head.length + frame.body.length;
+      length += FRAME_HEADER_BYTES + frame.head.length + Math.min(frame.body.length, BODY_BYTES_AT_ONCE);
     }
     const batch = Buffer.allocUnsafe(length);
     let offset = 0;
@@ -120,10 +133,18 @@ export class SendQueue {
       batch.writeUInt32BE(FRAME_HEADER_BYTES - LENGTH_BYTES + head.length + body.length, offset);
       batch[offset + LENGTH_BYTES] = type;
       batch.set(head, offset + FRAME_HEADER_BYTES);
-      batch.set(body, offset + FRAME_HEADER_BYTES + head.length);
+      // A body that is cut fills the batch, so no frame follows it.
+      batch.set(this.#startOf(body), offset + FRAME_HEADER_BYTES + head.length);
       offset += FRAME_HEADER_BYTES + head.length + body.length;
     }
     return batch;
+  }
+
+  /** Returns what fits into one write, and keeps the rest. */
+  #startOf(body: Uint8Array): Uint8Array {
+    const isCut = body.length > BODY_BYTES_AT_ONCE;
+    this.#rest = isCut ? body.subarray(BODY_BYTES_AT_ONCE) : NO_BYTES;
+    return isCut ? body.subarray(0, BODY_BYTES_AT_ONCE) : body;
   }
 
   #take(): QueuedFrame {
