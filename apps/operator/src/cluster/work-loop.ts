@@ -1,3 +1,4 @@
+import { backoffMs } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { Place } from './cluster.ts';
 
@@ -70,7 +71,7 @@ export class WorkLoop {
       againMs = await this.#work(task.place);
       task.failures = 0;
     } catch (error) {
-      againMs = Math.min(RETRY_MS_MIN * 2 ** task.failures++, RETRY_MS_MAX);
+      againMs = backoffMs(task.failures++, RETRY_MS_MIN, RETRY_MS_MAX);
       this.#log.error('failed to reconcile an object; retrying', { ...task.place, againMs, error });
     }
     task.isRunning = false;

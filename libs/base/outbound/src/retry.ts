@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { systemClock, systemRandom } from '@coffer/kernel';
+import { backoffMs, systemClock } from '@coffer/kernel';
 
 export interface RetryPolicy {
   /** Attempts after the first. Use 0 for a request that is not safe to repeat. */
@@ -18,7 +18,7 @@ interface Response {
   readonly headers: IncomingHttpHeaders;
 }
 
-const BACKOFF_MS = 100;
+const BACKOFF_MS = 150;
 const BACKOFF_MS_MAX = 5000;
 const TRANSIENT_STATUSES = new Set([429, 502, 503, 504]);
 const TRANSIENT_CODES = new Set(['ECONNRESET', 'ECONNREFUSED', 'EPIPE', 'ETIMEDOUT', 'EAI_AGAIN']);
@@ -41,8 +41,7 @@ export function retryAfterMs(header: string | undefined, nowMs: number): number 
 export async function withRetries<T extends Response>(attempt: () => Promise<T>, policy: RetryPolicy): Promise<T> {
   const deadlineMs = systemClock.monotonicMs() + policy.timeoutMs;
   for (let retries = 0; ; retries++) {
-    const backoffMs = Math.min(BACKOFF_MS * 2 ** retries, BACKOFF_MS_MAX);
-    let waitMs = backoffMs + systemRandom.below(backoffMs);
+    let waitMs = backoffMs(retries, BACKOFF_MS, BACKOFF_MS_MAX);
     const isLast = (): boolean => retries >= policy.retriesMax || systemClock.monotonicMs() + waitMs >= deadlineMs;
     try {
       const response = await attempt();

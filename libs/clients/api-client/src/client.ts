@@ -1,7 +1,7 @@
 import { unescape } from 'node:querystring';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
-import { FairRoom, jsonObjectIn, systemClock } from '@coffer/kernel';
+import { FairRoom, backoffMs, jsonObjectIn, systemClock } from '@coffer/kernel';
 import { retryAfterMs } from '@coffer/outbound';
 import type { ProxySettings } from '@coffer/outbound';
 import { ApiError, ConnectionError } from './api-error.ts';
@@ -90,8 +90,9 @@ export const answerLimits = (): Required<Pick<ClientSettings, 'answerBytesMax' |
 const REDIRECTS_MAX = 1;
 /** The connection speaks another protocol from now on. */
 const SWITCHED = 101;
-const RETRY_WAIT_MS_MIN = 1000;
-const RETRY_WAIT_MS_MAX = 1500;
+/** With jitter, the first wait is at least 1 s, and each later one at least 1.5 s. */
+const FIRST_RETRY_WAIT_MS = 1333;
+const RETRY_WAIT_MS_MAX = 2000;
 /** The longest `Retry-After` that a client without a timeout waits for. */
 const RETRY_AFTER_MS_MAX = 60_000;
 /** Vault's clients wrap these for five minutes if nothing else is asked for. */
@@ -184,7 +185,7 @@ export class ApiClient {
     if (/[^\u0020-\u007e\u00a1-\uffff]/.test(request.token ?? this.settings.token ?? ''))
       throw new ConnectionError('configured Vault token contains non-printable characters and cannot be used');
     for (let attempt = 0; ; attempt++) {
-      let waitMs = Math.min(RETRY_WAIT_MS_MIN * 2 ** attempt, RETRY_WAIT_MS_MAX);
+      let waitMs = backoffMs(attempt, FIRST_RETRY_WAIT_MS, RETRY_WAIT_MS_MAX);
       try {
         const answer = await this.attempt(request);
         if (!isTransient(request, answer.status) || attempt >= this.settings.retriesMax) return answer;

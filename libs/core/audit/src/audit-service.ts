@@ -1,4 +1,4 @@
-import { SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
+import { Backoff, SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
@@ -80,7 +80,7 @@ export class AuditService implements AuditBroker, AuditLogs {
   #unsubscribe: (() => void) | undefined;
   readonly #turns = new SerialQueue();
   #retry: CancelTimer | undefined;
-  #retryMs = FIRST_RETRY_MS;
+  readonly #backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX);
   readonly #waits: EntryWaits;
   #cancelMeasuring: CancelTimer | undefined;
   /** By `AuditEvent.notes`: resolves when the request entry of a large request is hashed. */
@@ -415,8 +415,7 @@ export class AuditService implements AuditBroker, AuditLogs {
 
   /** While a device does not work: another try, after ever longer waits. */
   #retryLater(): void {
-    this.#retry ??= this.#deps.clock.after(this.#retryMs, () => {
-      this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX);
+    this.#retry ??= this.#deps.clock.after(this.#backoff.next(), () => {
       this.#turns
         .take(() => this.#retryAll())
         .catch((error: unknown) => this.#deps.log.error('failed to retry the audit devices', { error }));
@@ -429,6 +428,6 @@ export class AuditService implements AuditBroker, AuditLogs {
     const idle = [...this.#devices.values()].filter(({ works }) => !works);
     const working = await Promise.all(idle.map((device) => device.retry()));
     if (working.includes(false)) this.#retryLater();
-    else this.#retryMs = FIRST_RETRY_MS;
+    else this.#backoff.reset();
   }
 }

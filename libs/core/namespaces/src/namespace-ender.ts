@@ -1,5 +1,6 @@
 import { DueQueue, EMPTY } from '@coffer/core-api';
 import type { Mounts } from '@coffer/core-api';
+import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -76,7 +77,7 @@ export class NamespaceEnder {
     return transactor.run(async (tx) => {
       const record = await tx.getParsed(key, parseNamespace);
       const attempts = (record?.ending?.attempts ?? 0) + 1;
-      const nextMs = clock.nowMs() + Math.min(FIRST_PAUSE_MS * 2 ** (attempts - 1), PAUSE_MS_MAX);
+      const nextMs = clock.nowMs() + backoffMs(attempts - 1, FIRST_PAUSE_MS, PAUSE_MS_MAX, NO_JITTER);
       // Clients read it. What an engine or a database says of itself is for the log.
       const text = error instanceof RequestError ? error.message : 'internal error: see the server log';
       if (record) tx.put(key, encode({ ...record, ending: { dueMs: nextMs, attempts, error: text } }));

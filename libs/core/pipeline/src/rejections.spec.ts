@@ -13,7 +13,7 @@ it.each([
   ['overloaded', new StorageError('conflict', 'conflict')],
   ['overloaded', new ForwardFailure('busy', 'busy')],
   ['unavailable', new StorageError('disk', 'disk')],
-])('has the code %s for %s', (code, error) => {
+])('classifies failure %# as %s', (code, error) => {
   expect(classify(error)).toMatchObject({ code, status: 503 });
 });
 

@@ -1,3 +1,4 @@
+import { BoundedCache } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 
 /** How many revoked tokens are remembered, the latest ones: some megabytes. */
@@ -12,17 +13,14 @@ const DRAWN = /^hvs\.[A-Za-z0-9]{24}$/;
 export class RevokedTokens {
   readonly #log: Log;
   /** By salted id: whether the log said that it came back. */
-  readonly #ids = new Map<string, boolean>();
+  readonly #ids = new BoundedCache<string, boolean>(REMEMBERED_MAX);
 
   constructor(log: Log) {
     this.#log = log;
   }
 
   remember(saltedId: string): void {
-    if (this.#ids.has(saltedId)) return;
-    this.#ids.set(saltedId, false);
-    const [oldest] = this.#ids.keys();
-    if (this.#ids.size > REMEMBERED_MAX && oldest !== undefined) this.#ids.delete(oldest);
+    if (this.#ids.get(saltedId) === undefined) this.#ids.set(saltedId, false);
   }
 
   /** Whether a token that the storage holds was revoked already. */

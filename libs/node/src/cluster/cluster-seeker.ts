@@ -1,4 +1,4 @@
-import { BoundedCache, sleep } from '@coffer/kernel';
+import { Backoff, BoundedCache, sleep } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { SealKey, SealManager } from '@coffer/barrier';
 import { JoinClient, JoinError } from '@coffer/cluster';
@@ -9,8 +9,8 @@ import { DATA_FORMAT } from '../version.ts';
 const ASK_MS_MAX = 10_000;
 /** How long unsealing a joining node waits for the state to arrive, in milliseconds. */
 const COPY_MS_MAX = 30_000;
-const PAUSE_MS = 250;
-const PAUSE_MS_MAX = 2000;
+const PAUSE_MS = 800;
+const PAUSE_MS_MAX = 3200;
 /** A node that waits for its key asks again after so long: the cluster may have another one by now. */
 const REFRESH_MS = 30_000;
 const COMPLAINTS_MAX = 256;
@@ -178,17 +178,19 @@ export class ClusterSeeker {
 
   async #seek(targets: JoinTargets, nonVoter: boolean, signal: AbortSignal): Promise<void> {
     const { clock, raft, random } = this.#deps;
-    for (let pauseMs = PAUSE_MS; raft.clusterId() === undefined;) {
+    const backoff = new Backoff(PAUSE_MS, PAUSE_MS_MAX, random);
+    while (raft.clusterId() === undefined) {
+      let pauseMs: number;
       try {
         await this.find(targets, nonVoter);
-        pauseMs = REFRESH_MS;
+        // Nodes that start together do not refresh together.
+        pauseMs = REFRESH_MS + random.below(REFRESH_MS);
       } catch (error) {
         // It was logged, and may be over in a moment.
         if (!(error instanceof JoinError)) throw error;
-        pauseMs = Math.min(pauseMs * 2, PAUSE_MS_MAX);
+        pauseMs = backoff.next();
       }
-      // Nodes that start together do not ask together.
-      await sleep(clock, pauseMs + random.below(pauseMs), signal);
+      await sleep(clock, pauseMs, signal);
     }
   }
 

@@ -1,7 +1,7 @@
 import { BarrierError } from '@coffer/barrier';
 import type { SealManager, WrappedKey } from '@coffer/barrier';
 import { WITHOUT_RECOVERY_KEYS } from '@coffer/core-system';
-import { sleep } from '@coffer/kernel';
+import { Backoff, sleep } from '@coffer/kernel';
 import type { Clock, Log, Random, Secret } from '@coffer/kernel';
 import type { ConfiguredSeal } from './configured-seal.ts';
 import type { KeyServices } from './key-services.ts';
@@ -134,14 +134,16 @@ export class SealKeeper {
 
   async #keep(): Promise<void> {
     const { signal } = this.#ended;
-    for (let pauseMs = LOOK_MS; ;) {
+    const backoff = new Backoff(2 * LOOK_MS, LOOK_MS_MAX, this.#random);
+    for (;;) {
+      let pauseMs = LOOK_MS;
       try {
         await this.#look();
         await this.#tellOfRecoveryKeys();
-        pauseMs = LOOK_MS;
+        backoff.reset();
       } catch (error) {
         this.#complain(error);
-        pauseMs = Math.min(pauseMs * 2, LOOK_MS_MAX);
+        pauseMs = backoff.next();
       }
       // Without a seal there is only a mistake to be told of.
       if (this.#services.seals.length === 0) pauseMs = CHECK_AWAY_MS;

@@ -1,4 +1,4 @@
-import { AssertionFailure, messageOf, sleep } from '@coffer/kernel';
+import { AssertionFailure, Backoff, NO_JITTER, messageOf, sleep } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { bootstrap, requireCopied } from './bootstrap.ts';
 import { checksumOf } from './checksum.ts';
@@ -95,19 +95,20 @@ export class Replica {
 
   async #follow(): Promise<void> {
     const { clock } = this.#context;
-    for (let pauseMs = RETRY_MS.first; !this.#signal.aborted;) {
+    const backoff = new Backoff(RETRY_MS.first, RETRY_MS.most, NO_JITTER);
+    while (!this.#signal.aborted) {
       try {
         await this.#step();
         this.error = '';
         this.isRejected = false;
-        pauseMs = RETRY_MS.first;
+        backoff.reset();
       } catch (error) {
         if (error instanceof AssertionFailure) throw error;
         const isCostly = this.phase === 'snapshot' && !(error instanceof ReplicationError);
         this.#failed(error);
+        const pauseMs = backoff.next();
         // An abort only ends the pause.
         await sleep(clock, isCostly ? RETRY_MS.snapshot : pauseMs, this.#signal).catch(() => undefined);
-        pauseMs = Math.min(2 * pauseMs, RETRY_MS.most);
       }
     }
   }

@@ -3,6 +3,9 @@ import type { Random } from '../crypto/random.ts';
 
 type Jitter = Pick<Random, 'below'>;
 
+/** For schedules that are stored or must be reproducible. */
+export const NO_JITTER: Jitter = { below: () => 0 };
+
 /**
  * Exponential backoff: `firstMs`, doubled for each earlier retry, up to `maxMs`. Jitter shortens the delay by up to a
  * quarter, so that clients that failed together do not retry together. Wait with `sleep` or `Clock.after`.

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { openSync } from 'node:fs';
 import { constants } from 'node:os';
 import { TemplateError, fromBytesText } from '@coffer/go-template';
+import { SerialQueue } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { ExecConfig } from '../config/agent-config.ts';
 import type { AgentWorld } from '../world.ts';
@@ -28,7 +29,7 @@ export class SupervisedChild {
   readonly #secrets = new Map<string, string>();
   readonly #output: readonly (number | 'inherit')[];
   #child: Started | undefined;
-  #work = Promise.resolve();
+  readonly #work = new SerialQueue();
   #cancelSoon: CancelTimer = () => undefined;
   #isStopped = false;
 
@@ -72,21 +73,19 @@ export class SupervisedChild {
 
   /** Starts the program, or starts it anew with other secrets where the config says so. */
   start(): Promise<void> {
-    this.#work = this.#work.then(async () => {
+    return this.#work.take(async () => {
       if (this.#isStopped || (this.#child && !this.#config.restartsOnChange)) return;
       if (this.#child) this.#world.log.info('secrets changed; restarting the child process');
       await this.#end(this.#config.stopSignal);
       this.#spawn();
     });
-    return this.#work;
   }
 
   /** Ends the program. */
   stop(): Promise<void> {
     this.#cancelSoon();
     this.#isStopped = true;
-    this.#work = this.#work.then(() => this.#end(this.#config.stopSignal));
-    return this.#work;
+    return this.#work.take(() => this.#end(this.#config.stopSignal));
   }
 
   #spawn(): void {

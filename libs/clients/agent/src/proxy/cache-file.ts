@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SerialQueue } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { PersistConfig } from '../config/agent-config.ts';
 import { readOrNone, writeWhole } from '../files/write-file.ts';
@@ -35,7 +36,7 @@ export class CacheFile {
   readonly #world: AgentWorld;
   readonly #path: string;
   #cancel: CancelTimer = () => undefined;
-  #work = Promise.resolve();
+  readonly #work = new SerialQueue();
 
   constructor(config: PersistConfig, world: AgentWorld) {
     this.#config = config;
@@ -56,14 +57,14 @@ export class CacheFile {
   keep(read: () => Kept): void {
     this.#cancel();
     this.#cancel = this.#world.clock.after(SETTLE_MS, () => {
-      this.#work = this.#work.then(() => this.#write(read()));
+      void this.#work.take(() => this.#write(read()));
     });
   }
 
   /** Writes now what was to be written soon. */
   async close(read: () => Kept): Promise<void> {
     this.#cancel();
-    await this.#work;
+    await this.#work.drain();
     await this.#write(read());
   }
 

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { ApiClient } from '@coffer/api-client';
 import { fromBytesText } from '@coffer/go-template';
-import { canonicalMountType } from '@coffer/kernel';
+import { SerialQueue, canonicalMountType } from '@coffer/kernel';
 import type { StaticCacheConfig } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
@@ -60,7 +60,7 @@ export class StaticCache {
   #bytes = 0;
   /** The auto-auth token, from when the server has accepted its subscription. */
   #subscriber: string | undefined;
-  #rereading = Promise.resolve();
+  readonly #rereading = new SerialQueue();
   #isPolicyTold = false;
 
   constructor(config: StaticCacheConfig, world: AgentWorld) {
@@ -226,7 +226,7 @@ export class StaticCache {
     for (const secret of secrets) {
       if (this.#queued.has(secret.key)) continue;
       this.#queued.add(secret.key);
-      this.#rereading = this.#rereading.then(async () => {
+      void this.#rereading.take(async () => {
         this.#queued.delete(secret.key);
         for (const token of this.#readers.tokens()) if (!(await this.#verify(token, secret))) break;
       });

@@ -1,5 +1,5 @@
 import { TemplateError } from '@coffer/go-template';
-import { Backoff } from '@coffer/kernel';
+import { Backoff, SerialQueue } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { SecretStore } from '../secrets/secret-store.ts';
@@ -61,7 +61,7 @@ export class TemplateRunner {
   readonly #commands: PendingCommands;
   #entries: readonly Entry[] = [];
   /** One pass at a time: no file changes while a command runs. */
-  #work = Promise.resolve();
+  readonly #work = new SerialQueue();
   #cancelPass: (() => void) | undefined;
   #isStopped = false;
 
@@ -118,7 +118,7 @@ export class TemplateRunner {
 
   /** After `stop`: finishes the pass and its commands, which the next start would skip, finding the files unchanged. */
   async drain(): Promise<void> {
-    await this.#work;
+    await this.#work.drain();
     await this.#runCommands();
     this.#commands.stop();
   }
@@ -152,7 +152,7 @@ export class TemplateRunner {
   #requestPass(): void {
     if (this.#isStopped) return;
     this.#cancelPass ??= this.#world.clock.after(0, () => {
-      this.#work = this.#work.then(() => this.#pass());
+      void this.#work.take(() => this.#pass());
     });
   }
 

@@ -1,4 +1,4 @@
-import { sleep } from '@coffer/kernel';
+import { backoffMs, sleep } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LiveEvent } from '../live-event.ts';
@@ -66,7 +66,7 @@ export class WebhookSender {
         if (signal.aborted) return;
         this.#attempts++;
         this.#fault = messageOf(error);
-        const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (this.#attempts - 1), PAUSE_MS_MAX);
+        const pauseMs = backoffMs(this.#attempts - 1, FIRST_PAUSE_MS, PAUSE_MS_MAX);
         const about = { webhook: name, namespace: namespace.path, pauseMs, error };
         log.warn('webhook delivery failed; retrying', about);
         await sleep(clock, pauseMs, signal).catch(() => undefined);

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import {
   DueIndex,
@@ -221,9 +222,9 @@ export class MountIntents implements Intents {
     const { transactor, clock } = this.#deps;
     const { failures = 0 } = intent;
     const spreadMs = id === this.#scout ? 0 : EACH_MS * this.#failing.size;
-    const soonMs = Math.min(FIRST_PAUSE_MS * 2 ** failures, Math.max(SOON_MS, spreadMs));
+    const soonMs = backoffMs(failures, FIRST_PAUSE_MS, Math.max(SOON_MS, spreadMs), NO_JITTER);
     const isStuck = failures > SOON_FAILURES && !name.endsWith(AWAY);
-    const laterMs = isStuck ? SOON_MS * 2 ** (failures - SOON_FAILURES) : 0;
+    const laterMs = isStuck ? backoffMs(failures - SOON_FAILURES, SOON_MS, PAUSE_MS_MAX, NO_JITTER) : 0;
     const pauseMs = Math.min(Math.max(soonMs, laterMs), PAUSE_MS_MAX);
     return transactor.run((transaction) => {
       transaction.delete(key);

@@ -1,4 +1,4 @@
-import { assert, whenReady } from '@coffer/kernel';
+import { NO_JITTER, assert, backoffMs, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import {
   BegunIntents,
@@ -155,7 +155,7 @@ export class MountTasks implements Tasks {
     } catch (error) {
       if (isInterrupted(error, until)) throw error;
       this.failing.add(id);
-      const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** stored.failures, PAUSE_MS_MAX);
+      const pauseMs = backoffMs(stored.failures, FIRST_PAUSE_MS, PAUSE_MS_MAX, NO_JITTER);
       log.warn('background task failed; retrying', { ...faultOf(mount, 'task', error), task: id, pauseMs });
       return this.#move(id, dueMs, {
         ...stored,

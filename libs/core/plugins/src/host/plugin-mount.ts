@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineOverdue, callEngine, heldError, isHeld, workFor } from '@coffer/core-api';
 import type { MountEntry } from '@coffer/core-api';
-import { KeyedLock } from '@coffer/kernel';
+import { KeyedLock, backoffMs } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -222,7 +222,7 @@ export class PluginMount {
   #failed(error: unknown, lead: AbortSignal): Error {
     if (lead.aborted) return notActive();
     const { clock, log, path } = this.context;
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** this.#failures++, PAUSE_MS_MAX);
+    const pauseMs = backoffMs(this.#failures++, FIRST_PAUSE_MS, PAUSE_MS_MAX);
     this.#retryMs = clock.monotonicMs() + pauseMs;
     const failure = this.#failureOf(error);
     log.error('plugin could not be started', { path: path(), reason: failure.message, pauseMs });

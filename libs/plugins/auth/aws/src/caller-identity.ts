@@ -1,4 +1,4 @@
-import { sleep } from '@coffer/kernel';
+import { backoffMs, sleep } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import type { Clock } from '@coffer/kernel';
@@ -37,7 +37,7 @@ export async function askCallerIdentity(
   for (let attempt = 0; ; attempt++) {
     const answer = await client.send({ url, method: 'POST', headers, body: request.body, signal });
     if (answer.status < 500 || attempt >= retries) return identityIn(answer);
-    await sleep(clock, PAUSE_MS * 2 ** attempt, signal);
+    await sleep(clock, backoffMs(attempt, PAUSE_MS, Infinity), signal);
   }
 }
 

@@ -1,4 +1,5 @@
 /** When orders begin: early enough for the certificate, and seldom enough for the authority. */
+import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import type { Certificate, Issued, Plan } from './records.ts';
 
@@ -39,7 +40,7 @@ export function planByWindow(before: Plan, window: readonly [number, number], is
 export function planAfterFailure({ failures, issued }: Certificate, nowMs: number): Plan {
   const leftMs = issued && issued.notAfterMs > nowMs ? issued.notAfterMs - nowMs : Infinity;
   const mostMs = Math.min(PAUSE_MS.most, Math.max(PAUSE_MS.urgent, leftMs / 8));
-  return { by: 'retry', orderMs: nowMs + Math.round(Math.min(PAUSE_MS.first * 2 ** (failures - 1), mostMs)) };
+  return { by: 'retry', orderMs: nowMs + Math.round(backoffMs(failures - 1, PAUSE_MS.first, mostMs, NO_JITTER)) };
 }
 
 /** The planned moment, or the first after it that the limits allow; undefined where none is planned. */

@@ -1,4 +1,4 @@
-import { LogGate } from '@coffer/kernel';
+import { Backoff, LogGate } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { Message } from 'raft-ts';
@@ -47,7 +47,7 @@ export class RaftLink {
   #waiting: Message[] = [];
   #cancelDial: (() => void) | undefined;
   #cancelRetry: CancelTimer | undefined;
-  #backoffMs: number;
+  readonly #backoff: Backoff;
   #lostAtMs = -Infinity;
   #overflowing = false;
   readonly #gate: LogGate;
@@ -62,7 +62,7 @@ export class RaftLink {
     this.#log = log;
     this.#gate = new LogGate(means.clock);
     this.#events = events;
-    this.#backoffMs = means.limits.backoffMs;
+    this.#backoff = new Backoff(means.limits.backoffMs, means.limits.backoffMaxMs);
     this.#dial();
   }
 
@@ -118,7 +118,7 @@ export class RaftLink {
     this.#cancelDial = undefined;
     this.#formMax = messageForm ?? FIRST_FORM;
     this.#connection = connection;
-    this.#backoffMs = this.#means.limits.backoffMs;
+    this.#backoff.reset();
     this.#complaint = '';
     this.#overflowing = false;
     connection.handOver(
@@ -159,8 +159,7 @@ export class RaftLink {
       else this.#log.info('cannot reach a peer', fields);
     }
     const dying = error.failure === 'reset' && this.#means.clock.monotonicMs() - this.#lostAtMs < DYING_MS;
-    this.#cancelRetry = this.#means.clock.after(this.#backoffMs, () => this.#dial());
-    this.#backoffMs = Math.min(this.#backoffMs * 2, this.#means.limits.backoffMaxMs);
+    this.#cancelRetry = this.#means.clock.after(this.#backoff.next(), () => this.#dial());
     if (error.refusal === 'removed' || error.refusal === 'lineage') this.#events.onExcluded(error.refusal);
     if (error.failure === 'clock') this.#events.onUnreachable('clock');
     else this.#events.onUnreachable(error.failure === 'refused' || dying ? 'refused' : 'silent');

@@ -1,3 +1,4 @@
+import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 
 /** A node that would refuse all requests leaves a free lock to others for so long, in milliseconds. */
@@ -15,7 +16,7 @@ export class Fitness {
   #unfit: () => string | undefined = () => undefined;
   /** Since when it could have taken the lock. */
   #freeSinceMs: number | undefined;
-  #restMs = FIRST_REST_MS;
+  #rests = 0;
   #restUntilMs = 0;
 
   constructor(clock: Clock) {
@@ -33,7 +34,7 @@ export class Fitness {
     this.#freeSinceMs ??= nowMs;
     if (nowMs - this.#freeSinceMs < COURTESY_MS) return false;
     // No other node wanted the lock.
-    this.#restUntilMs = nowMs + this.#restMs;
+    this.#restUntilMs = nowMs + backoffMs(this.#rests, FIRST_REST_MS, REST_MS_MAX, NO_JITTER);
     return true;
   }
 
@@ -46,10 +47,10 @@ export class Fitness {
   reasonToGive(): string | undefined {
     const reason = this.#unfit();
     const nowMs = this.#clock.monotonicMs();
-    if (reason === undefined) this.#restMs = FIRST_REST_MS;
+    if (reason === undefined) this.#rests = 0;
     else if (nowMs >= this.#restUntilMs) {
-      this.#restUntilMs = nowMs + this.#restMs;
-      this.#restMs = Math.min(this.#restMs * 2, REST_MS_MAX);
+      this.#restUntilMs = nowMs + backoffMs(this.#rests, FIRST_REST_MS, REST_MS_MAX, NO_JITTER);
+      this.#rests++;
       return reason;
     }
     return undefined;

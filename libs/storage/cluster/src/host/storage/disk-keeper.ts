@@ -1,4 +1,4 @@
-import { assert, type CancelTimer, type Clock, type Log } from '@coffer/kernel';
+import { assert, backoffMs, type CancelTimer, type Clock, type Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { damagedDisk, verifyTables } from '../../disk/check-files.ts';
 import { FolderMark } from '../../disk/folder-mark.ts';
@@ -168,7 +168,7 @@ export class DiskKeeper {
   async #recover(): Promise<void> {
     let before: LevelDisk | undefined;
     for (let attempt = 0; !this.#closed; attempt++) {
-      await this.#rest(Math.min(RETRY_MS_MIN * 2 ** attempt, RETRY_MS_MAX));
+      await this.#rest(backoffMs(attempt, RETRY_MS_MIN, RETRY_MS_MAX));
       if (this.#closed || !(await this.#hasRoom())) continue;
       await this.#verifying;
       const old = this.#disk;
