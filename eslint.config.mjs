@@ -22,7 +22,10 @@ const boundaries = [
     sourceTag: 'scope:cluster',
     onlyDependOnLibsWithTags: ['scope:kernel', 'scope:raft', 'scope:storage', 'scope:handshakes', 'scope:outbound'],
   },
-  { sourceTag: 'scope:replication', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:storage', 'scope:cluster'] },
+  {
+    sourceTag: 'scope:replication',
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound', 'scope:storage', 'scope:cluster'],
+  },
   { sourceTag: 'scope:sdk', onlyDependOnLibsWithTags: ['scope:kernel'], bannedExternalImports: ['*'] },
   { sourceTag: 'scope:sdk-nest', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk'] },
   {
@@ -153,10 +156,7 @@ const connectors = [
   'libs/sdk/sdk/src/outbound/outside-connection.ts',
   'libs/http/handshakes/src/*.ts',
   // HTTP clients on an outboundAgent
-  'libs/plugins/shared/http-client/src/http-client.ts',
   'libs/clients/api-client/src/{transmit,receive-messages}.ts',
-  'libs/storage/cluster/src/join/leader-http.ts',
-  'libs/storage/storage-remote/src/http/http-transport.ts',
   // never through a proxy: the cluster port, ACME validation, protocols other than HTTP, this machine
   'libs/storage/cluster/src/transport/dial.ts',
   'libs/storage/replication/src/link/link-client.ts',

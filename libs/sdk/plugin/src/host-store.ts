@@ -1,4 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { KeyedLock } from '@coffer/kernel';
 import { STORAGE } from '@coffer/plugin-protocol';
 import { badRequest } from '@coffer/sdk';
 import { compareKeys, refuseKeys } from '@coffer/storage';
@@ -22,9 +23,8 @@ export class HostStore implements ParsingBackend {
   readonly kind = 'plugin';
   readonly #host: Host;
   readonly #listeners = new Set<AppliedListener>();
-  readonly #reads = new Set<Promise<unknown>>();
-  /** Never rejects. */
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  /** With one key: reads share the store, and a write has it alone. */
+  readonly #lock = new KeyedLock();
   /** Undefined while a journal may be left. */
   #recovery: Promise<void> | undefined;
   #index = 0;
@@ -76,7 +76,7 @@ export class HostStore implements ParsingBackend {
       if (problem) throw badRequest(`the name ${problem}`);
     }
     const ops = given.filter(({ key }) => !problemOf(key));
-    const written = Promise.allSettled([this.#lastWrite, ...this.#reads]).then(async () => {
+    return this.#lock.run('', async () => {
       await this.#recovered();
       try {
         await this.#commit(ops);
@@ -88,8 +88,6 @@ export class HostStore implements ParsingBackend {
       }
       return { index: this.#index };
     });
-    this.#lastWrite = Promise.allSettled([written]).then(() => undefined);
-    return written;
   }
 
   async #commit(ops: readonly WriteOp[]): Promise<void> {
@@ -117,14 +115,8 @@ export class HostStore implements ParsingBackend {
     await this.#apply([...ops, { kind: 'delete', key: JOURNAL_KEY }]);
   }
 
-  async #read<T>(work: () => Promise<T>): Promise<T> {
-    const read = this.#lastWrite.then(() => this.#recovered()).then(work);
-    this.#reads.add(read);
-    try {
-      return await read;
-    } finally {
-      this.#reads.delete(read);
-    }
+  #read<T>(work: () => Promise<T>): Promise<T> {
+    return this.#lock.run('', () => this.#recovered().then(work), 'shared');
   }
 
   async #get(key: string): Promise<Uint8Array | undefined> {
@@ -172,7 +164,7 @@ export class HostStore implements ParsingBackend {
 
   async close(): Promise<void> {
     this.#listeners.clear();
-    await this.#lastWrite;
+    await this.#lock.run('', () => Promise.resolve(), 'shared');
   }
 }
 

@@ -1,15 +1,12 @@
-import { request as requestPlain } from 'node:http';
-import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { request as requestSecure } from 'node:https';
+import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { messageOf, refuseUpgrade } from '@coffer/kernel';
-import { DIRECT, USER_AGENT, bareHost, tlsClientOptions, withRetries } from '@coffer/outbound';
+import { messageOf } from '@coffer/kernel';
+import { DIRECT, bareHost, boundedRequest, tlsClientOptions, withRetries } from '@coffer/outbound';
 import { RequestError, parseUrl } from '@coffer/sdk';
 import { outsideAgent } from './outside-agents.ts';
 import { lookupPublic } from './public-addresses.ts';
-import { readBody } from './read-body.ts';
 
 export interface HttpClientOptions {
   /** Trust anchors in PEM: root CAs, intermediate CAs or the server's certificate. Default: the system's CAs. */
@@ -98,9 +95,7 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
       const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...given]);
       const attempt = async (): Promise<HttpAnswer> => {
         for (let target = url, redirects = 0; ; redirects++) {
-          const response = await exchange(target, request, signal, agents);
-          const { statusCode: status = 0, headers } = response;
-          const answer = { status, headers, body: await readBody(response, answerBytesMax) };
+          const answer = await exchange(target, request, agents, { signal, responseBytesMax: answerBytesMax });
           const next = request.followsRedirects && redirects < REDIRECTS_MAX && redirectOf(answer, target);
           if (!next) return answer;
           target = next;
@@ -165,29 +160,25 @@ function targetOf(text: string): URL {
   return url;
 }
 
-function exchange(url: URL, request: HttpRequest, signal: AbortSignal, agents: Agents): Promise<IncomingMessage> {
-  const { plain, secure } = agents;
-  const { method = 'GET', body } = request;
-  // Node names no length by itself for a DELETE, whose body would then be taken for the next request.
-  const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
-  const headers = { 'user-agent': USER_AGENT, ...request.headers, ...length };
-  return new Promise((resolve, reject) => {
-    const options = { method, headers, signal };
-    // Node would take the name in a header `host` for that of the server: certificates are checked for the URL's.
-    const host = bareHost(url.hostname);
-    const servername = isIP(host) === 0 ? host : '';
-    const sent: ClientRequest =
-      url.protocol === 'https:'
-        ? requestSecure(url, { ...options, agent: secure, servername })
-        : requestPlain(url, { ...options, agent: plain });
-    refuseUpgrade(sent).on('response', resolve);
-    sent.on('error', (error: NodeJS.ErrnoException) => {
-      // The server probably closed an idle connection, but it may also have failed after acting on the request.
-      if (sent.reusedSocket && error.code === 'ECONNRESET' && isIdempotent(request))
-        resolve(exchange(url, request, signal, agents));
-      else reject(error);
-    });
-    sent.end(body);
+function exchange(
+  url: URL,
+  request: HttpRequest,
+  agents: Agents,
+  limits: { readonly signal: AbortSignal; readonly responseBytesMax: number },
+): Promise<HttpAnswer> {
+  const { method = 'GET', headers, body } = request;
+  // Node would take the name in a header `host` for that of the server: certificates are checked for the URL's.
+  const host = bareHost(url.hostname);
+  const servername = isIP(host) === 0 ? host : '';
+  const agent = url.protocol === 'https:' ? agents.secure : agents.plain;
+  return boundedRequest(url, {
+    method,
+    headers,
+    body,
+    agent,
+    servername,
+    idempotent: isIdempotent(request),
+    ...limits,
   });
 }
 

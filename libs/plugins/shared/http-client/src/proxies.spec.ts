@@ -7,7 +7,7 @@ import { connect, createServer as createTcpServer } from 'node:net';
 import type { AddressInfo, LookupFunction, Server, Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
-import { fixedProxy, proxyFromEnvironment, tlsClientOptions } from '@coffer/outbound';
+import { fixedProxy, proxyFromEnvironment, readBody, tlsClientOptions } from '@coffer/outbound';
 import type { OutboundAgentOptions } from '@coffer/outbound';
 import { freePort, relay } from '@coffer/testing';
 import { TestAuthority, runProxy } from '@coffer/testing/databases';
@@ -15,7 +15,6 @@ import type { RunningProxy } from '@coffer/testing/databases';
 import { httpClient } from './http-client.ts';
 import type { HttpClientOptions } from './http-client.ts';
 import { outsideAgent } from './outside-agents.ts';
-import { readBody } from './read-body.ts';
 import { readJson } from './read-json.ts';
 
 const HOST = 'issuer.test';

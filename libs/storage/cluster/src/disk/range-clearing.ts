@@ -1,3 +1,4 @@
+import { SerialQueue } from '@coffer/kernel';
 import { written, type Level } from './open-level.ts';
 import type { SpaceKeeper } from './space-keeper.ts';
 import type { KeyInterval } from './state-roots.ts';
@@ -11,7 +12,7 @@ export class RangeClearing {
   readonly #space: SpaceKeeper;
   readonly #exclusively: (run: () => Promise<void>) => Promise<void>;
   readonly #failed: (error: unknown) => void;
-  #running: Promise<void> = Promise.resolve();
+  readonly #queue = new SerialQueue();
   #stopped = false;
 
   /** @param exclusively runs a write when no other is under way */
@@ -28,7 +29,7 @@ export class RangeClearing {
   }
 
   begin(intervals: readonly KeyInterval[]): void {
-    this.#running = this.#running.then(() => this.now(intervals)).catch((error: unknown) => this.#failed(error));
+    void this.#queue.take(() => this.now(intervals).catch((error: unknown) => this.#failed(error)));
   }
 
   /** Deletes them before it resolves. @throws StorageError `disk` */
@@ -38,13 +39,13 @@ export class RangeClearing {
 
   /** Resolves when everything that was begun is deleted. */
   async done(): Promise<void> {
-    await this.#running;
+    await this.#queue.drain();
   }
 
   /** Ends; what is left goes when the disk is opened again. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    await this.#running;
+    await this.#queue.drain();
   }
 
   async #clear(interval: KeyInterval): Promise<void> {

@@ -1,11 +1,10 @@
-import { request as httpRequest } from 'node:http';
-import type { Agent, IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import type { Agent } from 'node:http';
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
-import { parseUrl, refuseUpgrade } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { DIRECT, USER_AGENT, outboundAgent, tlsClientOptions } from '@coffer/outbound';
+import { DIRECT, ResponseTooLarge, boundedRequest, outboundAgent, tlsClientOptions } from '@coffer/outbound';
+import type { HttpResponse } from '@coffer/outbound';
 import type { JoinTarget } from '../cluster.ts';
 import { JoinError } from './join-error.ts';
 import { fieldsOf } from './join-wire.ts';
@@ -47,15 +46,10 @@ async function ask(
   body: string | undefined,
   means: { readonly clock: Clock; readonly signal: AbortSignal },
 ): Promise<unknown> {
-  const { status, text } = await send(target, urlOf(target.leaderApiAddress, path), body, means);
+  const { status, body: received } = await send(target, urlOf(target.leaderApiAddress, path), body, means);
   if (status >= 300 && status < 400)
     throw new JoinError('unreachable', 'the node responded with a redirect: use the address that it redirects to');
-  return dataOf(status, text);
-}
-
-interface Answer {
-  readonly status: number;
-  readonly text: string;
+  return dataOf(status, received.toString());
 }
 
 function urlOf(apiAddress: string, path: string): URL {
@@ -66,42 +60,30 @@ function urlOf(apiAddress: string, path: string): URL {
   return new URL(`/v1/${path}`, base);
 }
 
-function send(
+async function send(
   target: JoinTarget,
   url: URL,
   body: string | undefined,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
-): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, {
+): Promise<HttpResponse> {
+  const agent = agentFor(target, url);
+  try {
+    return await boundedRequest(url, {
       method: body === undefined ? 'GET' : 'POST',
-      agent: agentFor(target, url),
+      headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), 'x-vault-request': 'true' },
+      body,
+      agent,
       signal,
-      headers: {
-        ...(body === undefined
-          ? {}
-          : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
-        'x-vault-request': 'true',
-        'user-agent': USER_AGENT,
-      },
+      clock,
+      timeoutMs: TIMEOUT_MS,
+      responseBytesMax: RESPONSE_BYTES_MAX,
       ...(target.address === undefined ? {} : { lookup: always(target.address) }),
     });
-    const cancelTimeout = clock.after(TIMEOUT_MS, () => request.destroy(new Error('timed out')));
-    const fail = (error: Error): void => {
-      cancelTimeout();
-      if (signal.aborted) reject(signal.reason as Error);
-      else if (error instanceof JoinError) reject(error);
-      else reject(new JoinError('unreachable', `cannot reach the node: ${reasonOf(error)}`, { cause: error }));
-    };
-    refuseUpgrade(request).on('error', fail);
-    request.on('response', (response) => {
-      read(response).then((answer) => {
-        cancelTimeout();
-        resolve(answer);
-      }, fail);
-    });
-    request.end(body);
-  });
+  } catch (cause) {
+    signal.throwIfAborted();
+    if (cause instanceof ResponseTooLarge) throw new JoinError('malformed', "the node's response is too large");
+    throw new JoinError('unreachable', `cannot reach the node: ${reasonOf(cause as Error)}`, { cause });
+  }
 }
 
 /** For one request. Cluster traffic never goes through a proxy. */
@@ -118,17 +100,6 @@ function always(address: string): LookupFunction {
     if (options.all === true) found(null, [{ address, family }]);
     else found(null, address, family);
   };
-}
-
-async function read(response: IncomingMessage): Promise<Answer> {
-  const pieces: Buffer[] = [];
-  let length = 0;
-  for await (const piece of response as AsyncIterable<Buffer>) {
-    length += piece.length;
-    if (length > RESPONSE_BYTES_MAX) throw new JoinError('malformed', "the node's response is too large");
-    pieces.push(piece);
-  }
-  return { status: response.statusCode ?? 0, text: Buffer.concat(pieces).toString('utf8') };
 }
 
 /** A code like ECONNREFUSED says more than an empty message, and both are free of data. */

@@ -1,11 +1,11 @@
-import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { Agent, request } from 'node:https';
+import { Agent } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import { decodeSnapshot, endpointOf } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
-import { messageOf, refuseUpgrade } from '@coffer/kernel';
+import { messageOf } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
+import { startRequest } from '@coffer/outbound';
 import { SILENCE_MS_MAX } from '../messages.ts';
 import type { Copy, SiteCalls } from '../messages.ts';
 import type { SiteLink } from '../ports.ts';
@@ -126,16 +126,15 @@ export class LinkClient implements SiteLink {
     const agent = await (this.#agent ??= this.#newAgent());
     signal.throwIfAborted();
     const timeout = SILENCE_MS[name] ?? SILENCE_MS_MAX;
-    const sent = request({ ...endpointOf(address), agent, method: 'POST', path: PATH_PREFIX + name, signal, timeout });
+    const target = { protocol: 'https:', ...endpointOf(address), path: PATH_PREFIX + name };
+    const { request: sent, response } = startRequest(target, { agent, method: 'POST', body, signal, timeout });
     const giveUp = (): void => void sent.destroy(new Error('timed out'));
     const cancel = this.#means.clock.after(CONNECT_MS_MAX, () => {
       if (sent.socket?.connecting) giveUp();
     });
-    // Once there is a response, its reader gets the error.
-    refuseUpgrade(sent).on('timeout', giveUp).on('error', cancel).end(body);
+    sent.on('timeout', giveUp);
     try {
-      const [response] = (await once(sent, 'response')) as [IncomingMessage];
-      return response;
+      return await response;
     } finally {
       cancel();
     }

@@ -1,5 +1,6 @@
 import { decodePayload, encodeBatch } from '@coffer/cluster';
 import { ByteReader, ByteWriter } from '@coffer/kernel';
+import { readBody as readBounded } from '@coffer/outbound';
 import type { WriteOp } from '@coffer/storage';
 import type { SiteCalls } from '../messages.ts';
 import { rejected } from '../replication-error.ts';
@@ -55,13 +56,5 @@ export function parseObject(text: string): object {
 }
 
 /** Collects a body. @throws ReplicationError for a longer one */
-export async function readBody(body: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Buffer> {
-  const pieces: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const piece of body) {
-    bytes += piece.length;
-    if (bytes > bytesMax) throw rejected('the other cluster sent a message that is too large');
-    pieces.push(piece);
-  }
-  return Buffer.concat(pieces);
-}
+export const readBody = (body: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Buffer> =>
+  readBounded(body, bytesMax, () => rejected('the other cluster sent a message that is too large'));

@@ -134,16 +134,18 @@ export class EtcdClient {
     const { addresses } = this.#settings;
     const url = new URL('/v3/watch', addresses[this.#at % addresses.length]);
     const question = this.#question({ create_request: { key } });
-    const request = this.#transport.open(url, question, (response) => {
-      response.on('data', listener);
-      response.on('error', () => undefined);
-      response.on('close', () => this.#watchAgain(key, listener));
-    });
-    request.on('error', (error) => {
-      this.#log.debug('cannot watch etcd', { error });
-      this.#watchAgain(key, listener);
-    });
-    request.end(question.body);
+    const { request, response: opened } = this.#transport.open(url, question);
+    opened.then(
+      (response) => {
+        response.on('data', listener);
+        response.on('error', () => undefined);
+        response.on('close', () => this.#watchAgain(key, listener));
+      },
+      (error: unknown) => {
+        this.#log.debug('cannot watch etcd', { error });
+        this.#watchAgain(key, listener);
+      },
+    );
     this.#watching = request;
   }
 

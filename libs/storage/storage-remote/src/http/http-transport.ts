@@ -1,10 +1,9 @@
-import { request as httpRequest } from 'node:http';
-import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { constants } from 'node:buffer';
+import type { Agent, IncomingHttpHeaders } from 'node:http';
 import type { SecureVersion } from 'node:tls';
-import { refuseUpgrade } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import { DIRECT, USER_AGENT, outboundAgent, tlsClientOptions } from '@coffer/outbound';
+import { DIRECT, boundedRequest, outboundAgent, startRequest, tlsClientOptions } from '@coffer/outbound';
+import type { StartedRequest } from '@coffer/outbound';
 import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
 
@@ -88,43 +87,28 @@ export class HttpTransport {
    * @param patienceMs for the whole answer
    * @throws NotSent, Unreachable: it may have taken effect; StorageError `closed`
    */
-  ask(url: URL, question: HttpQuestion, patienceMs: number): Promise<HttpAnswer> {
-    return new Promise((resolve, reject) => {
-      const request = this.open(url, question, (response) => {
-        const parts: Buffer[] = [];
-        response.on('data', (part: Buffer) => parts.push(part));
-        response.on('end', () => {
-          cancel();
-          const { statusCode = 0, headers } = response;
-          resolve({ status: statusCode, headers, text: Buffer.concat(parts).toString() });
-        });
-        response.on('error', (cause) =>
-          reject(new Unreachable(`the response of ${this.#database} was truncated`, { cause })),
-        );
-      });
-      const cancel = this.#clock.after(patienceMs, () => {
-        request.destroy(new Error(`the request to ${this.#database} timed out`));
-      });
-      request.on('error', (cause: NodeJS.ErrnoException) => {
-        cancel();
-        if (this.#closed) reject(closedError());
-        else if (NOT_SENT.has(cause.code))
-          reject(new NotSent(`${this.#database} cannot be reached (${String(cause.code)})`, { cause }));
-        else reject(new Unreachable(cause.message, { cause }));
-      });
-      request.end(question.body);
-    });
+  async ask(url: URL, question: HttpQuestion, patienceMs: number): Promise<HttpAnswer> {
+    const limits = { clock: this.#clock, timeoutMs: patienceMs, responseBytesMax: constants.MAX_STRING_LENGTH };
+    try {
+      const { status, headers, body } = await boundedRequest(url, { ...question, ...limits, agent: this.#agent(url) });
+      return { status, headers, text: body.toString() };
+    } catch (cause) {
+      if (this.#closed) throw closedError();
+      // A request that cannot be built, as with a newline in a token, is no outage.
+      if (cause instanceof TypeError) throw cause;
+      const { code, message } = cause as NodeJS.ErrnoException;
+      if (NOT_SENT.has(code)) throw new NotSent(`${this.#database} cannot be reached (${String(code)})`, { cause });
+      throw new Unreachable(`the request to ${this.#database} failed: ${message}`, { cause });
+    }
   }
 
-  /** The same for an answer that goes on and on. The caller sends the body, and looks after errors. */
-  open(url: URL, question: HttpQuestion, onResponse: (response: IncomingMessage) => void): ClientRequest {
-    const { method, headers, socketPath } = question;
-    const options = { method, socketPath, headers: { 'user-agent': USER_AGENT, ...headers } };
-    return refuseUpgrade(
-      url.protocol === 'https:'
-        ? httpsRequest(url, { ...options, agent: this.#secure }, onResponse)
-        : httpRequest(url, { ...options, agent: this.#plain }, onResponse),
-    );
+  /** For a response that does not end. The caller handles errors. */
+  open(url: URL, question: HttpQuestion): StartedRequest {
+    return startRequest(url, { ...question, agent: this.#agent(url) });
+  }
+
+  #agent({ protocol }: URL): Agent {
+    return protocol === 'https:' ? this.#secure : this.#plain;
   }
 
   close(): void {
