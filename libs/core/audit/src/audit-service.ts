@@ -1,4 +1,4 @@
-import { Backoff, SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
+import { Backoff, NO_JITTER, SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
@@ -80,7 +80,7 @@ export class AuditService implements AuditBroker, AuditLogs {
   #unsubscribe: (() => void) | undefined;
   readonly #turns = new SerialQueue();
   #retry: CancelTimer | undefined;
-  readonly #backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX);
+  readonly #backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX, NO_JITTER);
   readonly #waits: EntryWaits;
   #cancelMeasuring: CancelTimer | undefined;
   /** By `AuditEvent.notes`: resolves when the request entry of a large request is hashed. */

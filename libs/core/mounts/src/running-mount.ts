@@ -1,4 +1,4 @@
-import { SerialQueue, backoffMs, isPromise } from '@coffer/kernel';
+import { NO_JITTER, SerialQueue, backoffMs, isPromise } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
@@ -256,7 +256,7 @@ export class RunningMount {
     this.#failures = nowMs - this.#failedMs > FORGIVEN_MS ? 0 : this.#failures + 1;
     this.#failedMs = nowMs;
     const path = prefixOf(this.#entry);
-    const pauseMs = backoffMs(this.#failures, FIRST_PAUSE_MS, PAUSE_MS_MAX);
+    const pauseMs = backoffMs(this.#failures, FIRST_PAUSE_MS, PAUSE_MS_MAX, NO_JITTER);
     const fault = faultOf({ prefix: path, entry: this.#entry }, hook, error);
     if (error instanceof UnknownType) {
       log.error('mount is unavailable', fault);

@@ -3,7 +3,7 @@ import type { Random } from '../crypto/random.ts';
 
 type Jitter = Pick<Random, 'below'>;
 
-/** For schedules that are stored or must be reproducible. */
+/** For stored schedules, and for retries that do not compete with those of other clients. */
 export const NO_JITTER: Jitter = { below: () => 0 };
 
 /**

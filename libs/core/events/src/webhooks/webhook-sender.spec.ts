@@ -79,6 +79,8 @@ describe('a webhook', () => {
     });
 
   it('gets each event in turn, again and again until it takes it', async () => {
+    // The largest jitter takes a quarter off each pause.
+    jest.spyOn(systemRandom, 'below').mockImplementation((bound) => bound - 1);
     const { queue, sender, deliveries } = lead();
     await send(queue, 'a', 'b');
     status = 500;
@@ -90,7 +92,7 @@ describe('a webhook', () => {
     ] as const) {
       while (sender.state.attempts < times - 1) await new Promise((resolve) => setImmediate(resolve));
       expect(sender.state).toMatchObject({ waiting: 2, fault: 'the receiver responded with status 500: expected 2xx' });
-      await clock.advance(pauseMs - 1);
+      await clock.advance(0.75 * pauseMs - 1);
       expect(received).toHaveLength(times - 1);
       if (times === 3) status = 204;
       await clock.advance(1);
