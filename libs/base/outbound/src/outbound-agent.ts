@@ -53,7 +53,9 @@ export function outboundAgent(protocol: 'http:' | 'https:', options: OutboundAge
   const isSecure = protocol === 'https:';
   const router = new Router(isSecure, proxy, lookup, { connect: dial, caPem: proxyCaPem });
   // A subclass of `https.Agent` would load TLS at every start of the CLI.
-  const agent = new (isSecure ? process.getBuiltinModule('node:https') : http).Agent(rest);
+  const agent = isSecure
+    ? new (process.getBuiltinModule('node:https').Agent)({ allowPartialTrustChain: true, ...rest })
+    : new http.Agent(rest);
   const hooks = agent as unknown as AgentHooks;
   const base = Object.getPrototypeOf(agent) as AgentHooks;
   if (isSecure) {

@@ -19,11 +19,14 @@ export interface TlsClientSettings {
   readonly skipVerify?: boolean | undefined;
 }
 
-/** Trusts every given certificate, as Go does. OpenSSL by itself accepts only chains to a self-signed root. */
+/**
+ * Trusts every given certificate, or else every one in the system's store, as Go does. OpenSSL by itself accepts only
+ * chains to a self-signed root.
+ */
 export function trustAnchors(
   caPem: TlsClientSettings['caPem'],
 ): Pick<SecureContextOptions, 'ca' | 'allowPartialTrustChain'> {
-  if (caPem === undefined || caPem === '') return {};
+  if (caPem === undefined || caPem === '') return { allowPartialTrustChain: true };
   return {
     ca: typeof caPem === 'string' ? normalizePem(caPem) : caPem.map(normalizePem),
     allowPartialTrustChain: true,

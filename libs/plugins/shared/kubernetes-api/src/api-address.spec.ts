@@ -20,3 +20,9 @@ it('gives the official client the proxy for other clusters only, and trusts an i
   expect(optionsFor('https://api.other.example')).toMatchObject({ uri: 'http://u:p@proxy:3128', requestTls: trust });
   expect(optionsFor('https://10.0.0.1')).toMatchObject({ type: 'agent', connect: trust });
 });
+
+it("lets the official client trust an issuing CA of the system's store", () => {
+  const cluster = { name: 'c', server: 'https://127.0.0.1', skipTLSVerify: false };
+  const connect = { allowPartialTrustChain: true, rejectUnauthorized: true };
+  expect(new OutboundKubeConfig().createDispatcherOptions(cluster, {})).toMatchObject({ connect });
+});

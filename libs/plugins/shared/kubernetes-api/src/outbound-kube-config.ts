@@ -30,8 +30,10 @@ export class OutboundKubeConfig extends KubeConfig {
     agentOptions: AgentOptions,
   ): ReturnType<KubeConfig['createDispatcherOptions']> {
     const proxyUrl = cluster && (cluster.proxyUrl ?? proxyUrlFor(cluster.server));
-    const options = super.createDispatcherOptions(proxyUrl ? { ...cluster, proxyUrl } : cluster, agentOptions);
-    if (options.type === 'none' || agentOptions.ca === undefined) return options;
+    // Without any TLS option, the library would use Node's global dispatcher.
+    const tls = { ...agentOptions, rejectUnauthorized: agentOptions.rejectUnauthorized ?? true };
+    const options = super.createDispatcherOptions(proxyUrl ? { ...cluster, proxyUrl } : cluster, tls);
+    if (options.type === 'none') return options;
     Object.assign(options.type === 'agent' ? options.connect : options.requestTls, { allowPartialTrustChain: true });
     return options;
   }
