@@ -1,6 +1,8 @@
 import { createServer } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { listenHost, systemClock } from '@coffer/kernel';
+import type { Server } from 'node:https';
+import { promisify } from 'node:util';
+import { HTTP_IDLE_TIMEOUT_MS, listenHost, sleep, systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { judge, readReview } from './admission.ts';
 import type { InjectorSettings } from './inject.ts';
@@ -18,7 +20,19 @@ export interface Webhook {
   readonly stop: () => Promise<void>;
 }
 
-const REQUEST_MS_MAX = 30_000;
+/**
+ * The API server does not repeat a review that meets a closing connection. It also pools connections that it has not
+ * used yet, and Node applies the last two limits to those. `ReviewBodies` limits the time for a body.
+ */
+const TIMEOUTS = {
+  keepAliveTimeout: HTTP_IDLE_TIMEOUT_MS,
+  headersTimeout: HTTP_IDLE_TIMEOUT_MS,
+  requestTimeout: HTTP_IDLE_TIMEOUT_MS,
+};
+const DRAIN_MS = 2000;
+const DRAIN_CHECK_MS = 50;
+/** After the drain, for reviews that are still in flight. */
+const CLOSE_MS_MAX = 10_000;
 
 /**
  * Answers the API server: `/mutate`, and `/health/ready`.
@@ -35,7 +49,7 @@ export async function openWebhook(
   const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
   if (port === '') throw new Error(`-listen: expected host:port, got ${JSON.stringify(address)}`);
   const bodies = new ReviewBodies(systemClock);
-  const server = createServer({ ...pair, requestTimeout: REQUEST_MS_MAX }, (request, response) => {
+  const server = createServer({ ...pair, ...TIMEOUTS }, (request, response) => {
     respond(request, response, bodies, settings, log).catch((error: unknown) => {
       if (error instanceof BodyRefusal) {
         log.warn('rejected an admission review', { from: request.socket.remoteAddress, error });
@@ -52,12 +66,22 @@ export async function openWebhook(
   });
   return {
     renew: (next) => server.setSecureContext(next),
-    stop: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeIdleConnections();
-      }),
+    stop: () => drainAndClose(server),
   };
+}
+
+/**
+ * The API server goes on using its connections to a pod that has left the Service. So responses first ask it to close
+ * them, and the server closes only those that stay idle throughout the drain.
+ */
+async function drainAndClose(server: Server): Promise<void> {
+  server.prependListener('request', (_, response) => void response.setHeader('connection', 'close'));
+  const connections = promisify(server.getConnections.bind(server));
+  for (let waitedMs = 0; waitedMs < DRAIN_MS && (await connections()) > 0; waitedMs += DRAIN_CHECK_MS)
+    await sleep(systemClock, DRAIN_CHECK_MS);
+  const cancel = systemClock.after(CLOSE_MS_MAX, () => server.closeAllConnections());
+  await new Promise((resolve) => server.close(resolve));
+  cancel();
 }
 
 async function respond(

@@ -1,5 +1,5 @@
 import { createServer } from 'node:http';
-import { listenHost } from '@coffer/kernel';
+import { HTTP_IDLE_TIMEOUT_MS, listenHost } from '@coffer/kernel';
 
 /**
  * Answers the probes of Kubernetes: 200 where all is well, else 503.
@@ -11,7 +11,7 @@ import { listenHost } from '@coffer/kernel';
 export async function serveHealth(address: string, path: string, isWell: () => boolean): Promise<() => Promise<void>> {
   const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
   if (port === '') throw new Error(`expected host:port for ${path}, got ${JSON.stringify(address)}`);
-  const server = createServer((request, response) => {
+  const server = createServer({ keepAliveTimeout: HTTP_IDLE_TIMEOUT_MS }, (request, response) => {
     const isKnown = request.url?.split('?')[0] === path;
     response.writeHead(isKnown ? (isWell() ? 200 : 503) : 404).end();
   });

@@ -24,6 +24,7 @@ export * from './scheduling/fair-queue.ts';
 export * from './scheduling/fair-room.ts';
 export * from './text/fold-name.ts';
 export * from './crypto/keyed-hash.ts';
+export * from './network/idle-timeout.ts';
 export * from './network/listen-host.ts';
 export * from './network/url-host.ts';
 export * from './caching/load-once.ts';

@@ -44,6 +44,11 @@ describe('a listener of an agent', () => {
     expect(seen).toEqual(['LIST /v1/a', 'PUT /v1/b', 'SCAN /v1/d']);
   });
 
+  it("keeps an idle connection for longer than the 90 s of Go's clients", async () => {
+    const head = 'GET /v1/a HTTP/1.1\r\nhost: a\r\n';
+    expect(await sent(`${head}\r\n${head}connection: close\r\n\r\n`)).toContain('Keep-Alive: timeout=300');
+  });
+
   it('refuses what could be read in two ways', async () => {
     const head = 'PUT /v1/b HTTP/1.1\r\nhost: a\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\n';
     expect(await sent(head)).toContain('400 Bad Request');

@@ -2,7 +2,7 @@ import { chmodSync, chownSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { ConfigError } from '@coffer/config';
-import { NotTextError, listenHost, readPemFile } from '@coffer/kernel';
+import { HTTP_IDLE_TIMEOUT_MS, NotTextError, listenHost, readPemFile } from '@coffer/kernel';
 import { clientTrustAnchors } from '@coffer/outbound';
 import type { AgentListenerConfig } from '../config/agent-config.ts';
 import { idOf } from '../files/owner.ts';
@@ -17,6 +17,7 @@ export class ProxyListener {
   constructor(config: AgentListenerConfig, answer: (request: IncomingMessage, response: ServerResponse) => void) {
     this.#config = config;
     this.#server = makeServer(config, answer);
+    this.#server.keepAliveTimeout = HTTP_IDLE_TIMEOUT_MS;
     this.#server.on(config.tls ? 'secureConnection' : 'connection', renameMethods);
   }
 

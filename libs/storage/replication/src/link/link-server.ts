@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { NO_MEMBERS, encodeSnapshot } from '@coffer/cluster';
 import type { SharedPortServer } from '@coffer/cluster';
-import { AssertionFailure, LogGate } from '@coffer/kernel';
+import { AssertionFailure, HTTP_IDLE_TIMEOUT_MS, LogGate } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { ActivateRequest, SiteCalls } from '../messages.ts';
 import type { SiteRecord } from '../records.ts';
@@ -58,6 +58,7 @@ export class LinkServer implements SharedPortServer {
     this.server = createServer({ ...tls, handshakeTimeout: HANDSHAKE_MS_MAX }, (request, response) => {
       void this.#serve(request, response);
     });
+    this.server.keepAliveTimeout = HTTP_IDLE_TIMEOUT_MS;
     this.server.setTimeout(IDLE_MS_MAX);
     this.server.prependListener('secureConnection', (socket: TLSSocket) => this.#identify(socket));
   }
