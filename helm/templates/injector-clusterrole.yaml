@@ -12,7 +12,7 @@ rules:
     verbs: [get, list, watch, patch]
     {{- else }}
     resourceNames: [{{ include "vault.fullname" . }}-agent-injector-cfg]
-    verbs: [get, patch]
+    verbs: [get, watch, patch]
     {{- end }}
   {{- if include "vault.injectorsElect" . }}
   - apiGroups: [""]

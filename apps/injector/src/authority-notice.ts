@@ -6,8 +6,8 @@ import { endedBy, explainedFailure, refusalCode } from '@coffer/kubernetes-api/c
 const ASK_MS_MAX = 10_000;
 /** Of as many injectors that start at once, each gets its turn. */
 const ATTEMPTS = 10;
-/** Of other injectors, and of former ones. */
-const AUTHORITIES_MAX = 8;
+/** Of other injectors, and of former ones. More replicas than this would keep evicting each other's CAs. */
+const AUTHORITIES_MAX = 32;
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n?/g;
 
 /**
@@ -34,6 +34,9 @@ export async function tellAuthority(config: KubeConfig, name: string, authority:
     }
   }
 }
+
+export const lacksAuthority = (configuration: V1MutatingWebhookConfiguration, authority: string): boolean =>
+  changeFor(configuration, authority) !== undefined;
 
 /** @returns undefined where every webhook has the authority */
 function changeFor({ metadata, webhooks = [] }: V1MutatingWebhookConfiguration, authority: string): object | undefined {

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -23,6 +24,7 @@ class Calendar extends ManualClock {
 const configuration = { metadata: { name: 'injector' }, webhooks: [{ name: 'a', clientConfig: { caBundle: '' } }] };
 const told: string[] = [];
 const api = createServer((request, response) => {
+  if (request.url?.includes('watch=true')) return response.flushHeaders();
   void text(request).then((body) => {
     if (request.method === 'PATCH') {
       configuration.webhooks = (JSON.parse(body) as typeof configuration).webhooks;
@@ -51,7 +53,8 @@ it('has another certificate of its own before the first ends, and tells its auth
     await clock.advance(LOOK_MS);
     await answered;
   };
-  await look();
+  await once(api, 'request');
+  await clock.advance(LOOK_MS);
   expect(told).toHaveLength(1);
   clock.days = 340;
   for (let looks = 0; looks < 5 && renewed.length === 0; looks++) await look();

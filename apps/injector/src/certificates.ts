@@ -5,6 +5,7 @@ import { readPemFile, systemRandom } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import type { OwnCertificate } from '@coffer/server/own-certificate';
 import { tellAuthority } from './authority-notice.ts';
+import { watchCaBundle } from './watch-ca-bundle.ts';
 import type { ServerPair } from './webhook.ts';
 
 const LOOK_MS = 60_000;
@@ -67,8 +68,6 @@ export async function ownPair(
   let next: OwnCertificate | undefined;
   await tell(current);
   const look = async (renew: (pair: ServerPair) => void): Promise<void> => {
-    // An upgrade of the chart puts back what it had.
-    await tell(current);
     if (Date.parse(new X509Certificate(current.cert).validTo) - clock.nowMs() > RENEWED_BEFORE_MS) return;
     next ??= await make();
     // Each API server has heard of it by the next look.
@@ -80,11 +79,26 @@ export async function ownPair(
   };
   return {
     pair: current,
-    keep: (renew) =>
-      clock.every(LOOK_MS, () => {
+    keep: (renew) => {
+      const stopped = new AbortController();
+      const watch = {
+        config,
+        webhookName,
+        clock,
+        log,
+        authority: () => current.authority,
+        repair: () => tell(current),
+      };
+      void watchCaBundle(watch, stopped.signal);
+      const cancel = clock.every(LOOK_MS, () => {
         look(renew).catch((error: unknown) =>
           log.warn('failed to update the CA bundle of the webhook configuration', { webhookName, error }),
         );
-      }),
+      });
+      return () => {
+        stopped.abort();
+        cancel();
+      };
+    },
   };
 }

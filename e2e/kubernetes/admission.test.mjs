@@ -1,0 +1,167 @@
+/**
+ * Every pod that the real API server admits has its agent, with the chart's role and its `failurePolicy: Ignore`, which
+ * hides failed reviews. No pod runs. The long form has 1,000 pods and real idle periods, and times the repairs.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { kubernetesPrograms, runKubernetes } from '@coffer/testing/databases';
+import { parseAllDocuments } from 'yaml';
+import { ServerProcess } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
+import { eventually, freePort, root } from '../program.mjs';
+
+const HOST = '127.0.0.1';
+const NAME = 'vault-agent-injector-cfg';
+const WEBHOOKS = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+const RBAC = '/apis/rbac.authorization.k8s.io/v1';
+const NAMESPACE = '/api/v1/namespaces/default';
+const PODS = isLong ? 1000 : 20;
+/** Around the 6 s of Node's default, then past its timeouts for requests, and past the 90 s of Go's clients. */
+const IDLE_MS = isLong ? [5920, 5940, 5960, 5980, 6000, 65_000, 92_000] : [0];
+/** Each way. A review fails if it crosses the server's close, so the window is one round trip. */
+const LATENCY_MS = 20;
+const annotations = { 'vault.hashicorp.com/agent-inject': 'true', 'vault.hashicorp.com/role': 'app' };
+const POD = { metadata: { generateName: 'app-', annotations }, spec: { containers: [{ name: 'a', image: 'app:1' }] } };
+
+describe('admission by the injector', { skip: !kubernetesPrograms() && 'Kubernetes needs micromamba' }, () => {
+  const injectors = [];
+  let folder, control, configuration, role, endpoint;
+  let closedByInjector = 0;
+
+  /** As a Service: new connections go to the current endpoint, and established ones stay where they are. */
+  const service = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    const server = connect({ host: HOST, port: endpoint, allowHalfOpen: true, noDelay: true });
+    server.on('end', () => (closedByInjector += client.readableEnded || client.destroyed ? 0 : 1));
+    const forward = (from, to) => {
+      from.on('data', (data) => setTimeout(() => to.write(data), LATENCY_MS));
+      from.on('end', () => setTimeout(() => to.end(), LATENCY_MS));
+      from.on('error', () => setTimeout(() => to.destroy(), LATENCY_MS));
+    };
+    forward(client, server);
+    forward(server, client);
+  });
+
+  async function must(method, path, body) {
+    const response = await control.ask(method, path, { body });
+    assert.ok(response.status < 300, `${method} ${path}: ${JSON.stringify(response.body)}`);
+    return response.body;
+  }
+
+  async function getsAgent(query = '') {
+    const { spec } = await must('POST', `${NAMESPACE}/pods${query}`, POD);
+    return [...spec.containers, ...(spec.initContainers ?? [])].some(({ name }) => name === 'vault-agent');
+  }
+  const untilInjecting = () => eventually('a pod gets its agent', () => getsAgent('?dryRun=All'));
+
+  async function startInjector() {
+    const port = await freePort();
+    const flags = [`-listen=${HOST}:${port}`, `-tls-auto=${NAME}`, `-tls-auto-hosts=${HOST}`];
+    const injector = new ServerProcess(
+      [join(root, 'apps/injector/bin/coffer-injector'), ...flags, '-vault-address=http://coffer.test:8200'],
+      join(folder, `${port}.log`),
+      { KUBECONFIG: join(folder, 'kubeconfig') },
+    );
+    injectors.push(injector);
+    await eventually('the injector listens', () => injector.log.includes('listening for') || assert.fail(injector.log));
+    return port;
+  }
+
+  /** Replaces the configuration as `kubectl replace` does, without and with `--force`. */
+  async function assertRepairs(t) {
+    const path = `${WEBHOOKS}/${NAME}`;
+    for (const isForced of [false, true]) {
+      const { metadata } = await must(isForced ? 'DELETE' : 'GET', path);
+      await (isForced ? must('POST', WEBHOOKS, configuration) : must('PUT', path, { ...configuration, metadata }));
+      const startMs = performance.now();
+      const elapsedMs = () => Math.round(performance.now() - startMs);
+      while (!(await must('GET', path)).webhooks[0].clientConfig.caBundle) {
+        assert.ok(elapsedMs() < (isLong ? 1000 : 45_000), 'the CA bundle is still missing');
+        await delay(25);
+      }
+      t.diagnostic(`repaired after ${elapsedMs()} ms`);
+      await untilInjecting();
+    }
+  }
+
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'coffer-admission-'));
+    control = await runKubernetes();
+    await once(service.listen(0, HOST), 'listening');
+    const parts = ['serviceaccount', 'clusterrole', 'clusterrolebinding', 'mutating-webhook'];
+    const only = parts.flatMap((name) => ['-s', `templates/injector-${name}.yaml`]);
+    const env = { HOME: folder, KUBECONFIG: control.kubeconfig };
+    const text = execFileSync(join(control.programs, 'helm'), ['template', 'vault', join(root, 'helm'), ...only], {
+      env,
+    });
+    const chart = Object.fromEntries(parseAllDocuments(String(text)).map((one) => [one.get('kind'), one.toJS()]));
+    ({ ClusterRole: role, MutatingWebhookConfiguration: configuration } = chart);
+    configuration.webhooks[0].clientConfig = { url: `https://${HOST}:${service.address().port}/mutate` };
+    const accounts = `${NAMESPACE}/serviceaccounts`;
+    await eventually('the namespace exists', () => must('POST', accounts, { metadata: { name: 'default' } }));
+    await must('POST', accounts, chart.ServiceAccount);
+    await must('POST', `${RBAC}/clusterroles`, role);
+    await must('POST', `${RBAC}/clusterrolebindings`, chart.ClusterRoleBinding);
+    await must('POST', WEBHOOKS, configuration);
+    const kubeconfig = JSON.parse(readFileSync(control.kubeconfig, 'utf8'));
+    const { status } = await must('POST', `${accounts}/vault-agent-injector/token`, { spec: {} });
+    kubeconfig.users[0].user.token = status.token;
+    writeFileSync(join(folder, 'kubeconfig'), JSON.stringify(kubeconfig));
+    endpoint = await startInjector();
+    await untilInjecting();
+  });
+
+  after(async () => {
+    await control?.remove();
+    for (const injector of injectors) await injector.end();
+    service.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it('repairs a replaced webhook configuration by a watch', async (t) => {
+    await assertRepairs(t);
+    assert.doesNotMatch(injectors[0].log, /cannot watch/);
+  });
+
+  it('gives every pod its agent, across idle periods and a rolling restart', async (t) => {
+    // For the next test, the new injector has the role of release 0.3.0.
+    const restart = async () => {
+      role.rules[0].verbs = ['get', 'patch'];
+      await must('PUT', `${RBAC}/clusterroles/${role.metadata.name}`, role);
+      // The API server opens a new connection once it has loaded the bundle with the new CA.
+      const loaded = once(service, 'connection');
+      const port = await startInjector();
+      await loaded;
+      endpoint = port;
+      await injectors[0].end();
+    };
+    const results = [];
+    const admitWhile = async (condition) => {
+      while (condition()) results.push(await getsAgent());
+    };
+    for (const [index, idleMs] of IDLE_MS.entries()) {
+      await delay(idleMs);
+      await admitWhile(() => results.length < ((index + 1) * PODS) / 2 / IDLE_MS.length);
+    }
+    assert.equal(closedByInjector, 0, 'the injector closed an idle connection');
+    let total = Infinity;
+    await Promise.all([
+      restart().finally(() => (total = Math.max(PODS, results.length + 5))),
+      admitWhile(() => results.length < total),
+    ]);
+    const injected = results.filter(Boolean).length;
+    t.diagnostic(`${injected} of ${results.length} pods have their agent`);
+    assert.equal(injected, results.length);
+  });
+
+  it('repairs it by polling with a role that does not allow a watch', async (t) => {
+    await assertRepairs(t);
+    assert.equal(injectors[1].log.match(/cannot watch/g)?.length, 1);
+  });
+});
