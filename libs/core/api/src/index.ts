@@ -43,7 +43,6 @@ export * from './opened-addresses.ts';
 export * from './credential-moves.ts';
 export * from './namespace-place.ts';
 export * from './namespaces.ts';
-export * from './waiting-line.ts';
 export type * from './client.ts';
 export * from './queue-limits.ts';
 export * from './built-in-mount.ts';

@@ -2,7 +2,7 @@ import { clientNetwork } from '../network/client-network.ts';
 import type { Clock } from '../time/clock.ts';
 import { FairQueue } from './fair-queue.ts';
 
-/** Who waits. Every request is one. */
+/** The caller that waits. Every request is one. */
 export interface QueueCaller {
   readonly connection: { readonly remoteAddress: string };
   readonly signal: AbortSignal;
