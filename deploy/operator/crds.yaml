@@ -87,6 +87,120 @@ spec:
                         sysctls:
                           type: array
                           items: { type: object, properties: { name: { type: string }, value: { type: string } } }
+                    serviceAccountName:
+                      description: An existing service account, for example one with a cloud role for a KMS seal.
+                      type: string
+                    automountServiceAccountToken:
+                      description: Mounts the account's token for the Kubernetes API. It is not mounted by default.
+                      type: boolean
+                    imagePullSecrets:
+                      type: array
+                      items: { type: object, required: [name], properties: { name: { type: string } } }
+                    imagePullPolicy: { type: string, enum: [Always, IfNotPresent, Never] }
+                    labels: &stringMap { type: object, additionalProperties: { type: string } }
+                    annotations: *stringMap
+                    env:
+                      type: array
+                      items:
+                        type: object
+                        required: [name]
+                        properties:
+                          name: { type: string }
+                          value: { type: string }
+                          valueFrom:
+                            type: object
+                            properties:
+                              secretKeyRef: &keyRef
+                                type: object
+                                required: [name, key]
+                                properties:
+                                  { name: { type: string }, key: { type: string }, optional: { type: boolean } }
+                              configMapKeyRef: *keyRef
+                              fieldRef:
+                                type: object
+                                properties: { apiVersion: { type: string }, fieldPath: { type: string } }
+                    envFrom:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          prefix: { type: string }
+                          secretRef: &objectRef
+                            type: object
+                            required: [name]
+                            properties: { name: { type: string }, optional: { type: boolean } }
+                          configMapRef: *objectRef
+                    priorityClassName: { type: string }
+                    nodeSelector: *stringMap
+                    tolerations:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          key: { type: string }
+                          operator: { type: string }
+                          value: { type: string }
+                          effect: { type: string }
+                          tolerationSeconds: { type: integer, format: int64 }
+                    topologySpreadConstraints:
+                      type: array
+                      items:
+                        type: object
+                        required: [maxSkew, topologyKey, whenUnsatisfiable]
+                        properties:
+                          maxSkew: { type: integer }
+                          minDomains: { type: integer }
+                          topologyKey: { type: string }
+                          whenUnsatisfiable: { type: string }
+                          nodeAffinityPolicy: { type: string }
+                          nodeTaintsPolicy: { type: string }
+                          matchLabelKeys: &strings { type: array, items: { type: string } }
+                          labelSelector: &selector
+                            type: object
+                            properties:
+                              matchLabels: *stringMap
+                              matchExpressions: &expressions
+                                type: array
+                                items:
+                                  type: object
+                                  properties: { key: { type: string }, operator: { type: string }, values: *strings }
+                    affinity:
+                      description: A podAntiAffinity replaces the default one, which prefers a separate machine for each node.
+                      type: object
+                      properties:
+                        nodeAffinity:
+                          type: object
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: object
+                              properties:
+                                nodeSelectorTerms:
+                                  type: array
+                                  items: &nodeTerm
+                                    type: object
+                                    properties: { matchExpressions: *expressions, matchFields: *expressions }
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items: { type: object, properties: { weight: { type: integer }, preference: *nodeTerm } }
+                        podAffinity: &podAffinity
+                          type: object
+                          properties:
+                            requiredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items: &podTerm
+                                type: object
+                                properties:
+                                  topologyKey: { type: string }
+                                  labelSelector: *selector
+                                  namespaceSelector: *selector
+                                  namespaces: *strings
+                                  matchLabelKeys: *strings
+                                  mismatchLabelKeys: *strings
+                            preferredDuringSchedulingIgnoredDuringExecution:
+                              type: array
+                              items:
+                                { type: object, properties: { weight: { type: integer }, podAffinityTerm: *podTerm } }
+                        podAntiAffinity: *podAffinity
                 TLS:
                   type: object
                   properties:

@@ -1,6 +1,7 @@
 /**
  * Every pod that the real API server admits has its agent, with the chart's role and its `failurePolicy: Ignore`, which
  * hides failed reviews. No pod runs. The long form has 1,000 pods and real idle periods, and times the repairs.
+ * The operator's pod template is checked here too, since that needs only an API server.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -30,7 +31,7 @@ const LATENCY_MS = 20;
 const annotations = { 'vault.hashicorp.com/agent-inject': 'true', 'vault.hashicorp.com/role': 'app' };
 const POD = { metadata: { generateName: 'app-', annotations }, spec: { containers: [{ name: 'a', image: 'app:1' }] } };
 
-describe('admission by the injector', { skip: !kubernetesPrograms() && 'Kubernetes needs micromamba' }, () => {
+describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs micromamba' }, () => {
   const injectors = [];
   let folder, control, configuration, role, endpoint;
   let closedByInjector = 0;
@@ -163,5 +164,47 @@ describe('admission by the injector', { skip: !kubernetesPrograms() && 'Kubernet
   it('repairs it by polling with a role that does not allow a watch', async (t) => {
     await assertRepairs(t);
     assert.equal(injectors[1].log.match(/cannot watch/g)?.length, 1);
+  });
+
+  it("accepts a VaultService's pod settings, which all reach its StatefulSet", async (t) => {
+    const labelSelector = { matchLabels: { vault_cluster: 'coffer' } };
+    const preference = { matchExpressions: [{ key: 'disk', operator: 'In', values: ['ssd'] }] };
+    const metadata = { labels: { team: 'a' }, annotations: { note: 'b' } };
+    const container = {
+      imagePullPolicy: 'Always',
+      env: [{ name: 'PIN', valueFrom: { secretKeyRef: { name: 'hsm', key: 'pin' } } }],
+      envFrom: [{ configMapRef: { name: 'proxy' } }],
+    };
+    const spec = {
+      serviceAccountName: 'kms',
+      automountServiceAccountToken: true,
+      imagePullSecrets: [{ name: 'registry' }],
+      tolerations: [{ key: 'dedicated', operator: 'Exists', effect: 'NoSchedule' }],
+      nodeSelector: { pool: 'secrets' },
+      priorityClassName: 'high',
+      topologySpreadConstraints: [
+        { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule', labelSelector },
+      ],
+      affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference }] } },
+    };
+    const env = { HOME: folder, KUBECONFIG: control.kubeconfig, POD_NAMESPACE: 'default' };
+    execFileSync(join(control.programs, 'kubectl'), ['apply', '-f', join(root, 'deploy/operator/crds.yaml')], { env });
+    const apiVersion = 'vault.security.coreos.com/v1alpha1';
+    await eventually('the resource is accepted', () =>
+      must('POST', `/apis/${apiVersion}/namespaces/default/vaultservices?fieldValidation=Strict`, {
+        apiVersion,
+        kind: 'VaultService',
+        metadata: { name: 'coffer' },
+        spec: { pod: { ...metadata, ...container, ...spec } },
+      }),
+    );
+    const command = [join(root, 'apps/operator/bin/coffer-operator'), `-health-addr=${HOST}:${await freePort()}`];
+    const operator = new ServerProcess(command, join(folder, 'operator.log'), env);
+    t.after(() => operator.end());
+    const set = await eventually('a StatefulSet', () =>
+      must('GET', '/apis/apps/v1/namespaces/default/statefulsets/coffer'),
+    );
+    assert.partialDeepStrictEqual(set.spec.template, { metadata, spec: { ...spec, containers: [container] } });
+    assert.ok(set.spec.template.spec.affinity.podAntiAffinity);
   });
 });

@@ -14,6 +14,7 @@ import type {
 import type { Place, Stored } from '../cluster/cluster.ts';
 import { API_PORT, CLUSTER_PORT, CONTAINER, labelsOf, namesOf } from './names.ts';
 import type { Plan } from './plan.ts';
+import { withPodOptions } from './pod-options.ts';
 import { FOLDERS } from './server-config.ts';
 import type { ServerTls } from './tls.ts';
 import { VAULT_SERVICE } from './vault-service.ts';
@@ -91,6 +92,7 @@ const metadataOf = ({ metadata }: Stored<VaultService>, name: string) => ({
   ],
 });
 
+/** @throws PlanError */
 export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
   const { owner, plan, replicas, config, userText } = blueprint;
   const labels = labelsOf(owner.metadata);
@@ -109,7 +111,7 @@ export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
       updateStrategy: { type: 'OnDelete' },
       // A member that was removed has to come back with an empty disk.
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Delete' },
-      template: {
+      template: withPodOptions(plan.pod, {
         metadata: {
           labels,
           annotations: { 'coffer/config': configMark },
@@ -131,7 +133,7 @@ export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
           containers: [containerOf(blueprint)],
           volumes: volumesOf(blueprint).map(([volume]) => volume),
         },
-      },
+      }),
       ...(storage.kind === 'raft' && { volumeClaimTemplates: [claimOf(storage.size, storage.storageClassName)] }),
     },
   };

@@ -1,6 +1,6 @@
 import type { V1PodSecurityContext, V1ResourceRequirements } from '@kubernetes/client-node';
 import { compareVersions, isVersion } from '@coffer/kernel';
-import type { VaultServiceSpec } from './vault-service.ts';
+import type { PodOptions, VaultServiceSpec } from './vault-service.ts';
 
 /** A resource that cannot be followed. What runs stays as it is. */
 export class PlanError extends Error {
@@ -25,6 +25,7 @@ export interface Plan {
   readonly image: string;
   readonly resources: V1ResourceRequirements;
   readonly securityContext: V1PodSecurityContext;
+  readonly pod: PodOptions;
   readonly tls: { readonly serverSecret: string; readonly clientSecret: string | undefined } | undefined;
   readonly storage: PlannedStorage;
   readonly configMapName: string | undefined;
@@ -68,6 +69,7 @@ export function readPlan(spec: VaultServiceSpec, own: OwnImage, assignsIds = fal
       ...(assignsIds ? {} : { runAsUser: NOBODY, fsGroup: NOBODY }),
       ...pod.securityContext,
     },
+    pod,
     tls: serverSecret ? { serverSecret, clientSecret } : undefined,
     storage,
     configMapName,

@@ -1,4 +1,11 @@
-import type { KubernetesObject, V1PodSecurityContext, V1ResourceRequirements } from '@kubernetes/client-node';
+import type {
+  KubernetesObject,
+  V1Container,
+  V1ObjectMeta,
+  V1PodSecurityContext,
+  V1PodSpec,
+  V1ResourceRequirements,
+} from '@kubernetes/client-node';
 import type { OwnKind } from '../cluster/cluster.ts';
 import type { Condition } from '../cluster/conditions.ts';
 
@@ -14,11 +21,26 @@ export interface VaultService extends KubernetesObject {
   readonly status?: VaultServiceStatus;
 }
 
+/** The fields of `spec.pod` that go into the pod template as they are. */
+export type PodOptions = Pick<V1ObjectMeta, 'labels' | 'annotations'> &
+  Pick<V1Container, 'imagePullPolicy' | 'env' | 'envFrom'> &
+  Pick<
+    V1PodSpec,
+    | 'serviceAccountName'
+    | 'automountServiceAccountToken'
+    | 'imagePullSecrets'
+    | 'tolerations'
+    | 'nodeSelector'
+    | 'affinity'
+    | 'topologySpreadConstraints'
+    | 'priorityClassName'
+  >;
+
 export interface VaultServiceSpec {
   readonly nodes?: number;
   readonly version?: string;
   readonly baseImage?: string;
-  readonly pod?: {
+  readonly pod?: PodOptions & {
     /** Of the container; or one level deeper, by the container's name. */
     readonly resources?: V1ResourceRequirements & { readonly vault?: V1ResourceRequirements };
     readonly securityContext?: V1PodSecurityContext;

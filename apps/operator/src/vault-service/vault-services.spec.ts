@@ -281,3 +281,14 @@ describe('backups', () => {
     }
   });
 });
+
+it.each([
+  { labels: { app: 'other' } },
+  { annotations: { 'coffer/config': 'a' } },
+  { env: [{ name: 'VAULT_RAFT_NODE_ID', value: 'a' }] },
+])('rejects pod options that the operator sets: %j', async (options) => {
+  const world = await running({});
+  const before = world.objects.get('StatefulSet/app');
+  expect(await world.look({ pod: options })).toMatchObject({ Accepted: 'NameReserved' });
+  expect(world.objects.get('StatefulSet/app')).toBe(before);
+});
