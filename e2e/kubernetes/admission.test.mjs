@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -29,7 +30,7 @@ const IDLE_MS = isLong ? [5920, 5940, 5960, 5980, 6000, 65_000, 92_000] : [0];
 /** Each way. A review fails if it crosses the server's close, so the window is one round trip. */
 const LATENCY_MS = 20;
 const annotations = { 'vault.hashicorp.com/agent-inject': 'true', 'vault.hashicorp.com/role': 'app' };
-const POD = { metadata: { generateName: 'app-', annotations }, spec: { containers: [{ name: 'a', image: 'app:1' }] } };
+const pod = { metadata: { generateName: 'app-', annotations }, spec: { containers: [{ name: 'a', image: 'app:1' }] } };
 
 describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs micromamba' }, () => {
   const injectors = [];
@@ -56,7 +57,7 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
   }
 
   async function getsAgent(query = '') {
-    const { spec } = await must('POST', `${NAMESPACE}/pods${query}`, POD);
+    const { spec } = await must('POST', `${NAMESPACE}/pods${query}`, pod);
     return [...spec.containers, ...(spec.initContainers ?? [])].some(({ name }) => name === 'vault-agent');
   }
   const untilInjecting = () => eventually('a pod gets its agent', () => getsAgent('?dryRun=All'));
@@ -78,6 +79,9 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
   async function assertRepairs(t) {
     const path = `${WEBHOOKS}/${NAME}`;
     for (const isForced of [false, true]) {
+      // Pods match only the new configuration, so an agent shows that the API server has loaded it.
+      pod.metadata.labels = { revision: randomUUID() };
+      configuration.webhooks[0].objectSelector = { matchLabels: pod.metadata.labels };
       const { metadata } = await must(isForced ? 'DELETE' : 'GET', path);
       await (isForced ? must('POST', WEBHOOKS, configuration) : must('PUT', path, { ...configuration, metadata }));
       const startMs = performance.now();
@@ -142,6 +146,7 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
       endpoint = port;
       await injectors[0].end();
     };
+    closedByInjector = 0;
     const results = [];
     const admitWhile = async (condition) => {
       while (condition()) results.push(await getsAgent());

@@ -47,11 +47,12 @@ it('has another certificate of its own before the first ends, and tells its auth
   const clock = new Calendar();
   const { pair, keep } = await ownPair(config, 'injector', ['injector.test'], clock, silentLog);
   const renewed: ServerPair[] = [];
-  const stop = keep((next) => renewed.push(next));
+  const renewal = Promise.withResolvers();
+  const stop = keep((next) => renewal.resolve(renewed.push(next)));
   const look = async (): Promise<void> => {
     const answered = new Promise((resolve) => api.once('request', (_, response) => response.once('close', resolve)));
     await clock.advance(LOOK_MS);
-    await answered;
+    await Promise.race([answered, renewal.promise]);
   };
   await once(api, 'request');
   await clock.advance(LOOK_MS);
