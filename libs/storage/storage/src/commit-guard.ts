@@ -19,3 +19,16 @@ export interface CommitCheck {
 
 /** Inspects each attempt of a transaction that writes, on the active node. Throws to reject it. */
 export type CommitGuard = (tx: PendingCommit) => MaybePromise<CommitCheck | undefined>;
+
+/** Notifies the checks before `write`, since a store may apply the batch within that call. @throws as a check */
+export function checkedWrite(checks: readonly CommitCheck[], write: () => Promise<unknown>): Promise<unknown> {
+  for (const each of checks) each.check();
+  const { promise: written, resolve, reject } = Promise.withResolvers<unknown>();
+  for (const each of checks) each.committing(written);
+  try {
+    resolve(write());
+  } catch (error) {
+    reject(error);
+  }
+  return written;
+}

@@ -1,6 +1,6 @@
 export * from './autopilot.ts';
 export * from './backend.ts';
-export type * from './commit-guard.ts';
+export type { CommitCheck, CommitGuard, PendingCommit } from './commit-guard.ts';
 export * from './ha.ts';
 export * from './in-doubt.ts';
 export * from './inmem/inmem-backend.ts';

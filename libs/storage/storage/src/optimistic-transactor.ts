@@ -3,6 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import type { WriteOp } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
+import { checkedWrite } from './commit-guard.ts';
 import type { CommitCheck, CommitGuard } from './commit-guard.ts';
 import type { HaCoordinator } from './ha.ts';
 import { RunningTransaction } from './running-transaction.ts';
@@ -146,9 +147,8 @@ export class OptimisticTransactor implements Transactor {
   async #commit(tx: RunningTransaction, ops: readonly WriteOp[], checks: readonly CommitCheck[]): Promise<void> {
     const { epoch } = tx;
     if (epoch === undefined) throw new StorageError('not-active', 'only the active node can write');
-    for (const each of checks) each.check();
-    const written = this.#backend.write({ ops, epoch });
-    for (const each of checks) each.committing(written);
+    const write = (): Promise<unknown> => this.#backend.write({ ops, epoch });
+    const written = checks.length === 0 ? write() : checkedWrite(checks, write);
     for (const { key } of ops) this.#onTheirWay.set(key, written);
     try {
       await written;
