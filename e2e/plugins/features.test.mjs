@@ -131,6 +131,21 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.match(registered.warnings.join(), /no longer includes team\//);
   });
 
+  it('count toward the tenant quota, in child namespaces too', async () => {
+    for (const path of ['sys/namespaces/small', 'small/sys/namespaces/sub']) await must(server, 'POST', path, {});
+    await register(server, directory, 'secret', 'limited', 'secrets', { allowed_namespaces: '*' });
+    await must(server, 'POST', 'sys/quotas/tenant/small', { max_plugin_processes: 1 });
+    for (const name of ['a', 'b']) await must(server, 'POST', `small/sys/mounts/${name}`, { type: 'limited' });
+    const rejected = await ask('POST', 'small/sub/sys/mounts/c', { type: 'limited' });
+    assert.match(`${rejected.status} ${rejected.body?.errors}`, /^429 .*max_plugin_processes=1 and uses 1/s);
+    assert.equal((await ask('POST', 'sys/remount', { from: 'small/b', to: 'small/sub/b' })).status, 429);
+    assert.equal((await ask('POST', 'sys/quotas/tenant/small', { max_plugin_processes: 0 })).status, 400);
+    await must(server, 'POST', 'small/sys/plugins/reload/backend', { mounts: 'a' });
+    await must(server, 'GET', 'small/b/echo');
+    const { usage } = (await must(server, 'GET', 'small/sys/quotas/usage')).data;
+    assert.deepEqual([usage.plugin_processes, usage.mounts], [1, 2]);
+  });
+
   it('end logins that wait for MFA when their mount is written to', async () => {
     await must(server, 'POST', 'sys/auth/guarded', { type: 'people' });
     const write = (more) => must(server, 'POST', 'auth/guarded/users/ann', { password: 'a', ...more });

@@ -19,3 +19,10 @@ it('the metrics of mounts are those of all namespaces in use', async () => {
   expect(ofSecretMounts('num_entries')).toBe(mounts);
   expect(ofSecretMounts('size')).toBeGreaterThan(100 * mounts);
 });
+
+it('the metrics of a tenant quota have its limit and usage', async () => {
+  while (ofSecretMounts('num_entries') === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+  const metrics = node.introspection.metrics('prometheus');
+  expect(metrics).toMatch(/^vault_quota_tenant_limit\{.*namespace="red\/".*resource="mounts".* 20000$/m);
+  expect(metrics).toMatch(/^vault_quota_tenant_usage\{.*namespace="red\/".*resource="plugin_processes".* 0$/m);
+});

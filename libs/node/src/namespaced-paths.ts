@@ -34,6 +34,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'plugins',
   'policies',
   'policy',
+  'quotas/usage',
   'remount',
   'renew',
   'revoke',

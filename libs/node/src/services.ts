@@ -110,6 +110,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     sites: deps.sites,
     isActive: () => ha.state().role === 'active',
   });
+  transactor.guard((tx) => services.tenantQuotas.guard.inspect(tx));
   return {
     ...services,
     stages,

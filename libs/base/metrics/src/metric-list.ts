@@ -148,6 +148,16 @@ export const GAUGES = {
     labels: ['expiring'],
     ofCluster: true,
   },
+  'quota.tenant.limit': {
+    help: 'Limit of a tenant quota; on the active node.',
+    labels: ['namespace', 'resource'],
+    ofCluster: true,
+  },
+  'quota.tenant.usage': {
+    help: 'Usage of a tenant quota, once it is counted; on the active node.',
+    labels: ['namespace', 'resource'],
+    ofCluster: true,
+  },
   'token.count': { help: 'Service tokens; on the active node.', labels: ['namespace'], ofCluster: true },
   'token.count.by_auth': {
     help: 'Service tokens by auth method; on the active node.',
@@ -247,6 +257,7 @@ export const COUNTERS = {
   'identity.entity.creation': { help: 'Entities created.' },
   'quota.lease_count.violation': { help: 'Leases rejected by a lease count quota.', labels: ['name'] },
   'quota.rate_limit.violation': { help: 'Requests rejected by a rate limit quota.', labels: ['name'] },
+  'quota.tenant.violation': { help: 'Requests rejected by a tenant quota.', labels: ['namespace', 'resource'] },
   'raft.apply': { help: 'Raft log entries written by this node as the leader.' },
   'raft.state.leader': { help: 'Times that this node became the leader.' },
   'raft.state.candidate': { help: 'Times that this node became a candidate.' },

@@ -9,6 +9,7 @@ import type {
   SystemView,
 } from '@coffer/sdk';
 import type { MountEntry } from './mount-table.ts';
+import type { PluginProcessCount } from './tenant-quotas.ts';
 
 /** Where the programs of external plugins are, and what they must be like. */
 export interface PluginSettings {
@@ -73,6 +74,7 @@ export interface MountType<E = unknown> extends EngineType<E> {
 
 /** The catalog of external plugins, and their processes. */
 export interface ExternalPlugins {
+  processCount(namespace: NamespaceRef): PluginProcessCount;
   /**
    * Chooses the plugin for a mount that is enabled or tuned.
    *

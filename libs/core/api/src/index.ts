@@ -66,4 +66,6 @@ export * from './receipts.ts';
 export * from './refuse-unlisted.ts';
 export * from './parse-condition.ts';
 export type * from './replication.ts';
+export * from './storage-layout.ts';
+export * from './tenant-quotas.ts';
 export * from './writer.ts';

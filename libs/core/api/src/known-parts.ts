@@ -8,6 +8,7 @@ import type { NamespaceTree } from './namespaces.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
+import type { TenantQuotas } from './tenant-quotas.ts';
 import type { TokenBelongings, TokenLineage, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
@@ -26,6 +27,7 @@ export interface KnownParts {
   readonly quotas: Quotas;
   readonly mounts: Mounts;
   readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases;
+  readonly tenantQuotas: TenantQuotas;
   readonly tokens: TokenStore & TokenTaker & TokenLineage;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -194,6 +194,8 @@ export interface Mounts {
   stored(namespace: Pick<NamespaceRef, 'id'>): AsyncIterable<{ readonly entry: MountEntry; readonly bytes: number }>;
   /** Ids of the namespaces whose mounts do not rest on this node. */
   awake(): readonly string[];
+  /** The instance of a mount on this node, if its namespace is loaded. */
+  live(uuid: string): LiveMount | undefined;
   traitsOf(entry: MountEntry): MountTraits;
   /**
    * Whether a mount is where a request found it, and serves. What the transaction writes stays true: a mount that is

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import type { QuotaNamespace, TenantQuota } from './tenant-quotas.ts';
 
 /** Where a request goes: a namespace, and the path within. */
 export interface Located {
@@ -50,6 +51,20 @@ export interface NamespaceTree extends Namespaces {
   byId(id: string): MaybePromise<NamespaceRef | undefined>;
   /** Whether a namespace lies right below another one, as a transaction sees it. */
   hasChild(tx: Transaction, parent: NamespaceRef, name: string): MaybePromise<boolean>;
+  /**
+   * The committed records of a namespace and its ancestors, from the top-level one down; empty for the root.
+   *
+   * @param reader resolves the ID: the transaction that creates a namespace gets its ancestors
+   */
+  lineage(reader: Pick<Transaction, 'getParsed'>, id: string): Promise<readonly QuotaNamespace[]>;
+  /** All descendants, each before its own. */
+  below(parent: NamespaceRef): AsyncIterable<QuotaNamespace>;
+  /** @throws RequestError `no-route` if the namespace is deleted; what `change` throws */
+  changeQuota(
+    tx: Transaction,
+    namespace: NamespaceRef,
+    change: (before: TenantQuota | undefined) => TenantQuota | undefined,
+  ): Promise<void>;
   /** Names of those right below. */
   childNames(parent: NamespaceRef): MaybePromise<readonly string[]>;
   /** As a transaction sees it: what it writes there is not written where the namespace goes meanwhile. */

@@ -1,11 +1,9 @@
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { isRecordOf, parseFrozen, placeOf } from '@coffer/core-api';
+import { MOUNT_RECORDS, isRecordOf, parseFrozen, placeOf } from '@coffer/core-api';
 import type { MountEntry, MountTuning } from '@coffer/core-api';
 
-/** Where the entries of mounts are stored: one key a mount, so that no table must fit into one value. */
-const MOUNT_RECORDS = 'core/mounts/';
 /** Where moves are remembered. */
 export const MOVE_RECORDS = 'core/moves/';
 

@@ -19,8 +19,8 @@ import { claimWellKnown } from './well-known.ts';
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'passwords', 'policies'],
-  uses: ['events', 'leases', 'namespaces', 'quotas'],
-  create: ({ router, identity, passwords, events, leases, namespaces, quotas, ...context }) =>
+  uses: ['events', 'leases', 'namespaces', 'quotas', 'tenantQuotas'],
+  create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
       router,
@@ -33,6 +33,7 @@ export const mounts = definePart({
       },
       requireTokenKey: (namespace, name) => identity.requireTokenKey(namespace, name),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
+      checkMoveQuota: (entry, to) => tenantQuotas().checkMove(entry, to),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),

@@ -15,7 +15,11 @@ async function lostNamespace(record: LostRecord): Promise<LostObject> {
       remedy: 'Lock it, or delete it again with all that it holds.',
     };
   if (former.lock === undefined || current.lock !== undefined)
-    return { ...object, impact: 'review', remedy: 'An unlock or a change of its metadata is lost. Make it again.' };
+    return {
+      ...object,
+      impact: 'review',
+      remedy: 'An unlock or a change of its metadata or quota is lost. Make it again.',
+    };
   return {
     ...object,
     change: 'locked',

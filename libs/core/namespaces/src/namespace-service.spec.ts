@@ -32,6 +32,7 @@ function world() {
       log: silentLog,
       random: systemRandom,
       mounts,
+      initialQuota: () => Promise.resolve(undefined),
       gone: (_, { path }) => void gone.push(path),
       builtIn: [{ path: 'sys/' }, { path: 'cubbyhole/' }],
       router: { mount: (_: NamespaceRef, path: string) => (path.startsWith('kv/') ? ({} as never) : undefined) },

@@ -1,8 +1,16 @@
 import { createHash } from 'node:crypto';
 import { equalInConstantTime, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
-import { EMPTY, NAMESPACE_ID_LENGTH, isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-api';
-import type { BuiltInMount, Located, Mounts, NamespaceTree, Router } from '@coffer/core-api';
+import {
+  EMPTY,
+  NAMESPACE_ID_LENGTH,
+  isNowhere,
+  isWithin,
+  namespacePathOf,
+  nowhere,
+  readDataFormat,
+} from '@coffer/core-api';
+import type { BuiltInMount, Located, Mounts, NamespaceTree, Router, TenantQuotas } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Page } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -26,6 +34,7 @@ import type { StoredNamespace } from './records.ts';
 
 export interface NamespaceServiceDeps extends NamespaceEnderDeps {
   readonly random: Random;
+  readonly initialQuota: TenantQuotas['initialQuota'];
   readonly router: Pick<Router, 'mount'>;
   readonly builtIn: readonly Pick<BuiltInMount, 'path'>[];
   readonly mounts: Pick<Mounts, 'clear' | 'found' | 'leaving'>;
@@ -115,6 +124,25 @@ export class NamespaceService implements NamespaceTree {
     return path === undefined ? undefined : { id, path };
   }
 
+  async lineage(reader: Pick<Reader, 'getParsed'>, id: string): Promise<readonly StoredNamespace[]> {
+    const path = id === ROOT_NAMESPACE.id ? undefined : await reader.getParsed(pathKey(id), parsePath);
+    const lineage: StoredNamespace[] = [];
+    for (const name of path?.split('/').slice(0, -1) ?? []) {
+      const child = await this.get(lineage.at(-1) ?? ROOT_NAMESPACE, name);
+      if (!child) break;
+      lineage.push(child);
+    }
+    return lineage;
+  }
+
+  async changeQuota(...[tx, namespace, change]: Parameters<NamespaceTree['changeQuota']>): Promise<void> {
+    const { parentPath, name } = splitPath(namespace.path);
+    const parent = await this.#at(parentPath);
+    const record = parent && (await this.#child(tx, parent, name));
+    if (!parent || record?.id !== namespace.id || record.ending) throw notFound();
+    tx.put(recordKey(parent, name), encode({ ...record, quota: change(record.quota) }));
+  }
+
   async hasChild(tx: Transaction, parent: NamespaceRef, name: string): Promise<boolean> {
     const child = await this.#child(tx, parent, name);
     return child !== undefined;
@@ -188,16 +216,18 @@ export class NamespaceService implements NamespaceTree {
   /**
    * Makes a namespace, or gives one other metadata.
    *
+   * @param creatorPath the namespace of the caller's token
    * @throws RequestError `bad-request`
    */
   async put(
     parent: NamespaceRef,
     name: string,
     customMetadata: StoredNamespace['customMetadata'],
+    creatorPath = '',
   ): Promise<StoredNamespace> {
     return (
       (await this.change(parent, name, (before) => ({ ...before, customMetadata }))) ??
-      (await this.#create(parent, name, customMetadata))
+      (await this.#create(parent, name, customMetadata, creatorPath))
     );
   }
 
@@ -205,6 +235,7 @@ export class NamespaceService implements NamespaceTree {
     parent: NamespaceRef,
     name: string,
     customMetadata: StoredNamespace['customMetadata'],
+    creatorPath: string,
   ): Promise<StoredNamespace> {
     refuseName(name, this.#reserved);
     refusePath(`${parent.path}${name}/`);
@@ -217,7 +248,9 @@ export class NamespaceService implements NamespaceTree {
       if (await this.#child(tx, parent, name))
         throw badRequest(`namespace "${made.path}" was created by a concurrent request`);
       if (!(await this.#isFree(tx, id))) throw badRequest('the generated namespace ID is already in use; try again');
-      tx.put(recordKey(parent, name), encode(made));
+      const quota = await this.#deps.initialQuota(tx, parent);
+      const creator = creatorPath !== '' && (await readDataFormat(tx)) >= 5 && { creatorPath };
+      tx.put(recordKey(parent, name), encode({ ...made, ...creator, quota }));
       tx.put(pathKey(id), encodePath(made.path));
     });
     return made;

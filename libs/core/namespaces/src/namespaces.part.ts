@@ -7,14 +7,16 @@ import { namespacePaths } from './namespaces.path.ts';
 export const namespaces = definePart({
   name: 'namespaces',
   needs: ['mounts', 'router'],
-  uses: ['events', 'mfa', 'quotas'],
-  create: ({ barrier, log, events, mfa, quotas, ...context }) =>
+  uses: ['events', 'mfa', 'quotas', 'tenantQuotas'],
+  create: ({ barrier, log, events, mfa, quotas, tenantQuotas, ...context }) =>
     new NamespaceService({
       ...context,
+      initialQuota: (tx, parent) => tenantQuotas().initialQuota(tx, parent),
       gone: async (tx, namespace) => {
         const { path } = namespace;
         await mfa().forgetNamespace(tx, namespace);
         await quotas().forgetNamespace(tx, path);
+        tenantQuotas().forgetNamespace(namespace);
         await events().forgetNamespace(tx, path);
       },
       backend: barrier,

@@ -41,9 +41,11 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   update: {
     summary: 'Create a namespace, or replace its metadata',
     effect: 'ordinary',
-    handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
+    handler: async (namespaces: NamespaceService, fields, context): Promise<Response> => {
+      const { request, token } = coreContext(context);
       const metadata = strings(fields.custom_metadata ?? {});
-      return { data: describeNamespace(await namespaces.put(request.namespace, nameIn(fields.path), metadata)) };
+      const stored = await namespaces.put(request.namespace, nameIn(fields.path), metadata, token?.namespace.path);
+      return { data: describeNamespace(stored) };
     },
   },
   patch: {

@@ -1,9 +1,10 @@
-import { DueIndex, encodeJson, parseFrozen, placeOf } from '@coffer/core-api';
+import { DueIndex, NAMESPACE_RECORDS, encodeJson, parseFrozen, placeOf } from '@coffer/core-api';
+import type { QuotaNamespace } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 
 /** A namespace, as it is stored among those of its parent. */
-export interface StoredNamespace extends NamespaceRef {
+export interface StoredNamespace extends QuotaNamespace {
   readonly uuid: string;
   readonly customMetadata: Readonly<Record<string, string>>;
   /** SHA-256, in hex, of the key that unlocks it; undefined: it is open. */
@@ -17,14 +18,13 @@ export interface StoredNamespace extends NamespaceRef {
   };
 }
 
-const CHILDREN = 'core/namespaces/';
 const PATH = 'core/namespace-path';
 
 /** Those that are being removed, of all namespaces: a node that begins to lead goes on with them. */
 export const endings = new DueIndex('core/namespace-endings/');
 
 /** Below this lie the namespaces right below one, by their names. */
-export const childrenOf = ({ id }: Pick<NamespaceRef, 'id'>): string => placeOf(id) + CHILDREN;
+export const childrenOf = ({ id }: Pick<NamespaceRef, 'id'>): string => placeOf(id) + NAMESPACE_RECORDS;
 
 /** Names are one segment, whatever they hold. */
 export const recordKey = (parent: Pick<NamespaceRef, 'id'>, name: string): string =>

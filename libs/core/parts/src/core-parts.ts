@@ -10,7 +10,7 @@ import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
 import { externalPlugins } from '@coffer/core-plugins';
 import { authorizer, capabilities, evaluations, explanations, policies, policyTrials } from '@coffer/core-policies';
-import { quotas } from '@coffer/core-quotas';
+import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
 import { secrets } from '@coffer/core-secrets';
@@ -47,6 +47,7 @@ export const CORE_PARTS = [
   receipts,
   router,
   secrets,
+  tenantQuotas,
   tokens,
   wrapping,
 ] as const;

@@ -1,4 +1,4 @@
-import type { ExternalPlugins, MountEntry, MountType, PartContext } from '@coffer/core-api';
+import type { ExternalPlugins, MountEntry, MountType, PartContext, PluginProcessCount } from '@coffer/core-api';
 import type { DatabasePlugins, NamespaceRef, SystemView } from '@coffer/sdk';
 import { Catalog, DATABASE_KIND } from './catalog.ts';
 import type { ChosenPlugin } from './catalog.ts';
@@ -35,6 +35,10 @@ export class PluginService implements ExternalPlugins {
 
   async checkMove({ external, table, type, pluginVersion, namespace }: MountEntry, to: NamespaceRef): Promise<void> {
     if (external && namespace.id !== to.id) await this.catalog.resolve(table, type, pluginVersion, to);
+  }
+
+  processCount(namespace: NamespaceRef): PluginProcessCount {
+    return this.#host?.processes.count(namespace) ?? { current: 0, retired: 0 };
   }
 
   async mountType(kind: 'secret' | 'auth'): Promise<MountType> {

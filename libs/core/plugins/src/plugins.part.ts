@@ -9,7 +9,7 @@ import { PluginService } from './plugin-service.ts';
 export const externalPlugins = definePart({
   name: 'externalPlugins',
   needs: ['router'],
-  uses: ['identity', 'mounts', 'wrapping'],
+  uses: ['identity', 'mounts', 'tenantQuotas', 'wrapping'],
   create: ({ settings, log, ...deps }) =>
     new PluginService({
       ...deps,

@@ -65,7 +65,9 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     help: {
       synopsis: 'Reads, writes or deletes a lease count quota.',
-      description: 'Token leases count toward the quota. Root tokens can always be created.',
+      description:
+        'Token leases count toward the quota. Root tokens can always be created. ' +
+        'If inheritable is omitted, the quota of a namespace also covers the namespaces that its own tokens create.',
     },
     read: {
       summary: 'Read a quota and its current lease count',
@@ -82,7 +84,11 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
         if (maxLeases <= 0) throw badRequest("'max_leases' is invalid: it must be 1 or more");
         const place = await quotas.places.find(context.request.namespace, fields);
         const inheritable = inheritance(place, fields.inheritable);
-        await quotas.leaseQuotas.write(coreContext(context).transaction, { ...place, inheritable, maxLeases });
+        const { transaction } = coreContext(context);
+        const before = await quotas.leaseLimits.get(transaction, place.name);
+        const excludes = fields.inheritable === undefined ? before?.excludesChildren : !fields.inheritable;
+        const limit = { ...place, inheritable, maxLeases, ...(excludes && { excludesChildren: true as const }) };
+        await quotas.leaseQuotas.write(transaction, limit);
         return onceCounted(quotas);
       },
     },

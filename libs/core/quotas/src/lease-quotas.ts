@@ -1,6 +1,15 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import type { LeaseEntry, LeaseManager, LeasePlace, Meter, Mounts, NewLease, Router } from '@coffer/core-api';
+import type {
+  LeaseEntry,
+  LeaseManager,
+  LeasePlace,
+  Meter,
+  Mounts,
+  NamespaceTree,
+  NewLease,
+  Router,
+} from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { LeaseCounts } from './lease-counts.ts';
@@ -29,6 +38,7 @@ export interface LeaseQuotasDeps {
   readonly router: Router;
   readonly leases: () => Pick<LeaseManager, 'each'>;
   readonly mounts: () => Pick<Mounts, 'awaken'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'lineage'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -95,7 +105,11 @@ export class LeaseQuotas {
     // Where they are read just now, the lease itself will be refused.
     if (table instanceof Promise) return;
     const limit = table.find(this.#asked(place))?.limit;
-    if (limit && this.#deps.clock.monotonicMs() < (this.#full.get(limit.countId) ?? 0)) this.#refuse(place, limit);
+    if (!limit || this.#deps.clock.monotonicMs() >= (this.#full.get(limit.countId) ?? 0)) return;
+    // The quota of the namespace's creator may apply instead, which only the transaction looks up.
+    const isNearer = ({ namespacePath: path, mountAccessor }: LeaseLimit): boolean =>
+      mountAccessor === '' && path.length > limit.namespacePath.length && place.namespace.path.startsWith(path);
+    if (!table.all().some((other) => isNearer(other.limit))) this.#refuse(place, limit);
   }
 
   async remove(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<void> {
@@ -112,7 +126,17 @@ export class LeaseQuotas {
     const revision = await tx.getParsed(REVISION, parseRevision);
     if (revision === undefined) return undefined;
     const table = await this.#deps.table();
-    return table.find(this.#asked(place))?.limit;
+    const found = table.find(this.#asked(place))?.limit;
+    if (found?.namespacePath === place.namespace.path) return found;
+    // A tenant cannot leave its quota by creating a namespace: that counts toward the quota of its creator.
+    const lineage = await this.#deps.namespaces().lineage(tx, place.namespace.id);
+    const creatorOf = (path: string): string => lineage.find((each) => each.path === path)?.creatorPath ?? '';
+    const inherited = found?.namespacePath ?? '';
+    for (let path = creatorOf(place.namespace.path); path.length > inherited.length; path = creatorOf(path)) {
+      const own = table.find({ namespacePath: path })?.limit;
+      if (own?.namespacePath === path && !own.excludesChildren) return own;
+    }
+    return found;
   }
 
   #asked({ namespace, mountAccessor, path, role }: LeasePlace): AskedPlace {
@@ -211,5 +235,9 @@ export class LeaseQuotas {
 }
 
 function isAtSamePlace(one: Omit<LeaseLimit, 'countId'>, other: Omit<LeaseLimit, 'countId'>): boolean {
-  return isForSame(one, other) && one.inheritable === other.inheritable;
+  return (
+    isForSame(one, other) &&
+    one.inheritable === other.inheritable &&
+    (one.mountAccessor !== '' || one.excludesChildren === other.excludesChildren)
+  );
 }

@@ -6,7 +6,7 @@ import type {
   LeasePlace,
   Meter,
   Mounts,
-  Namespaces,
+  NamespaceTree,
   NewLease,
   PartVerdict,
   Quotas,
@@ -44,7 +44,7 @@ export interface QuotaServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly router: Router;
-  readonly namespaces: () => Namespaces;
+  readonly namespaces: () => Pick<NamespaceTree, 'resolve' | 'lineage'>;
   readonly mounts: () => Pick<Mounts, 'awaken'>;
   readonly leases: () => Pick<LeaseManager, 'each'>;
   readonly tokens: () => Pick<TokenStore, 'lookup'>;

@@ -48,6 +48,7 @@ export async function world() {
     byAccessor: (accessor: string) => [...mounts.values()].find(({ entry }) => entry.accessor === accessor),
   } as unknown as Router;
   const namespaces = {
+    lineage: () => Promise.resolve([]),
     resolve: (_: string, path: string) => {
       const found = [PART_OF_TEAM, TEAM].find((each) => `${path}/`.startsWith(each.path));
       const namespace = found ?? ROOT_NAMESPACE;

@@ -9,6 +9,7 @@ import type {
   NewToken,
   Router,
   SecondFactor,
+  TenantQuotas,
   TokenStore,
 } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
@@ -21,6 +22,7 @@ interface LoginDeps {
   readonly clock: Clock;
   readonly router: () => Router;
   readonly identity: () => Pick<Identity, 'entityForLogin' | 'followLogin' | 'policiesOf'>;
+  readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly secondFactor: () => SecondFactor;
 }
 
@@ -75,8 +77,9 @@ export async function logIn(
   });
   if (decided.ttlSeconds === undefined)
     throw badRequest('the token would expire immediately: check its TTL and max TTL');
-  const ttlSeconds = Math.min(decided.ttlSeconds, login.ttlSecondsMax ?? Number.POSITIVE_INFINITY);
-  const warnings = [...decided.warnings];
+  const grace = await deps.tenantQuotas().admitLogin(tx, mount.namespace, entityId || mount.accessor, !batch);
+  const ttlSeconds = Math.min(decided.ttlSeconds, login.ttlSecondsMax ?? Infinity, grace?.ttlSecondsMax ?? Infinity);
+  const warnings = [...decided.warnings, ...(grace ? [grace.warning] : [])];
   const demand = await deps.secondFactor().judge(tx, { login, mount, from, entityId }, (text) => warnings.push(text));
   if (demand) return { demand, warnings: [MUST_VALIDATE] };
   const token: NewToken = {
@@ -89,7 +92,7 @@ export async function logIn(
     ttlSeconds,
     explicitMaxTtlSeconds: batch ? 0 : parameters.explicitMaxTtlSeconds,
     periodSeconds: batch ? 0 : parameters.periodSeconds,
-    renewable: login.renewable && !batch,
+    renewable: login.renewable && !batch && !grace,
     numUses: parameters.numUses,
     boundCidrs,
     role: '',

@@ -1,4 +1,13 @@
-import { EMPTY, RowForm, encodeJson, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-api';
+import {
+  EMPTY,
+  RowForm,
+  TOKEN_KEYS,
+  encodeJson,
+  parseFrozen,
+  placeOf,
+  placeOfId,
+  readDataFormat,
+} from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 
@@ -7,7 +16,6 @@ import type { Transaction } from '@coffer/storage';
  * They tell the namespace (`namespaceIdOf`), and with it the place.
  */
 
-const TOKEN_KEYS = 'sys/token/id/';
 const ACCESSOR_KEYS = 'sys/token/accessor/';
 const PARENT_KEYS = 'sys/token/parent/';
 const ELSEWHERE_KEYS = 'sys/token/elsewhere/';

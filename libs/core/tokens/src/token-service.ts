@@ -12,6 +12,7 @@ import type {
   Meter,
   NewToken,
   Quotas,
+  TenantQuotas,
   RootOrigin,
   Router,
   SecondFactor,
@@ -64,6 +65,7 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly derive: (purpose: string, length: number) => Secret<Uint8Array>;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases;
+  readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'policiesOf'>;
   readonly secondFactor: () => SecondFactor;

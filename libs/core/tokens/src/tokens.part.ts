@@ -7,7 +7,7 @@ import { TokenService } from './token-service.ts';
 export const tokens = definePart({
   name: 'tokens',
   needs: ['mounts', 'leases'],
-  uses: ['activity', 'identity', 'mfa', 'policies', 'quotas', 'router', 'wrapping'],
+  uses: ['activity', 'identity', 'mfa', 'policies', 'quotas', 'router', 'tenantQuotas', 'wrapping'],
   create: ({
     barrier,
     transactor,
@@ -26,6 +26,7 @@ export const tokens = definePart({
     identity,
     mfa,
     quotas,
+    tenantQuotas,
     router,
     wrapping,
   }) =>
@@ -39,6 +40,7 @@ export const tokens = definePart({
       isDrill: () => effects?.pause() === 'drill',
       leases: () => leases,
       quotas,
+      tenantQuotas,
       identity,
       secondFactor: mfa,
       router,

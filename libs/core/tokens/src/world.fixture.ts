@@ -151,6 +151,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     isDrill: () => site.isDrill,
     leases: () => leases,
     quotas: () => quotas,
+    tenantQuotas: () => ({ admitLogin: () => Promise.resolve(undefined) }),
     awaken: () => undefined,
     identity: () => identity,
     secondFactor: () => secondFactor,

@@ -102,6 +102,8 @@ export function refuseEmptyToken({ data }: Request): void {
 /** Keeps answers under the salted ids of their wrapping tokens; they go with the token. */
 export class WrappingService implements Wrapping, WrappingImport, TokenBelongings {
   readonly #deps: WrappingServiceDeps;
+  /** A response that is wrapped again stays in its namespace, and so under its tenant quota. */
+  readonly #takenFrom = new WeakMap<Transaction, NamespaceRef>();
 
   constructor(deps: WrappingServiceDeps) {
     this.#deps = deps;
@@ -257,7 +259,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     refuseRaw(wrapped.response);
     if (!Number.isSafeInteger(ttlSeconds) || ttlSeconds <= 0) throw badRequest('the wrapping TTL must be positive');
     const { token, entry } = await this.#deps.tokens.create(tx, {
-      namespace: request.namespace,
+      namespace: this.#takenFrom.get(tx) ?? request.namespace,
       policies: [wrapped.held ? HOLDING_POLICY : WRAPPING_POLICY],
       path: withoutEndSlashes(request.path),
       metadata: null,
@@ -292,6 +294,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   #take(tx: Transaction, { entry }: FoundWrapping): void {
     tx.delete(wrappedKey(entry.saltedId));
     this.#deps.tokens.consume(tx, entry);
+    this.#takenFrom.set(tx, entry.namespace);
   }
 
   /** One text for all that cannot be unwrapped: nobody learns whether a token is, was or never will be. */

@@ -50,6 +50,7 @@ describe('values that the seal wraps', () => {
     await put(node.barrier, 'logical/other/a', 'y');
     expect([isWrapped(), isWrapped('logical/other/a')]).toEqual([true, false]);
     const again = await unsealItself(started());
+    expect([KEY, 'logical/other/a', 'absent'].map((key) => again.barrier.sizeOf(key))).toEqual([1, 1, undefined]);
     expect([await read(again.barrier, KEY), await read(again.barrier, 'logical/other/a')]).toEqual(['x', 'y']);
   });
 

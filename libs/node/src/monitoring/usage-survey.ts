@@ -6,6 +6,7 @@ import type { Reading } from '@coffer/metrics';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
+import { tenantReadings } from './tenant-readings.ts';
 
 /** The survey takes at most this share of the time, one part in so many. */
 const REST_SHARE = 100;
@@ -31,6 +32,7 @@ export const USAGE: SurveyKind = {
       ...(await countMounts(services, namespaces)),
       ...(await countTokens(services, namespaces)),
       ...(await others(services, namespaces)),
+      ...(await tenantReadings(services, namespaces, SERIES_MAX)),
     ];
   },
 };

@@ -20,6 +20,7 @@ export const ERRORS = {
   'unsupported-media-type': { status: 415, text: 'unsupported content type' },
   'quota-exceeded': { status: 429, text: 'request path: rate limit quota exceeded' },
   'lease-quota-exceeded': { status: 429, text: 'request path: lease count quota exceeded' },
+  'tenant-quota-exceeded': { status: 429, text: 'tenant quota exceeded' },
   internal: { status: 500, text: 'internal error' },
   /** A mistake of the client that Vault answers like a failure; made by `failedWith`. */
   mistake: { status: 500, text: 'invalid request' },

@@ -1,4 +1,5 @@
-/** What mounts have to do in time lies beside their own keys, of which a mount may have any. */
-export const DUTIES = 'core/duties/';
+import { DUTIES } from '@coffer/core-api';
+
+export { DUTIES };
 
 export const dutiesPrefixOf = (uuid: string): string => `${DUTIES}${uuid}/`;

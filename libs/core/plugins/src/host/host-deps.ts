@@ -1,4 +1,4 @@
-import type { Identity, Mounts, PartContext, PluginSettings, Router, Wrapping } from '@coffer/core-api';
+import type { Identity, Mounts, PartContext, PluginSettings, Router, TenantQuotas, Wrapping } from '@coffer/core-api';
 import type { Catalog } from '../catalog.ts';
 
 /** What starting a process needs. */
@@ -11,5 +11,6 @@ export interface HostDeps extends ProcessDeps, Pick<PartContext, 'isActive' | 'e
   readonly router: Router;
   readonly identity: () => Identity;
   readonly mounts: () => Mounts;
+  readonly tenantQuotas: () => TenantQuotas;
   readonly wrapping: () => Wrapping;
 }

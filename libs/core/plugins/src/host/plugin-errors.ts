@@ -43,6 +43,8 @@ const CODES: ReadonlyMap<number, ErrorCode> = new Map([
 
 function statusOf({ type, message, status }: PluginError): number | undefined {
   if (type === ERROR_TYPES.coded) return status >= 400 && status <= 599 ? status : undefined;
+  // The error of a storage call, which the plugin may have wrapped.
+  if (message.includes('tenant quota exceeded')) return 429;
   return STATUS_BY_TYPE.get(type) ?? STATUS_BY_MESSAGE.get(message);
 }
 

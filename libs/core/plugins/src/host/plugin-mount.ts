@@ -231,6 +231,7 @@ export class PluginMount {
 
   #failureOf(error: unknown): Error {
     if (error instanceof StorageError) return error;
+    if (error instanceof RequestError && error.code === 'tenant-quota-exceeded') return error;
     const reason = error instanceof Error ? error.message : 'unknown error';
     return new StartFailure(`plugin "${this.context.type}" could not be started: ${reason}`, { cause: error });
   }

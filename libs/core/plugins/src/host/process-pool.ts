@@ -1,4 +1,5 @@
-import { workForCore } from '@coffer/core-api';
+import { isWithin, workForCore } from '@coffer/core-api';
+import type { PluginProcessCount } from '@coffer/core-api';
 import { MULTIPLEX_KEY } from '@coffer/plugin-protocol';
 import type { Method, Received, Sent } from '@coffer/plugin-protocol';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -37,24 +38,26 @@ export const notActive = (): StorageError => new StorageError('not-active', 'plu
 
 /** The processes of this node: one for each plugin, version and namespace, where the plugin is multiplexed. */
 export class ProcessPool {
-  readonly #deps: ProcessDeps & Pick<HostDeps, 'isActive'>;
+  readonly #deps: ProcessDeps & Pick<HostDeps, 'isActive' | 'tenantQuotas'>;
   readonly #pooled = new Set<Pooled>();
   /** Keys of plugins that have turned out not to be multiplexed. */
   readonly #unshared = new Set<string>();
   #stopping = new AbortController();
 
-  constructor(deps: ProcessDeps & Pick<HostDeps, 'isActive'>) {
+  constructor(deps: ProcessDeps & Pick<HostDeps, 'isActive' | 'tenantQuotas'>) {
     this.#deps = deps;
   }
 
-  /** @throws StorageError `not-active`; Error that says why the process did not start */
+  /** @throws StorageError `not-active`; RequestError `tenant-quota-exceeded`; Error if the process did not start */
   async acquire(plugin: ChosenPlugin, namespace: NamespaceRef): Promise<Session> {
+    const checkQuota = await this.#deps.tenantQuotas().processCheck(namespace);
     if (!this.#deps.isActive()) throw notActive();
     const { kind, name, version, command, args, env, sha256 } = plugin;
     const key = JSON.stringify([namespace.id, kind, name, version, command, args, env, sha256]);
     const shared = this.#unshared.has(key)
       ? undefined
       : this.#pooled.values().find((each) => each.key === key && !each.isRetired);
+    if (!shared) checkQuota();
     const pooled = shared ?? this.#start(key, plugin, namespace);
     pooled.sessions++;
     const process = await pooled.starting;
@@ -64,6 +67,13 @@ export class ProcessPool {
     if (!process.isRunning) session.retire();
     await session.release();
     return this.acquire(plugin, namespace);
+  }
+
+  /** Of a namespace and its descendants. */
+  count(namespace: NamespaceRef): PluginProcessCount {
+    const all = [...this.#pooled].filter((pooled) => isWithin(pooled.namespace, namespace));
+    const retired = all.filter(({ isRetired }) => isRetired).length;
+    return { current: all.length - retired, retired };
   }
 
   #start(key: string, plugin: ChosenPlugin, namespace: NamespaceRef): Pooled {

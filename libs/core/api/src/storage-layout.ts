@@ -1,0 +1,10 @@
+/* Key prefixes that tenant quotas count by. All but the last are relative to a namespace (`placeOf`). */
+
+/** Where the entries of mounts are stored: one key a mount, so that no table must fit into one value. */
+export const MOUNT_RECORDS = 'core/mounts/';
+/** The children of a namespace, by name. */
+export const NAMESPACE_RECORDS = 'core/namespaces/';
+/** Service tokens, by salted ID. */
+export const TOKEN_KEYS = 'sys/token/id/';
+/** What mounts have to do in time lies beside their own keys, of which a mount may have any. */
+export const DUTIES = 'core/duties/';

@@ -1,0 +1,14 @@
+import { definePart } from '@coffer/core-api';
+import { TenantQuotaService } from './tenant-quota-service.ts';
+import { tenantQuotaPaths } from './tenant-quotas.path.ts';
+
+/** Limits the storage, mounts, namespaces, tokens and plugin processes of a namespace and its descendants. */
+export const tenantQuotas = definePart({
+  name: 'tenantQuotas',
+  needs: [],
+  uses: ['externalPlugins', 'mounts', 'namespaces'],
+  create: ({ log, ...deps }) => new TenantQuotaService({ ...deps, log: log.named('core').named('quotas') }),
+  deactivate: (service) => service.deactivate(),
+  stop: (service) => service.stop(),
+  paths: tenantQuotaPaths,
+});

@@ -1,0 +1,166 @@
+import { TENANT_RESOURCES, coreContext, detailedList, detailedListFields, isNowhere } from '@coffer/core-api';
+import type { QuotaNamespace, TenantQuota } from '@coffer/core-api';
+import { loopShare, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
+import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { UNLIMITED, readDefaults, writeDefaults } from './limits.ts';
+import type { TenantQuotaService } from './tenant-quota-service.ts';
+
+const NO_LIMITS = Object.fromEntries(TENANT_RESOURCES.map((resource) => [resource, UNLIMITED])) as TenantQuota;
+
+/** How long a detailed list waits for the count of each entry. */
+const LIST_WAIT_MS = 20;
+
+const limitFields = {
+  max_storage_bytes: field.int('Maximum bytes of keys and values. -1 means no limit.'),
+  max_mounts: field.int('Maximum number of secrets engines and auth methods. -1 means no limit.'),
+  max_namespaces: field.int('Maximum number of descendant namespaces. -1 means no limit.'),
+  max_tokens: field.int('Maximum number of service and wrapping tokens. -1 means no limit.'),
+  max_plugin_processes: field.int('Maximum number of external plugin processes. -1 means no limit.'),
+};
+
+/** Omitted fields keep their values. @throws RequestError `bad-request` */
+function updated(before: TenantQuota, fields: FieldValues<typeof limitFields>): TenantQuota {
+  const quota = { ...before };
+  for (const resource of TENANT_RESOURCES) {
+    const limit = fields[`max_${resource}`] ?? before[resource];
+    if (!Number.isSafeInteger(limit) || limit < UNLIMITED)
+      throw badRequest(`max_${resource}: expected 0 or more, or -1 for no limit`);
+    quota[resource] = limit;
+  }
+  return quota;
+}
+
+const describeLimits = (quota: TenantQuota): Record<string, number> =>
+  Object.fromEntries(TENANT_RESOURCES.map((resource) => [`max_${resource}`, quota[resource]]));
+
+const describe = (quotas: TenantQuotaService, namespace: QuotaNamespace): Record<string, unknown> => ({
+  path: namespace.path,
+  ...describeLimits(namespace.quota ?? NO_LIMITS),
+  usage: quotas.usage(namespace),
+});
+
+async function find(quotas: TenantQuotaService, path: string): Promise<QuotaNamespace | undefined> {
+  const { namespace } = await quotas.deps.namespaces().resolve(path, '');
+  if (isNowhere(namespace)) return undefined;
+  return (await quotas.lineage(namespace)).find((each) => each.path === withEndSlash(path));
+}
+
+const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant', {
+  fields: detailedListFields,
+  help: { synopsis: 'Lists the namespaces that have a tenant quota of their own.' },
+  sudo: true,
+  list: {
+    summary: 'List tenant quotas',
+    runs: 'active',
+    handler: async (quotas: TenantQuotaService, fields, context): Promise<Response | undefined> => {
+      const entries: (QuotaNamespace & { readonly name: string })[] = [];
+      for await (const namespace of quotas.deps.namespaces().below(ROOT_NAMESPACE)) {
+        await loopShare();
+        if (namespace.quota) entries.push({ ...namespace, name: withoutEndSlashes(namespace.path) });
+      }
+      const details = async (namespace: QuotaNamespace): Promise<unknown> => {
+        await quotas.count(namespace, LIST_WAIT_MS);
+        return describe(quotas, namespace);
+      };
+      return detailedList({ folder: 'sys/quotas/tenant/', sudo: true, entries, describe: details }, fields, context);
+    },
+  },
+});
+
+const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant/:path+', {
+  fields: { path: field.name('Full path of the namespace.', { spelling: 'folder' }), ...limitFields },
+  help: {
+    synopsis: 'Reads, writes or deletes the tenant quota of a namespace.',
+    description: 'The namespace shares the limits with its descendants. Omitted fields keep their values.',
+  },
+  sudo: true,
+  read: {
+    summary: 'Read a tenant quota and its usage',
+    runs: 'active',
+    handler: async (quotas: TenantQuotaService, { path }): Promise<Response | undefined> => {
+      const namespace = await find(quotas, path);
+      if (!namespace?.quota) return undefined;
+      await quotas.count(namespace);
+      return { data: describe(quotas, namespace) };
+    },
+  },
+  update: {
+    summary: 'Write a tenant quota',
+    handler: async (quotas: TenantQuotaService, fields, context): Promise<undefined> => {
+      const namespace = await find(quotas, fields.path);
+      if (!namespace) throw badRequest(`path: expected a namespace other than the root, got "${fields.path}"`);
+      const { current } = quotas.deps.externalPlugins().processCount(namespace);
+      const { max_plugin_processes: processes = UNLIMITED } = fields;
+      // After the next restart, some mounts could neither be read nor revoke their leases.
+      if (processes >= 0 && processes < current)
+        throw badRequest(
+          `max_plugin_processes: expected at least the ${String(current)} running: disable plugin mounts first`,
+        );
+      const { transaction } = coreContext(context);
+      await quotas.deps
+        .namespaces()
+        .changeQuota(transaction, namespace, (before) => updated(before ?? NO_LIMITS, fields));
+    },
+  },
+  delete: {
+    summary: 'Delete a tenant quota',
+    handler: async (quotas: TenantQuotaService, { path }, context): Promise<undefined> => {
+      const namespace = await find(quotas, path);
+      if (namespace)
+        await quotas.deps.namespaces().changeQuota(coreContext(context).transaction, namespace, () => undefined);
+    },
+  },
+});
+
+const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant-defaults', {
+  fields: limitFields,
+  help: {
+    synopsis: 'Configures the tenant quota of new namespaces.',
+    description: 'Existing namespaces, and new ones that inherit a quota, are not affected.',
+  },
+  sudo: true,
+  read: {
+    summary: 'Read the default tenant quota',
+    handler: async (_: TenantQuotaService, _fields, context): Promise<Response> => ({
+      data: describeLimits(await readDefaults(coreContext(context).transaction)),
+    }),
+  },
+  update: {
+    summary: 'Update the default tenant quota',
+    handler: async (_: TenantQuotaService, fields, context): Promise<undefined> => {
+      const { transaction } = coreContext(context);
+      writeDefaults(transaction, updated(await readDefaults(transaction), fields));
+    },
+  },
+});
+
+const usagePath: PathDeclaration<TenantQuotaService> = definePath('quotas/usage', {
+  fields: {},
+  help: {
+    synopsis: 'Returns the usage of this namespace and its descendants, and the tenant quotas that apply.',
+    description: 'A value is null while it is being counted.',
+  },
+  read: {
+    summary: 'Read the usage and limits of the namespace',
+    runs: 'active',
+    handler: async (quotas: TenantQuotaService, _fields, context): Promise<Response> => {
+      const { namespace } = context.request;
+      if (namespace.id === ROOT_NAMESPACE.id)
+        throw badRequest('the root namespace has no tenant quota: send the request to another namespace');
+      await quotas.count(namespace);
+      const applying = (await quotas.lineage(namespace)).filter(({ quota }) => quota);
+      // An ancestor's usage would show the activity of sibling namespaces.
+      const limits = applying.map(({ path, quota }) => ({ path, ...describeLimits(quota ?? NO_LIMITS) }));
+      return { data: { path: namespace.path, usage: quotas.usage(namespace), quotas: limits } };
+    },
+  },
+});
+
+/** `sys/quotas/tenant`, `sys/quotas/tenant-defaults` and `sys/quotas/usage`. */
+export const tenantQuotaPaths: readonly PathDeclaration<TenantQuotaService>[] = [
+  listPath,
+  quotaPath,
+  defaultsPath,
+  usagePath,
+];
