@@ -153,9 +153,11 @@ const TASKS = {
     await button('Namespace shop').waitFor();
     await visit('policies');
     await see('of-shop');
-    assert.equal(await page.getByRole('link', { name: 'Quotas' }).count(), 0);
+    await page.getByRole('link', { name: 'Quotas' }).click();
+    await page.getByText('2,000,000 for shop/').waitFor();
     await press('Namespace shop');
     await submit('root');
+    await page.getByRole('button', { name: 'Namespace shop' }).waitFor({ state: 'detached' });
     await page.getByRole('link', { name: 'Quotas' }).waitFor();
   },
   'creates, changes and deletes a rate limit quota': async ({ visit, press, fill, submit, see, own, checkAxe }) => {
@@ -181,6 +183,19 @@ const TASKS = {
     await submit('Save');
     await see(`1 of ${own.length} leases used`);
     assert.equal((await api('GET', `sys/quotas/lease-count/${own}-leases`)).max_leases, own.length);
+  },
+  'changes, deletes and creates a tenant quota': async ({ press, fill, submit, see, own }) => {
+    await press(`Edit the quota of ${own}`);
+    await fill({ Mounts: '77' });
+    await submit('Save');
+    await see('of 77');
+    await press(`Delete the quota of ${own}`);
+    await submit('Delete');
+    await press('New tenant quota');
+    await fill({ Namespace: `${own}/`, Tokens: '500' });
+    await submit('Save');
+    const quota = await api('GET', `sys/quotas/tenant/${own}`);
+    assert.deepEqual([quota.max_mounts, quota.max_tokens], [-1, 500]);
   },
   'approves one request and rejects another': async ({ visit, press, submit, see, own, checkAxe }) => {
     const [good, bad] = [await heldRead(`${own}-a`), await heldRead(`${own}-b`)];

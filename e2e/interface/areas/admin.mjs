@@ -12,7 +12,11 @@ export default {
         await page.getByRole('button', { name: 'Lock payments/staging' }).waitFor();
       },
     },
-    quotas: { at: 'quotas', there: /leases used/ },
+    quotas: {
+      at: 'quotas',
+      there: /leases used/,
+      open: (page) => page.getByRole('button', { name: 'Edit the quota of payments' }).waitFor(),
+    },
     approvals: { at: 'approvals', there: /No pending requests/ },
     webhooks: { at: 'webhooks', there: /ci\.example\.com/ },
     plugins: {
@@ -47,6 +51,12 @@ export default {
       path: 'team',
       unlock_key: responses['POST sys/namespaces/api-lock/lock/{path}'].data.unlock_key,
     }),
+    'POST sys/quotas/tenant/{path}': () => ({ path: 'team', max_mounts: 100 }),
+    'GET sys/quotas/tenant/{path}': () => ({ path: 'team' }),
+    'LIST sys/quotas/tenant': () => ({ detailed: true }),
+    'DELETE sys/quotas/tenant/{path}': () => ({ path: 'team' }),
+    'GET sys/quotas/tenant-defaults': () => ({}),
+    'POST sys/quotas/tenant-defaults': () => ({}),
     'DELETE sys/namespaces/{path}': () => ({ path: 'team' }),
     'POST sys/quotas/rate-limit/{name}': () => ({ name: 'all', rate: 1e6 }),
     'GET sys/quotas/rate-limit/{name}': () => ({ name: 'all' }),
@@ -72,8 +82,9 @@ export default {
     'GET sys/audit': () => ({}),
     'DELETE sys/audit/{path}': () => ({ path: 'nowhere' }),
   }),
-  // In admin.test.mjs: they need a second user, a receiver or a plugin directory.
+  // In admin.test.mjs: they need a second user, a namespace, a receiver or a plugin directory.
   testedElsewhere: [
+    'GET sys/quotas/usage',
     'LIST sys/control-group/requests',
     'POST sys/control-group/authorize',
     'POST sys/control-group/request',

@@ -5,6 +5,7 @@ import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
 import { orMissing } from './generic.ts';
 import { previewDeletion } from './namespace-preview.ts';
+import { namespaceUsage } from './namespace-usage.ts';
 
 const namespaceFlags = [
   {
@@ -206,4 +207,5 @@ export const namespaceCommands: readonly Command[] = [
   namespaceDelete,
   namespaceLock,
   namespaceUnlock,
+  namespaceUsage,
 ];

@@ -16,6 +16,7 @@ export interface Requests {
   'DELETE sys/policies/acl/{name}': { name: string };
   'DELETE sys/quotas/lease-count/{name}': { name: string };
   'DELETE sys/quotas/rate-limit/{name}': { name: string };
+  'DELETE sys/quotas/tenant/{path}': { path: string };
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'DELETE {kv1}/{path}': { kv1: string; path: string };
   'DELETE {kv}/data/{path}': { kv: string; path: string };
@@ -57,6 +58,9 @@ export interface Requests {
   'GET sys/quotas/config': Record<string, never>;
   'GET sys/quotas/lease-count/{name}': { name: string };
   'GET sys/quotas/rate-limit/{name}': { name: string };
+  'GET sys/quotas/tenant-defaults': Record<string, never>;
+  'GET sys/quotas/tenant/{path}': { path: string };
+  'GET sys/quotas/usage': Record<string, never>;
   'GET sys/replication/dr/status': Record<string, never>;
   'GET sys/seal-status': Record<string, never>;
   'GET sys/secrets/search': {
@@ -136,6 +140,7 @@ export interface Requests {
   'LIST sys/policies/acl': Record<string, never>;
   'LIST sys/quotas/lease-count': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/rate-limit': { after?: string; limit?: number; detailed?: boolean };
+  'LIST sys/quotas/tenant': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
   'LIST {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
   'LIST {kv}/metadata/{path}': {
@@ -437,6 +442,21 @@ export interface Requests {
     block_interval?: string | number;
     group_by?: 'ip' | 'none' | 'entity_then_ip' | 'entity_then_none';
     secondary_rate?: number;
+  };
+  'POST sys/quotas/tenant-defaults': {
+    max_storage_bytes?: number;
+    max_mounts?: number;
+    max_namespaces?: number;
+    max_tokens?: number;
+    max_plugin_processes?: number;
+  };
+  'POST sys/quotas/tenant/{path}': {
+    path: string;
+    max_storage_bytes?: number;
+    max_mounts?: number;
+    max_namespaces?: number;
+    max_tokens?: number;
+    max_plugin_processes?: number;
   };
   'POST sys/replication/dr/primary/enable': { primary_cluster_addr?: string };
   'POST sys/replication/dr/primary/revoke-secondary': { id?: string };

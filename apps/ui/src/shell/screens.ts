@@ -127,7 +127,9 @@ const SCREENS: readonly Screen[] = [
     icon: 'quotas',
     name: 'Quotas',
     isShown: ({ may, isRootNamespace }) =>
-      isRootNamespace && (may(PATHS.rateLimits, 'list') || may(PATHS.leaseCounts, 'list')),
+      isRootNamespace
+        ? [PATHS.rateLimits, PATHS.leaseCounts, PATHS.tenantQuotas].some((path) => may(path, 'list'))
+        : may(PATHS.tenantUsage, 'read'),
   },
   {
     group: 'Administration',

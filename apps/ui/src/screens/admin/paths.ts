@@ -3,6 +3,8 @@ export const ADMIN_PATHS = {
   namespaces: 'sys/namespaces/',
   rateLimits: 'sys/quotas/rate-limit/',
   leaseCounts: 'sys/quotas/lease-count/',
+  tenantQuotas: 'sys/quotas/tenant/',
+  tenantUsage: 'sys/quotas/usage',
   pendingRequests: 'sys/control-group/requests/',
   authorize: 'sys/control-group/authorize',
   webhooks: 'sys/events/webhooks/',

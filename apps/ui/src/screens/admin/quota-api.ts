@@ -4,6 +4,9 @@ import type { Listing } from './pages.tsx';
 
 export type QuotaType = 'rate-limit' | 'lease-count';
 
+/** The share of a quota from which its usage is highlighted. */
+export const NEARLY_FULL = 0.9;
+
 interface Scope {
   readonly name: string;
   readonly path: string;
@@ -97,16 +100,19 @@ export async function writeQuota(type: QuotaType, values: QuotaValues): Promise<
   const { secondaryRate } = values;
   const path = values.path.trim();
   const inheritable = values.inheritable || isAlwaysInherited(type, path);
-  const scope = { name: segmentOf('Name', values.name), path, role: values.role.trim(), inheritable };
+  const scope = { name: segmentOf('Name', values.name), path, role: values.role.trim() };
   if (type === 'lease-count') {
     await ask('POST sys/quotas/lease-count/{name}', {
       ...scope,
+      // An explicit false would also exempt the namespaces that the tenant creates.
+      ...(inheritable && { inheritable }),
       max_leases: positiveNumber('Maximum leases', values.maxLeases),
     });
     return;
   }
   await ask('POST sys/quotas/rate-limit/{name}', {
     ...scope,
+    inheritable,
     rate: positiveNumber('Requests', values.rate),
     interval: values.interval.trim() || 0,
     block_interval: values.blockInterval.trim() || 0,

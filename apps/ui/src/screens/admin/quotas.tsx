@@ -2,41 +2,53 @@ import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
+import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
 import { count } from '../../words/time.ts';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
-import { Loaded, Permitted, RootNamespaceOnly } from './loaded.tsx';
+import { Loaded, Permitted } from './loaded.tsx';
 import { usePages } from './pages.tsx';
 import type { Row } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
-import { listQuotas } from './quota-api.ts';
+import { NEARLY_FULL, listQuotas } from './quota-api.ts';
 import type { Quota, QuotaType } from './quota-api.ts';
 import { GROUPING_LABELS, QUOTA_NAMES, QuotaForm } from './quota-form.tsx';
 import { QuotaSettings } from './quota-settings.tsx';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
+import { TenantQuotas } from './tenant-quotas.tsx';
+import { TenantUsage } from './tenant-usage.tsx';
 import { useDone } from './use-done.ts';
 
-/** The share of a lease count quota from which its usage is highlighted. */
-const NEARLY_FULL = 0.9;
+export const Quotas = (): ReactElement => (namespace() === '' ? <AllQuotas /> : <NamespaceQuotas />);
 
-export const Quotas = (): ReactElement => (
+const NamespaceQuotas = (): ReactElement => (
+  <>
+    <PageHead title="Quotas" copies={copiesOf({ path: ADMIN_PATHS.tenantUsage, does: 'read' })}>
+      <p>The usage of this namespace and its descendants. Limits are set in the root namespace.</p>
+    </PageHead>
+    <Permitted path={ADMIN_PATHS.tenantUsage}>
+      <TenantUsage />
+    </Permitted>
+  </>
+);
+
+const AllQuotas = (): ReactElement => (
   <>
     <PageHead title="Quotas" copies={copiesOf({ path: 'sys/quotas/rate-limit', does: 'list' })}>
-      <p>Limits on the request rate and on the number of leases. The most specific quota applies.</p>
+      <p>Limits on the request rate, the number of leases, and the resources of namespaces.</p>
     </PageHead>
-    <RootNamespaceOnly>
-      <h2>Rate limit quotas</h2>
-      <Permitted path={ADMIN_PATHS.rateLimits}>
-        <QuotaList type="rate-limit" />
-      </Permitted>
-      <h2>Lease count quotas</h2>
-      <Permitted path={ADMIN_PATHS.leaseCounts}>
-        <QuotaList type="lease-count" />
-      </Permitted>
-      <QuotaSettings />
-    </RootNamespaceOnly>
+    <h2>Rate limit quotas</h2>
+    <Permitted path={ADMIN_PATHS.rateLimits}>
+      <QuotaList type="rate-limit" />
+    </Permitted>
+    <h2>Lease count quotas</h2>
+    <Permitted path={ADMIN_PATHS.leaseCounts}>
+      <QuotaList type="lease-count" />
+    </Permitted>
+    <QuotaSettings />
+    <TenantQuotas />
   </>
 );
 
