@@ -23,7 +23,12 @@ export const isPossible = () => process.getuid?.() === 0 && spawnSync(here('sand
 function runInSandbox(task, running) {
   const child = spawn(here('sandbox.sh'), [process.execPath, here('run.mjs')], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    env: { ...process.env, SANDBOX_SHARED: cache, SANDBOX_MOUNTS: `${sharedFolder()} ${sharedFolder()} ro` },
+    env: {
+      ...process.env,
+      COFFER_TEST_SHARED: sharedFolder(),
+      SANDBOX_SHARED: cache,
+      SANDBOX_MOUNTS: `${sharedFolder()} ${sharedFolder()} ro`,
+    },
   });
   running.add(child);
   const results = [];

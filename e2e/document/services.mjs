@@ -319,10 +319,11 @@ export class Services {
     writeFileSync(join(SERVICE_ACCOUNT, 'ca.crt'), this.ca);
   }
 
-  /** A real cluster; a second of its probes is shorter. */
+  /** A real cluster. It makes no cgroups: they would outlive the sandbox. */
   async kubernetesCluster() {
     await this.fetched('kubernetes');
-    this.cluster = await Kubernetes.start({ secondMs: 250 });
+    await this.fetched('images');
+    this.cluster = await Kubernetes.start({ limitsCpu: false });
   }
 
   /** An OpenID provider as far as a server that checks tokens asks it: discovery and keys. */

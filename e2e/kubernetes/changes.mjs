@@ -3,7 +3,7 @@ import { request } from 'node:https';
 import { pause } from '../program.mjs';
 
 /** How long a look may be left out although no watch has told of anything. */
-const QUIET_MS_MAX = 2000;
+const QUIET_MS_MAX = 10_000;
 
 export class Changes {
   #control;

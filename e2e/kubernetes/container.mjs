@@ -8,12 +8,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { pause } from '../program.mjs';
 import { expand } from './pod-files.mjs';
 
-/** What images of containers run where the pod names no command. */
-const ENTRYPOINT = ['/usr/local/bin/docker-entrypoint.sh'];
 const BACKOFF_SECONDS = 1;
 const GRACE_SECONDS = 30;
-/** Probes that kill count these. Programs start no faster in a test, and on a busy machine much more slowly. */
-const REAL_SECOND_MS = 1000;
+/** The shortest timeout of a probe that kills: the tests of a run compete for the CPU. */
+const KILLING_TIMEOUT_SECONDS_MIN = 5;
 
 export class Container {
   restarts = 0;
@@ -27,7 +25,7 @@ export class Container {
   #ended = Promise.resolve();
   #isWanted = true;
 
-  /** @param {{spec: object, environment: object, identity: string[], place: {pid: number, address: string, name: string}, logFile: string, secondMs: number}} parts */
+  /** @param {{spec: object, environment: object, runtime: import('./runtime.mjs').Runtime, address: string, logFile: string, secondMs: number}} parts */
   constructor(parts) {
     Object.assign(this, parts);
   }
@@ -44,23 +42,15 @@ export class Container {
     return readFileSync(this.logFile, 'utf8');
   }
 
-  /** The command in the pod's file system, network and processes, as the container's user. */
-  commandFor(command) {
-    return [
-      ...['--target', String(this.place.pid), '--mount', '--net', '--pid', '--root', '--wdns=/'],
-      ...['unshare', '--uts', 'sh', '-c', 'hostname "$1"; shift; exec "$@"', 'sh', this.place.name],
-      ...['setpriv', ...this.identity, ...command],
-    ];
-  }
-
   /** Runs it once. @returns {Promise<number | string>} its exit code or signal */
   start() {
-    const { command = ENTRYPOINT, args = [], workingDir } = this.spec;
-    const whole = [...command, ...args].map((part) => expand(part, this.environment));
+    const { runtime, spec } = this;
+    const { command = runtime.image.entrypoint, args = spec.command ? [] : runtime.image.command } = spec;
+    const [program, ...rest] = runtime.startCommand(
+      [...command, ...args].map((part) => expand(part, this.environment)),
+    );
     const log = openSync(this.logFile, 'a');
-    const placed = workingDir ? ['env', `--chdir=${workingDir}`, ...whole] : whole;
-    const how = { cwd: '/', env: this.environment, stdio: ['ignore', log, log] };
-    const child = spawn('nsenter', this.commandFor(placed), how);
+    const child = spawn(program, rest, { stdio: ['ignore', log, log] });
     closeSync(log);
     this.#child = child;
     this.#ended = new Promise((resolve) => {
@@ -93,17 +83,17 @@ export class Container {
     this.#isWanted = false;
   }
 
-  /** The process itself: `nsenter` waits for it and passes no signal on. */
+  /** Signals its main process. As PID 1, that ignores a signal for which it has no handler, except SIGKILL. */
   signal(signal) {
     const child = this.#child;
-    if (!child?.pid) return;
-    const children = readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').trim();
-    for (const pid of children === '' ? [] : children.split(' ')) {
-      try {
-        process.kill(Number(pid), signal);
-      } catch (error) {
-        if (error.code !== 'ESRCH') throw error;
-      }
+    if (!child) return;
+    const pid = this.runtime.mainPid(child.pid);
+    try {
+      // Without one, it is starting or ending.
+      if (pid === undefined) setTimeout(() => this.#child === child && this.signal(signal), 20);
+      else process.kill(pid, signal);
+    } catch (error) {
+      if (error.code !== 'ESRCH') throw error;
     }
   }
 
@@ -126,7 +116,8 @@ export class Container {
 
   /** Runs a command beside it. @returns {{status: number, stdout: string, stderr: string}} */
   exec(command) {
-    return spawnSync('nsenter', this.commandFor(command), { env: this.environment, encoding: 'utf8', timeout: 60_000 });
+    const [program, ...args] = this.runtime.execCommand(command, this.#child?.pid);
+    return spawnSync(program, args, { encoding: 'utf8', timeout: 60_000 });
   }
 
   // ---------------------------------------------------------------- probes
@@ -141,24 +132,22 @@ export class Container {
   }
 
   /** What a probe finds, until the run is over or the container is told to end. */
-  async *#findings(probe, run, secondMs) {
-    const { initialDelaySeconds = 0, periodSeconds = 10, timeoutSeconds } = probe;
+  async *#findings(probe, run, timeoutSecondsMin = 1) {
+    const { initialDelaySeconds = 0, periodSeconds = 10, timeoutSeconds = 1 } = probe;
     const goesOn = () => this.#isWanted && !run.aborted;
     for (let seconds = initialDelaySeconds; ; seconds = periodSeconds) {
-      await rest(seconds * secondMs, run);
-      const isWell = goesOn() && (await this.#handles(probe, timeoutSeconds));
+      await rest(seconds * 1000, run);
+      const isWell = goesOn() && (await this.#handles(probe, Math.max(timeoutSeconds, timeoutSecondsMin)));
       if (!goesOn()) return;
       yield isWell;
     }
   }
 
-  /** It is asked in short seconds, and has all the real ones that its probe allows. */
   async #hasStarted(probe, run) {
-    const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
-    const endMs = performance.now() + (initialDelaySeconds + (failureThreshold - 1) * periodSeconds) * REAL_SECOND_MS;
-    for await (const isWell of this.#findings(probe, run, this.secondMs)) {
+    let failures = 0;
+    for await (const isWell of this.#findings(probe, run, KILLING_TIMEOUT_SECONDS_MIN)) {
       if (isWell) return true;
-      if (performance.now() >= endMs) return this.#killFor('startupProbe', run);
+      if (++failures >= (probe.failureThreshold ?? 3)) return this.#killFor('startupProbe', run);
     }
     return false;
   }
@@ -166,7 +155,7 @@ export class Container {
   async #watchLife(probe, run) {
     if (!probe) return;
     let failures = 0;
-    for await (const isWell of this.#findings(probe, run, REAL_SECOND_MS)) {
+    for await (const isWell of this.#findings(probe, run, KILLING_TIMEOUT_SECONDS_MIN)) {
       failures = isWell ? 0 : failures + 1;
       if (failures >= (probe.failureThreshold ?? 3)) return this.#killFor('livenessProbe', run);
     }
@@ -175,7 +164,7 @@ export class Container {
   async #killFor(probe, run) {
     this.killedBy.push(probe);
     this.signal('SIGTERM');
-    await rest(GRACE_SECONDS * REAL_SECOND_MS, run);
+    await rest(GRACE_SECONDS * 1000, run);
     if (!run.aborted) this.signal('SIGKILL');
   }
 
@@ -187,19 +176,19 @@ export class Container {
     };
     if (!probe) return set(true);
     let failures = 0;
-    for await (const isWell of this.#findings(probe, run, this.secondMs)) {
+    for await (const isWell of this.#findings(probe, run)) {
       failures = isWell ? 0 : failures + 1;
       if (isWell || failures >= (probe.failureThreshold ?? 3)) set(isWell);
     }
   }
 
   /** Whether a probe or hook succeeds. */
-  #handles({ exec, httpGet, tcpSocket, sleep }, timeoutSeconds = 1) {
-    const timeoutMs = Math.max(timeoutSeconds, 5) * 1000; // machines of tests are busy
-    if (sleep) return pause(sleep.seconds * this.secondMs).then(() => true);
+  #handles({ exec, httpGet, tcpSocket, sleep }, timeoutSeconds) {
+    const timeoutMs = timeoutSeconds * 1000;
+    if (sleep) return pause(sleep.seconds * 1000).then(() => true);
     if (exec) return this.#succeeds(exec.command, timeoutMs);
     const port = this.#portOf((httpGet ?? tcpSocket).port);
-    const host = (httpGet ?? tcpSocket).host ?? this.place.address;
+    const host = (httpGet ?? tcpSocket).host ?? this.address;
     return httpGet ? answersHttp(httpGet, host, port, timeoutMs) : answersTcp(host, port, timeoutMs);
   }
 
@@ -208,7 +197,8 @@ export class Container {
   }
 
   #succeeds(command, timeoutMs) {
-    const child = spawn('nsenter', this.commandFor(command), { env: this.environment, stdio: 'ignore' });
+    const [program, ...args] = this.runtime.execCommand(command, this.#child?.pid);
+    const child = spawn(program, args, { stdio: 'ignore' });
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     return new Promise((resolve) => {
       child.once('error', () => resolve(false));

@@ -10,7 +10,7 @@ import { Container } from './container.mjs';
 const FAILS = { exec: { command: ['false'] } };
 const WORKS = { exec: { command: ['true'] } };
 
-describe('a container', { skip: process.getuid() !== 0 && 'containers need root' }, () => {
+describe('a container', () => {
   let folder;
   let container;
   let running;
@@ -19,11 +19,10 @@ describe('a container', { skip: process.getuid() !== 0 && 'containers need root'
     container = new Container({
       spec: { command: ['sleep', 'infinity'], ...probes },
       environment: { PATH: process.env.PATH },
+      runtime: { startCommand: (command) => command, execCommand: (command) => command, mainPid: (pid) => pid },
       logFile: join(folder, 'log'),
       secondMs: 0.1,
     });
-    // Of the namespaces of a pod it needs the one that makes `nsenter` wait for a child.
-    container.commandFor = (command) => ['--target', String(process.pid), '--pid', ...command];
     running = container.keepRunning('Always', () => undefined);
   }
 

@@ -3,6 +3,8 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:f
 import { join } from 'node:path';
 import { pause } from '../program.mjs';
 import { Changes } from './changes.mjs';
+import { CpuLimits } from './cpu-limits.mjs';
+import { DnsCache } from './dns-cache.mjs';
 import { Pod } from './pod.mjs';
 
 const LOOK_MS = 150;
@@ -13,6 +15,8 @@ export class Kubelet {
   /** By their UID. @type {Map<string, Pod>} */
   pods = new Map();
   #hosts = new Map();
+  dns = new DnsCache(() => this.#changes.lookAgain());
+  #cpuLimits;
   #services = [];
   #isWanted = true;
   #changes;
@@ -23,7 +27,9 @@ export class Kubelet {
    * @param {string[]} parts.machines their names
    * @param {object} parts.volumes makers of volumes that the kubelet does not know:
    *   `{ csi: { publish: async (source, pod, folder) => folder, unpublish: async (folder) => {} } }`; the latter may be left out
-   * @param {number} parts.secondMs how long a second of pauses and of readiness probes takes; probes that kill have real ones
+   * @param {number} parts.secondMs the pause before a container or pod is started again
+   * @param {object} parts.image what all containers run; see `imageFiles`
+   * @param {boolean} parts.limitsCpu whether CPU limits are enforced
    */
   constructor({
     kubernetes,
@@ -32,8 +38,11 @@ export class Kubelet {
     machines = ['machine-1', 'machine-2', 'machine-3'],
     volumes = {},
     secondMs = 1000,
+    image,
+    limitsCpu = true,
   }) {
-    Object.assign(this, { kubernetes, network, folder, machines, volumes, secondMs });
+    Object.assign(this, { kubernetes, network, folder, machines, volumes, secondMs, image });
+    if (limitsCpu) this.#cpuLimits = new CpuLimits();
   }
 
   async start() {
@@ -112,6 +121,8 @@ export class Kubelet {
     const pod = new Pod(manifest, {
       kubernetes: this.kubernetes,
       network: this.network,
+      image: this.image,
+      cpuLimits: this.#cpuLimits,
       folder: join(this.folder, 'pods'),
       hosts: this.#hostsOf(namespace),
       claims: async (name) => this.#folderOf(namespace, name),
@@ -165,26 +176,24 @@ export class Kubelet {
 
   // ---------------------------------------------------------------- names and folders
 
-  /** Names of services and of pods behind them, in the place of a name server. */
+  /** In the place of a name server. Only pods' names are cached: a real service keeps its cluster address. */
   #writeHosts(endpoints) {
-    const api = `${this.network.address} kubernetes.default.svc kubernetes.default`;
-    const lines = new Map([['', [api]]]);
+    const services = [['kubernetes.default', this.network.address]];
+    const pods = new Map();
     for (const { metadata, subsets = [] } of endpoints) {
-      const { name, namespace } = metadata;
-      const longer = (host) => [
-        `${host}.${namespace}`,
-        `${host}.${namespace}.svc`,
-        `${host}.${namespace}.svc.cluster.local`,
-      ];
+      const service = `${metadata.name}.${metadata.namespace}`;
       for (const { ip, hostname } of subsets.flatMap(({ addresses = [] }) => addresses)) {
-        const hosts = [name, ...(hostname ? [`${hostname}.${name}`] : [])];
-        const all = `${ip} ${hosts.flatMap(longer).join(' ')}`;
-        lines.set(namespace, [...(lines.get(namespace) ?? []), `${ip} ${hosts.join(' ')}`]);
-        lines.set('', [...(lines.get('') ?? []), all]);
+        services.push([service, ip]);
+        if (hostname) pods.set(`${hostname}.${service}`, ip);
       }
     }
+    const records = [...services, ...this.dns.resolve(pods)];
     for (const [namespace, file] of this.#hosts) {
-      const text = ['127.0.0.1 localhost', ...(lines.get(namespace) ?? []), ...(lines.get('') ?? []), ''].join('\n');
+      const lines = records.map(([name, ip]) => {
+        const short = name.endsWith(`.${namespace}`) ? name.slice(0, -namespace.length - 1) : '';
+        return `${ip} ${name} ${name}.svc ${name}.svc.cluster.local ${short}`;
+      });
+      const text = ['127.0.0.1 localhost', ...lines, ''].join('\n');
       // In its place: pods have the file itself.
       const handle = openSync(file, 'r+');
       writeSync(handle, text, 0);
@@ -241,6 +250,7 @@ export class Kubelet {
     this.#isWanted = false;
     await this.#changes?.stop();
     await Promise.all([...this.pods.values()].map((pod) => pod.kill()));
+    await this.#cpuLimits?.remove();
   }
 }
 

@@ -4,18 +4,22 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kubernetesPrograms, runKubernetes } from '../../libs/testing/dist/databases/index.js';
+import { imageFiles, lackedForContainers } from '../containers/built.mjs';
 import { Kubelet } from './kubelet.mjs';
 import { PodNetwork } from './pod-network.mjs';
 
 /** Why this machine can have no cluster; `false` where it can. For `describe`'s `skip`. */
 export function whyNoKubernetes() {
   if (process.getuid() !== 0) return 'pods need root';
+  const missing = lackedForContainers();
+  if (missing) return `the image of pods needs ${missing}`;
   return kubernetesPrograms() === undefined ? 'Kubernetes is installed by micromamba, which is not there' : false;
 }
 
 export class Kubernetes {
-  /** @param {object} options those of `Kubelet`: machines, volumes, secondMs */
+  /** @param {object} options those of `Kubelet`: machines, volumes, secondMs, limitsCpu */
   static async start(options = {}) {
+    const image = await imageFiles();
     const cluster = new Kubernetes();
     cluster.folder = mkdtempSync(join(tmpdir(), 'coffer-pods-'));
     try {
@@ -23,7 +27,7 @@ export class Kubernetes {
       const { address } = cluster.network;
       cluster.control = await runKubernetes({ address, port: 443, controllers: true });
       const { control: kubernetes, network, folder } = cluster;
-      cluster.kubelet = new Kubelet({ kubernetes, network, folder, ...options });
+      cluster.kubelet = new Kubelet({ kubernetes, network, folder, image, ...options });
       await cluster.kubelet.start();
     } catch (error) {
       await cluster.stop();

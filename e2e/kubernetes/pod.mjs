@@ -1,17 +1,20 @@
 /** A pod: a file system, a network and processes of its own, with the containers in it. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { eventually, pause, root } from '../program.mjs';
+import { eventually, pause } from '../program.mjs';
 import { Container } from './container.mjs';
 import { PodSources, environmentOf, giveToGroup, makeVolume } from './pod-files.mjs';
 import { HOLD, startHolder } from './pod-network.mjs';
+import { Runtime, childOf } from './runtime.mjs';
 
-const SANDBOX = join(root, 'e2e/document/sandbox.sh');
+/** The namespaces of a pod. Takes its host name. All its processes end with this one. */
+const SANDBOX = [
+  ...['unshare', '--mount', '--net', '--uts', '--pid', '--fork', '--kill-child'],
+  ...['sh', '-ec', 'hostname "$0"; ip link set lo up; exec "$@"'],
+];
 /** What images are named that nobody can pull. */
 const NOWHERE = 'nowhere.test/';
-const IMAGE = fileURLToPath(new URL('image', import.meta.url));
 
 export class Pod {
   phase = 'Pending';
@@ -20,10 +23,12 @@ export class Pod {
   #containers = [];
   #sideCars = [];
   #sandbox;
+  /** By the names of its volumes. */
+  #volumeFolders = {};
   #isEnding = false;
   #done = Promise.resolve();
 
-  /** @param {{kubernetes, network, folder: string, hosts: string, claims: (name: string) => Promise<string>, volumes: object, secondMs: number, changed: () => void}} surroundings */
+  /** @param {{kubernetes, network, image, cpuLimits, folder: string, hosts: string, claims: (name: string) => Promise<string>, volumes: object, secondMs: number, changed: () => void}} surroundings */
   constructor(manifest, surroundings) {
     this.manifest = structuredClone(manifest);
     this.surroundings = surroundings;
@@ -100,10 +105,10 @@ export class Pod {
   }
 
   async #open() {
-    const { kubernetes, network, hosts, claims, volumes } = this.surroundings;
-    const { spec, status } = this.manifest;
+    const { kubernetes, network, claims, volumes } = this.surroundings;
+    const { metadata, spec, status } = this.manifest;
     const sources = new PodSources(kubernetes, this.manifest);
-    const folders = {};
+    const folders = this.#volumeFolders;
     for (const volume of spec.volumes ?? []) {
       const folder = this.#folderOf(volume);
       const plugin = pluginOf(volume, volumes);
@@ -113,20 +118,8 @@ export class Pod {
       const group = spec.securityContext?.fsGroup;
       if (group !== undefined && !volume.hostPath) giveToGroup(folders[volume.name], group);
     }
-    const mounts = [...(spec.initContainers ?? []), ...spec.containers].flatMap(({ volumeMounts = [] }) =>
-      volumeMounts.map(({ name, mountPath, subPath = '', readOnly }) => [
-        join(folders[name], subPath),
-        mountPath,
-        readOnly ? 'ro' : 'rw',
-      ]),
-    );
-    const lines = [[IMAGE, '/usr/local/bin', 'ro'], [hosts, '/etc/hosts', 'ro'], ...mounts];
-    this.#sandbox = await startHolder([SANDBOX, ...HOLD], {
-      ...process.env,
-      SANDBOX_MOUNTS: [...new Set(lines.map((line) => line.join(' ')))].join('\n'),
-    });
-    const { pid } = this.#sandbox;
-    this.pid = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+    this.#sandbox = await startHolder([...SANDBOX, metadata.name, ...HOLD]);
+    this.pid = childOf(this.#sandbox.pid);
     status.podIP = network.join(this.pid);
     status.hostIP = network.address;
   }
@@ -135,25 +128,54 @@ export class Pod {
     return join(this.folder, 'volumes', name);
   }
 
+  /** Its volumes, and empty directories for the image's volumes and /tmp. Nothing else is writable. */
+  #mountsOf({ name: container, volumeMounts = [], securityContext }) {
+    const { image, hosts } = this.surroundings;
+    const mounts = volumeMounts.map(({ name, mountPath, subPath = '', readOnly }) => {
+      const { configMap, secret, projected, downwardAPI } = this.manifest.spec.volumes.find((one) => one.name === name);
+      const isReadOnly = readOnly || configMap || secret || projected || downwardAPI;
+      return [join(this.#volumeFolders[name], subPath), mountPath, isReadOnly ? 'ro' : 'rw'];
+    });
+    for (const path of [...image.volumes, ...(securityContext?.readOnlyRootFilesystem ? [] : ['/tmp'])]) {
+      if (mounts.some(([, target]) => target === path)) continue;
+      const folder = join(this.folder, 'scratch', container, path);
+      mkdirSync(folder, { recursive: true });
+      chmodSync(folder, 0o1777);
+      mounts.push([folder, path, 'rw']);
+    }
+    // Without a name server, a name that is not in the hosts file fails at once.
+    return [...mounts, [hosts, '/etc/hosts', 'ro'], ['/dev/null', '/etc/resolv.conf', 'ro']];
+  }
+
   async #containerOf(spec) {
-    const { kubernetes, serviceVariables, secondMs } = this.surroundings;
+    const { kubernetes, image, cpuLimits, serviceVariables, secondMs } = this.surroundings;
     const { metadata, status } = this.manifest;
     const { hostname: host } = new URL(kubernetes.url);
     const given = {
-      PATH: '/usr/local/bin:/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin',
-      HOME: '/tmp',
+      ...image.environment,
       HOSTNAME: metadata.name,
-      COFFER_PROGRAM: join(root, 'apps/cli/bin/coffer'),
       ...serviceVariables(metadata.namespace),
       KUBERNETES_SERVICE_HOST: host,
       KUBERNETES_SERVICE_PORT: '443',
       KUBERNETES_SERVICE_PORT_HTTPS: '443',
     };
+    const environment = await environmentOf(new PodSources(kubernetes, this.manifest), spec, given);
+    const runtime = new Runtime({
+      image,
+      podPid: this.pid,
+      folder: join(this.folder, 'containers', spec.name),
+      security: { ...this.manifest.spec.securityContext, ...spec.securityContext },
+      sharesProcesses: this.manifest.spec.shareProcessNamespace === true,
+      environment,
+      workingDir: spec.workingDir,
+      limit: cpuLimits?.prefixFor(spec.resources?.limits?.cpu) ?? [],
+    });
+    await runtime.mount(this.#mountsOf(spec));
     return new Container({
       spec,
-      environment: await environmentOf(new PodSources(kubernetes, this.manifest), spec, given),
-      identity: identityOf(this.manifest.spec.securityContext, spec.securityContext),
-      place: { pid: this.pid, address: status.podIP, name: metadata.name },
+      environment,
+      runtime,
+      address: status.podIP,
       logFile: join(this.folder, `${spec.name}.log`),
       secondMs,
     });
@@ -234,14 +256,3 @@ export class Pod {
 }
 
 const pluginOf = (volume, volumes) => Object.keys(volumes).find((kind) => kind in volume);
-
-/** Flags of `setpriv`. */
-function identityOf(pod = {}, container = {}) {
-  const { runAsUser, runAsGroup, runAsNonRoot, fsGroup, supplementalGroups = [] } = { ...pod, ...container };
-  const user = runAsUser ?? (runAsNonRoot ? 65534 : 0);
-  const groups = [...(fsGroup === undefined ? [] : [fsGroup]), ...supplementalGroups];
-  return [
-    ...[`--reuid=${user}`, `--regid=${runAsGroup ?? 0}`],
-    groups.length > 0 ? `--groups=${groups.join()}` : '--clear-groups',
-  ];
-}

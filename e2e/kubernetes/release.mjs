@@ -1,12 +1,13 @@
 /** A release of the chart in a cluster of tests: what Helm does with it, and the pods that come of it. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { call } from '../cluster.mjs';
 import { eventually, root } from '../program.mjs';
 
 export const CHART = join(root, 'helm');
 const WAIT_MS_MAX = 280_000;
+/** Each list of pods costs the API server CPU time. */
+const POLL_MS = 500;
 
 export const urlOf = ({ status }) => `http://${status.podIP}:8200`;
 export const activeOf = (pods) => pods.find(({ metadata }) => metadata.labels['vault-active'] === 'true');
@@ -16,10 +17,11 @@ export const isReady = ({ metadata, status }) =>
 /** The release `vault` in the namespace of that name. */
 export class Release {
   #cluster;
-  #values;
+  #flags;
 
-  /** @param {import('./kubernetes.mjs').Kubernetes} cluster */
-  constructor(cluster) {
+  /** @param {import('./kubernetes.mjs').Kubernetes} cluster @param {string[]} flags for each `deploy` */
+  constructor(cluster, flags = []) {
+    this.#flags = flags;
     this.#cluster = cluster;
   }
 
@@ -37,20 +39,8 @@ export class Release {
 
   /** Installs or upgrades to three nodes. @param {'install' | 'upgrade'} verb @returns {Promise<string>} what Helm says */
   async deploy(verb, ...flags) {
-    this.#values ??= await this.busyMachineValues();
-    const raft = ['--set', 'server.ha.enabled=true,server.ha.raft.enabled=true'];
-    return this.succeeds(verb, 'vault', CHART, '-f', this.#values, ...raft, ...flags);
-  }
-
-  /** A values file with which the leader survives a second without CPU, as on busy test machines. @returns its path */
-  async busyMachineValues() {
-    const config = await this.succeeds('show', 'values', CHART, '--jsonpath={.server.ha.raft.config}');
-    const patient = config.replace('node_id = "HOSTNAME"', '$&\n  performance_multiplier = 5');
-    assert.notEqual(patient, config);
-    const file = join(this.#cluster.folder, 'values.json');
-    const ha = { raft: { config: patient } };
-    writeFileSync(file, JSON.stringify({ server: { ha }, injector: { enabled: false } }));
-    return file;
+    const values = ['--set', 'server.ha.enabled=true,server.ha.raft.enabled=true,injector.enabled=false'];
+    return this.succeeds(verb, 'vault', CHART, ...values, ...this.#flags, ...flags);
   }
 
   /** The pods of the server, by their names. */
@@ -73,6 +63,7 @@ export class Release {
         return found;
       },
       WAIT_MS_MAX,
+      POLL_MS,
     );
   }
 

@@ -9,19 +9,19 @@ import { eventually, pause } from '../program.mjs';
 
 const TIMEOUT_MS = 60_000;
 /** After a failure, in the place of a client's own rest. */
-const FAILURE_REST_MS = 50;
+const FAILURE_REST_MS = 250;
 /** A node that shuts down closes connections that have been idle for so long. */
 const IDLE_MS = 1000;
 
 /** What each client does, again and again. @type {[name: string, restMs: number, act: (load: ServiceLoad, client: Client, count: number) => Promise<void>][]} */
 const CLIENTS = [
-  ['writer-1', clientPauseMs(20), write],
-  ['writer-2', clientPauseMs(20), write],
-  ['reader-1', clientPauseMs(10), read],
-  ['reader-2', clientPauseMs(10), read],
+  ['writer-1', clientPauseMs(150), write],
+  ['writer-2', clientPauseMs(150), write],
+  ['reader-1', clientPauseMs(100), read],
+  ['reader-2', clientPauseMs(100), read],
   // Its connection rests for most of the time.
   ['reader-3', 1500, read],
-  ['login', clientPauseMs(200), logIn],
+  ['login', clientPauseMs(300), logIn],
 ];
 
 async function write(load, client, count) {
