@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const MIB = 1024 * 1024;
 /** The names that Node gives its threads, and what they do. */
-const THREADS = { MainThread: 'loop', 'libuv-worker': 'libuv', V8Worker: 'V8' };
+const THREADS = { 'libuv-worker': 'libuv', V8Worker: 'V8' };
 
 const sizeOf = (file) => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -14,7 +14,8 @@ function threadsMs(pid) {
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
     const folder = `/proc/${pid}/task/${thread}`;
     try {
-      const kind = THREADS[readFileSync(join(folder, 'comm'), 'utf8').trim()] ?? 'others';
+      const name = readFileSync(join(folder, 'comm'), 'utf8').trim();
+      const kind = thread === String(pid) ? 'loop' : (THREADS[name] ?? 'others');
       spent[kind] += Number(readFileSync(join(folder, 'schedstat'), 'utf8').split(' ')[0]) / 1e6;
     } catch (error) {
       // a thread that ended since it was listed

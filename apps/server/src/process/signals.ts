@@ -1,4 +1,5 @@
 import type { Log } from '@coffer/kernel';
+import { nameProcess } from './process-name.ts';
 
 /**
  * Signals that end a process unless it handles them, and that people and programs send for other reasons than to end
@@ -18,10 +19,11 @@ const HARMLESS = [
   'SIGXCPU',
 ] as const satisfies readonly NodeJS.Signals[];
 
-/** To be called before all else: from then on, none of these signals ends the process. */
+/** To be called before all else: from then on, none of these signals ends the process, and `pidof` finds it. */
 export function surviveSignals(): void {
   // A handler of Node's own opens a debugger for SIGUSR1 unless there is another.
   for (const signal of HARMLESS) process.on(signal, () => undefined);
+  nameProcess();
 }
 
 /** These ask for the end. */

@@ -28,7 +28,9 @@ export function untilTold(
   supervisor.tell('ready');
   return new Promise((resolve, reject) => {
     let ending = false;
-    const end = (): void => {
+    const end = (signal: NodeJS.Signals): void => {
+      // The kubelet sends its own SIGTERM right after a preStop hook that ran `kill $(pidof vault)`.
+      if (ending && signal === 'SIGTERM' && process.env.KUBERNETES_SERVICE_HOST) return;
       if (ending) process.exit(1);
       ending = true;
       complain('==> Coffer shutdown triggered');
