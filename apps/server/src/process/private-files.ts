@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { makeFoldersSync } from '@coffer/kernel';
+import { isFsGroupVolume, makeFoldersSync } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 
 const OTHERS = 0o077;
@@ -39,23 +39,25 @@ export function writeAnew(path: string, text: string, mode: number): void {
 
 /**
  * Makes the folder of the store where it is missing, and closes it to other users. Where it belongs to somebody else it
- * stays open, and the log says so; the files in it are closed then.
+ * stays open, and the log says so unless it is a pod's volume; the files in it are closed then.
  *
  * @throws NodeJS.ErrnoException
  */
 export function prepareFolder(folder: string, log: Log): void {
   makeFoldersSync(folder, 0o700);
-  const { mode } = statSync(folder);
+  const stats = statSync(folder);
+  const { mode } = stats;
   if ((mode & OTHERS) === 0) return;
   try {
     chmodSync(folder, mode & ~OTHERS & 0o7777);
   } catch (error) {
-    log.warn('the storage directory is accessible to other users: run chmod 700 on it', {
+    closeFiles(folder);
+    if (isFsGroupVolume(stats)) return;
+    log.warn('the storage directory is accessible to other users: make the server its owner, with mode 700', {
       folder,
       mode: (mode & 0o7777).toString(8),
       error,
     });
-    closeFiles(folder);
   }
 }
 

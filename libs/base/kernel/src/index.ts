@@ -34,6 +34,7 @@ export * from './logging/log-gate.ts';
 export * from './scheduling/in-parallel.ts';
 export * from './scheduling/loop-share.ts';
 export * from './scheduling/slices.ts';
+export * from './system/fs-group-volume.ts';
 export * from './system/make-folders.ts';
 export * from './scheduling/maybe-promise.ts';
 export * from './system/memory-limit.ts';

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, lstatSync, readdirSync, statSync, statfsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { sameOrigin } from '@coffer/kernel';
+import { isFsGroupVolume, sameOrigin } from '@coffer/kernel';
 import type { RetryJoinConfig, StorageConfig } from '../server-config/server-config.ts';
 import { checkCa, checkPair } from './check-certificates.ts';
 import { codeOf } from '../error-code.ts';
@@ -77,6 +77,7 @@ function checkOwners(path: string): readonly Finding[] {
 
 function checkOpenness(path: string): readonly Finding[] {
   if (process.platform === 'win32' || !existsSync(path) || (statSync(path).mode & 0o007) === 0) return [];
+  if (isFsGroupVolume(statSync(path))) return [];
   return [warn(NAME, `${path} is accessible to all users of this machine`, 'Run chmod 700 on it.')];
 }
 
