@@ -23,10 +23,10 @@ jobs:
         working-directory: dist/release
         run: |
           version=${GITHUB_REF_NAME#v}
-          sudo apt-get update
-          node ../../tools/release/image.mjs "coffer-$version-linux-x64.tar.gz"
-          docker run --rm "coffer:$version" version
-          docker save --output "coffer-$version-image.tar" "coffer:$version"
+          docker build --build-arg "SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)" \
+            --tag "localhost/coffer:$version" --tag "coffer:$version" ../..
+          docker run --rm "localhost/coffer:$version" version
+          docker save --output "coffer-$version-image.tar" "localhost/coffer:$version" "coffer:$version"
           sha256sum "coffer-$version-image.tar" >> SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" dist/release/* --draft --verify-tag --notes 'See CHANGELOG.md.'
         env:

@@ -41,7 +41,7 @@ spec:
       serviceAccountName: coffer-csi-provider
       containers:
         - name: provider
-          image: coffer:0.4.0
+          image: localhost/coffer:0.4.0
           command: [coffer-csi-provider, -endpoint=/provider/vault.sock]
           # The socket is owned by root, and the driver connects as root.
           securityContext: { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

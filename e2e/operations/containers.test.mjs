@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
-import { images, lackedForContainers } from '../containers/built.mjs';
+import { images, imagesFromSource, lackedForContainers } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
+import { isLong } from '../long.mjs';
 import { root } from '../program.mjs';
 
 const lacked = isPossible() ? lackedForContainers() : 'root, unshare and overlayfs';
@@ -12,7 +13,7 @@ const lacked = isPossible() ? lackedForContainers() : 'root, unshare and overlay
 describe('the image', { skip: lacked !== undefined && `needs ${lacked}` }, () => {
   let folder;
   // Another test may be building it, on a busy machine.
-  before(async () => (folder = await images()), { timeout: 1_200_000 });
+  before(async () => (folder = await (isLong ? imagesFromSource() : images())), { timeout: 3_600_000 });
 
   /** @param {string} script of e2e/containers @returns {string} its output */
   function run(script) {
@@ -27,6 +28,18 @@ describe('the image', { skip: lacked !== undefined && `needs ${lacked}` }, () =>
     assert.equal(status, 0, `${stdout}${stderr}`);
     return stdout;
   }
+
+  it('has an init process, CA certificates, tools and a package list', () => {
+    assert.deepEqual(run('contents.sh').trim().split('\n'), [
+      'user: vault 100:1000',
+      'packages: busybox libc6',
+      'init: tini',
+      'parent of vault: 1',
+      'exit code: 0',
+      'without the entrypoint: 100 tini 100 coffer',
+      'started as root: 100 tini 100 vault',
+    ]);
+  });
 
   it('serves with storage "file", and a new container goes on with the volume', () => {
     assert.equal(run('file-storage.sh').trim(), 'written before');

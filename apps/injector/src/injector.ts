@@ -10,7 +10,7 @@ import { openWebhook } from './webhook.ts';
 /** Flags and variables of vault-k8s, whose charts set them, and the annotation that each is the default of. */
 const DEFAULTS = {
   'vault-address': ['service', 'VAULT_ADDR', '', 'Address of the server.'],
-  'vault-image': ['agent-image', 'VAULT_IMAGE', `coffer:${COFFER_VERSION}`, 'Agent image.'],
+  'vault-image': ['agent-image', 'VAULT_IMAGE', `localhost/coffer:${COFFER_VERSION}`, 'Agent image.'],
   'vault-auth-type': ['auth-type', 'VAULT_AUTH_TYPE', 'kubernetes', 'Auth method that pods log in with.'],
   'vault-auth-path': ['auth-path', 'VAULT_AUTH_PATH', 'auth/kubernetes', 'Mount path of the auth method.'],
   'vault-namespace': ['namespace', 'VAULT_NAMESPACE', '', 'Coffer namespace.'],

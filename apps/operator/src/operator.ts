@@ -24,7 +24,7 @@ const SETTINGS = {
   namespace: { help: 'Watch only this namespace.', variables: ['WATCH_NAMESPACE'] },
   image: {
     help: 'Coffer image to use for resources that specify a Vault image.',
-    default: `coffer:${COFFER_VERSION}`,
+    default: `localhost/coffer:${COFFER_VERSION}`,
     variables: ['COFFER_IMAGE'],
   },
   'lease-namespace': {
