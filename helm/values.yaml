@@ -9,8 +9,9 @@ global:
   # Coffer: the image of all components. A component overrides it by setting `repository`; `tag` alone has no effect.
   # Vault images (hashicorp/vault, hashicorp/vault-k8s …) are replaced by this one, whatever their tag and registry.
   image:
-    repository: coffer
+    repository: localhost/coffer # an image loaded into the workers; for a registry, set your own
     tag: 0.4.0
+    keepShortName: true # a release that runs `coffer`, the default before 0.4.0, keeps it instead of localhost/coffer
   imagePullSecrets: [] # names, or `name: …`
   tlsDisable: true
   externalVaultAddr: '' # address of an external server; if set, no server is deployed
@@ -59,6 +60,7 @@ server:
     raft: # integrated storage
       enabled: false
       setNodeId: false
+      demotedNode: '' # Coffer: lets an upgrade remove this pod, the last one, after `operator raft demote`
       redundancyZones: # needs Kubernetes 1.35 and autopilot_redundancy_zone = "VAULT_REDUNDANCY_ZONE" in the config
         enabled: false
       config: |

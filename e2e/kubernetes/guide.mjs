@@ -1,15 +1,20 @@
 /** Runs the commands of docs/getting-started/kubernetes.md in a test cluster. */
 import { execFile } from 'node:child_process';
-import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { blocksOf } from '../printed-commands.mjs';
-import { coffer, root } from '../program.mjs';
+import { root } from '../program.mjs';
 
-/** The test kubelet has no API, so `kubectl logs` reads the container's log file, and nothing is forwarded. */
-const KUBECTL = `kubectl() {
+/**
+ * What the test cluster lacks: a registry, a route from the API server to the injector's Service, and the kubelet's
+ * API for `logs` and `exec`.
+ */
+const SHIMS = `server=("$@")
+docker() { :; }
+helm() { command helm "$@" --set injector.enabled=false; }
+kubectl() {
   case $3 in
     logs) cat "$HOME/pods/$(command kubectl "$1" "$2" get pod "$4" -o jsonpath='{.metadata.uid}')/$4.log" ;;
-    port-forward) command kubectl "$1" "$2" get "$4" ;;
+    exec) [ "$2 $4 $5" = 'vault vault-0 --' ] && shift 5 && "\${server[@]}" "$@" ;;
     *) command kubectl "$@" ;;
   esac
 }`;
@@ -29,12 +34,17 @@ export const commandsUnder = (...headings) =>
 export async function runInCluster(cluster, script) {
   const { programs, kubeconfig } = cluster.control;
   const env = {
-    PATH: `${dirname(coffer)}:${programs}:${process.env.PATH}`,
+    PATH: `${programs}:${process.env.PATH}`,
     KUBECONFIG: kubeconfig,
     HOME: cluster.folder,
+    REGISTRY: 'registry.test',
+    REGISTRY_USER: 'user',
+    REGISTRY_PASSWORD: 'password',
   };
+  const server = cluster.kubelet.pod('vault', 'vault-0')?.containers[0].commandFor([]) ?? [];
+  const args = ['-ec', `${SHIMS}\n${script}`, 'bash', ...server];
   try {
-    const { stdout } = await promisify(execFile)('bash', ['-ec', `${KUBECTL}\n${script}`], { cwd: root, env });
+    const { stdout } = await promisify(execFile)('bash', args, { cwd: root, env });
     return stdout;
   } catch (cause) {
     throw new Error(`${cause.stdout}${cause.stderr}${cluster.trouble()}`, { cause });

@@ -8,6 +8,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { commandsUnder, runInCluster } from './guide.mjs';
+import { describeHelm } from './helm-versions.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, Release, isReady, urlOf } from './release.mjs';
 
@@ -32,6 +33,37 @@ const EXTRAS = [
   ...['injector.replicas=2', 'injector.podDisruptionBudget.maxUnavailable=1'],
   ...['csi.enabled=true', 'csi.extraArgs={--endpoint=/provider/coffer.sock}'],
 ];
+/** Values, and the start of each warning that they cause. */
+const CONFLICTS = {
+  'server.dev.enabled=true,server.ha.enabled=true,server.image.tag=1,injector.image.pullPolicy=Always': [
+    'server.ha.enabled has no effect, because server.dev.enabled',
+    'injector.image.pullPolicy is Always',
+    'server.image.tag has no effect',
+  ],
+  'global.externalVaultAddr=https://a.test,server.ha.enabled=true,global.image.repository=a.test/coffer:1': [
+    'server.ha.enabled has no effect, because externalVaultAddr',
+    'global.image gives the invalid image name',
+  ],
+  'server.ha.raft.enabled=true,server.tls.secretName=a,server.dataStorage.enabled=false,server.preStopSleepSeconds=30':
+    [
+      'server.ha.raft.enabled has no effect',
+      'server.tls.secretName does not enable TLS',
+      'The data is lost with each pod',
+      'server.preStopSleepSeconds uses up',
+    ],
+  [`${MODES.raft},server.ha.raft.config=tls_cert_file = "a",server.ha.disruptionBudget.maxUnavailable=2`]: [
+    'global.tlsDisable is true, but',
+    'server.ha.disruptionBudget.maxUnavailable',
+  ],
+  'global.tlsDisable=false,server.standalone.config=tls_disable = 1,server.setUp.enabled=false,server.setUp.config=a': [
+    'global.tlsDisable is false, but',
+    'server.setUp.config has no effect',
+  ],
+  'server.standalone.enabled=false,global.imagePullSecrets={absent},global.image.repository=a.test:5000/b/coffer': [
+    'No server is deployed',
+    'global.imagePullSecrets names the Secret absent',
+  ],
+};
 
 describe('the chart', { skip: whyNoKubernetes() }, () => {
   let cluster;
@@ -62,6 +94,30 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     assert.equal(known.code, 0, known.stderr);
     assert.doesNotMatch(known.stdout, /WARNING/);
     assert.match((await tried('server.ha.enabled=ture')).stderr, /enabled/);
+  });
+
+  for (const major of [3, 4]) describeHelm(major, () => cluster);
+
+  it('names values that contradict each other, invalid image names and missing pull secrets', async () => {
+    for (const [values, expected] of Object.entries(CONFLICTS)) {
+      const flags = ['--dry-run=server', '--disable-openapi-validation', '--set', values];
+      const warnings = (await release.succeeds('install', 'tried', CHART, ...flags)).match(/(?<=^WARNING: ).+/gm);
+      assert.deepEqual(
+        warnings?.map((text, at) => text.slice(0, expected[at]?.length)),
+        expected,
+      );
+    }
+  });
+
+  it('turns native sidecars off before Kubernetes 1.29', async () => {
+    const renderFor = (version) => release.succeeds('template', 'vault', CHART, `--kube-version=${version}`);
+    assert.match(await renderFor('1.28.9-eks-1'), /NATIVE_SIDE_CARS"\s+value: "false"/);
+    assert.doesNotMatch(await renderFor('1.29.0-gke.1'), /NATIVE_SIDE_CARS/);
+  });
+
+  it('makes the set-up Secret for a hook that reads it', async () => {
+    const values = 'server.standalone.config=ui = true,server.postStart={printenv,COFFER_ADMIN_PASSWORD}';
+    assert.match(await release.succeeds('template', 'vault', CHART, '--set', values), /^ {2}admin-password: /m);
   });
 
   it('takes Prometheus rules as a map', async () => {
@@ -148,7 +204,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       ]
         .map(([, image]) => image)
         .sort();
-    const own = Array(6).fill(`coffer:${manifest.version}`);
+    const own = Array(6).fill(`localhost/coffer:${manifest.version}`);
     assert.deepEqual(await imagesWith(), own);
     const vaults = {
       'server.image': 'hashicorp/vault',
@@ -160,7 +216,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     const named = Object.entries(vaults).flatMap(([key, name]) => [`${key}.repository=${name}`, `${key}.tag=1.15.2`]);
     assert.deepEqual(await imagesWith(...named), own);
     const mirror = await imagesWith('csi.image.repository=example.com/vault-csi-provider,csi.image.tag=1.4.1');
-    assert.deepEqual(mirror, [...own.slice(1), 'example.com/vault-csi-provider:1.4.1']);
+    assert.deepEqual(mirror, ['example.com/vault-csi-provider:1.4.1', ...own.slice(1)]);
   });
 
   it('runs the injector and the CSI provider of Coffer', async () => {
@@ -218,8 +274,8 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
   });
 
   it('brings up three nodes that initialise and unseal themselves', async () => {
-    const helm = `helm() { command helm "$@" -f '${await release.busyMachineValues()}'; }`;
-    const notes = await runInCluster(cluster, `${helm}\n${commandsUnder('Install the chart')}`);
+    const notes = await runInCluster(cluster, commandsUnder('Use a private registry', 'Install the chart'));
+    assert.doesNotMatch(notes, /WARNING/);
     assert.match(notes, /username=admin/);
     const found = await release.untilReady();
     const states = await Promise.all(found.map((pod) => call(urlOf(pod), 'GET', 'sys/health')));
@@ -227,6 +283,12 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     const token = await release.logIn(found[1]);
     const peers = await call(urlOf(found[0]), 'GET', 'sys/storage/raft/configuration', { token });
     assert.deepEqual(peers.body.data.config.servers.map(({ node_id: id }) => id).sort(), NODES);
+  });
+
+  it('runs the server under the init process, without a warning about its volume', () => {
+    const [server] = cluster.kubelet.pod('vault', 'vault-0').containers;
+    assert.equal(server.exec(['sh', '-c', 'cat /proc/1/comm /proc/$(pidof vault)/comm']).stdout, 'tini\nvault\n');
+    assert.doesNotMatch(server.log, /accessible to other users/);
   });
 
   it('refuses an upgrade that forgets values by which the nodes have their data', async () => {
@@ -264,10 +326,11 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
   });
 
   it('lets a pod read a secret, by the commands of the getting-started page', async () => {
-    const commands = commandsUnder('Log in', 'Grant a service account access', 'Read the secret from a pod');
-    // Instead of the forwarded port.
-    const url = urlOf((await release.pods())[0]);
-    const output = await runInCluster(cluster, commands.replace('http://127.0.0.1:8200', url));
+    const steps = ['Log in', 'Grant a service account access', 'Add the pull secret', 'Read the secret from a pod'];
+    const output = await runInCluster(cluster, commandsUnder(...steps));
+    const { spec } = await cluster.must('GET', '/api/v1/namespaces/shop/pods/app');
+    assert.deepEqual(spec.imagePullSecrets, [{ name: 'coffer-pull' }]);
+    assert.equal(spec.containers[0].image, `registry.test/coffer:${manifest.version}`);
     for (const node of NODES) assert.match(output, new RegExp(`^${node} .*(leader|follower)`, 'm'));
     assert.match(output, /\nfirst-password\s*$/);
   });

@@ -22,6 +22,9 @@ AGENT_INJECT_TLS_AUTO_HOSTS: {{ list $service (printf "%s.%s" $service $namespac
 {{- if .Values.global.openshift }}
 AGENT_INJECT_SET_SECURITY_CONTEXT: false
 {{- end }}
+{{- if and (semverCompare "< 1.29-0" .Capabilities.KubeVersion.Version) (not (hasKey ($injector.extraEnvironmentVars | default dict) "AGENT_INJECT_NATIVE_SIDE_CARS")) }}
+AGENT_INJECT_NATIVE_SIDE_CARS: false
+{{- end }}
 {{- if $injector.metrics.enabled }}
 AGENT_INJECT_TELEMETRY_PATH: /metrics
 {{- end }}

@@ -9,6 +9,15 @@
 {{- .Values.server.setUp.existingSecret | default (printf "%s-set-up" (include "vault.fullname" .)) -}}
 {{- end -}}
 
+{{/* "true" if the configuration, or a value such as a hook or a sidecar, reads that Secret. */}}
+{{- define "vault.usesSetUpSecret" -}}
+{{- if include "vault.setsItselfUp" . -}}
+{{- $text := print (include "vault.withoutComments" (include "vault.config" .)) (omit .Values.server "ha" "standalone" "setUp" | toJson) -}}
+{{- if regexMatch "COFFER_SEAL_KEY|COFFER_ADMIN_PASSWORD|-set-up\\b|vault\\.setUpSecret" $text -}}true{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Optional where the chart sees no use: a configuration file that it does not render may still read them. */}}
 {{- define "vault.setUpEnvironment" -}}
 {{- $secret := include "vault.setUpSecret" . -}}
 {{- range $name, $key := dict "COFFER_SEAL_KEY" "seal-key" "COFFER_ADMIN_PASSWORD" "admin-password" }}
@@ -17,6 +26,9 @@
     secretKeyRef:
       name: {{ $secret }}
       key: {{ $key }}
+      {{- if not (include "vault.usesSetUpSecret" $) }}
+      optional: true
+      {{- end }}
 {{- end }}
 {{- end -}}
 

@@ -17,10 +17,11 @@ would initialize a new, empty cluster, and clients would reach it.
 {{- end -}}
 {{- with include "vault.certificateMissing" $ }}{{ fail . }}{{ end -}}
 {{- $wanted := int (include "vault.replicas" $) -}}
-{{- if and $has $wanted (lt $wanted (int .replicas)) -}}
+{{- $isDemoted := and (eq (add1 $wanted) (int64 .replicas)) (eq (toString $.Values.server.ha.raft.demotedNode) (printf "%s-%d" $name $wanted)) -}}
+{{- if and $has $wanted (lt $wanted (int .replicas)) (not $isDemoted) -}}
 {{- /* Nodes whose pods are removed stay Raft members and count as failed. */ -}}
 {{- $harm := le (mul 2 $wanted) (int .replicas) | ternary "the cluster would lose quorum" "the others would count as failed, which blocks upgrades and risks quorum during a drain" -}}
-{{- fail (printf "%s has %d nodes, of which %d would remain: %s. %s. To scale down, first remove nodes one at a time: `operator raft demote`, `kubectl scale`, `operator raft remove-peer`" $name (int .replicas) $wanted $harm $hint) -}}
+{{- fail (printf "%s has %d nodes, of which %d would remain: %s. %s. To scale down, remove nodes one at a time: `operator raft demote`, an upgrade with server.ha.raft.demotedNode, `operator raft remove-peer`" $name (int .replicas) $wanted $harm $hint) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -50,5 +51,21 @@ would initialize a new, empty cluster, and clients would reach it.
 {{- $isRead := and (has (include "vault.mode" .) (list "standalone" "ha")) (contains "/vault/tls/tls.crt" (include "vault.config" .)) -}}
 {{- if and $isRead (not (contains "/vault/tls" (include "vault.mounts" .))) -}}
 server.tls.secretName: expected a Secret with tls.crt, tls.key and ca.crt, since the configuration reads /vault/tls/tls.crt
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if the release was installed with the former default image `coffer`, which its workers have by that name. */}}
+{{- define "vault.keepsShortImageName" -}}
+{{- $image := .Values.global.image -}}
+{{- if and .Release.IsUpgrade (eq (toString $image.keepShortName) "true") (eq (toString $image.repository) "localhost/coffer") -}}
+{{- $found := "" -}}
+{{- range $kind, $part := dict "StatefulSet" (list .Values.server "") "Deployment" (list .Values.injector "-agent-injector") "DaemonSet" (list .Values.csi "-csi-provider") -}}
+{{- if and (not $found) (include "vault.isOn" (list $ (first $part).enabled)) -}}
+{{- with (lookup "apps/v1" $kind (include "vault.namespace" $) (print (include "vault.fullname" $) (last $part))).spec -}}
+{{- if hasPrefix "coffer:" (first .template.spec.containers).image }}{{ $found = "true" }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $found -}}
 {{- end -}}
 {{- end -}}

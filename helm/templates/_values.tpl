@@ -88,7 +88,10 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{/* `repository:tag`: Coffer's image where the values name none, or one of Vault. Takes a list: the context, the values of the image. */}}
 {{- define "vault.image" -}}
 {{- $image := index . 1 -}}
-{{- if or (not $image.repository) (include "vault.isVaults" $image.repository) -}}{{- $image = (index . 0).Values.global.image -}}{{- end -}}
+{{- if or (not $image.repository) (include "vault.isVaults" $image.repository) -}}
+{{- $image = (index . 0).Values.global.image -}}
+{{- if include "vault.keepsShortImageName" (index . 0) -}}{{- $image = dict "repository" "coffer" "tag" $image.tag -}}{{- end -}}
+{{- end -}}
 {{- printf "%s:%s" $image.repository ($image.tag | default "latest" | toString) -}}
 {{- end -}}
 

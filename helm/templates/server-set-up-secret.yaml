@@ -1,4 +1,4 @@
-{{- if and (include "vault.setsItselfUp" .) (not .Values.server.setUp.existingSecret) }}
+{{- if and (include "vault.usesSetUpSecret" .) (not .Values.server.setUp.existingSecret) }}
 {{- /*
 The key that unseals the nodes: without it their data is lost. So it stays when the release goes, and nobody can change
 it: where a tool renders the chart without a cluster, it would make up another one each time.

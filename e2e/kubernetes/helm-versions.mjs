@@ -1,0 +1,70 @@
+/** The chart's tests that run with each major version of Helm. They start no pod. */
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { before, describe, it } from 'node:test';
+import { condaPrograms } from '../../libs/testing/dist/databases/conda-programs.js';
+import { CHART } from './release.mjs';
+
+const RAFT = 'server.ha.enabled=true,server.ha.raft.enabled=true';
+const UNSCHEDULED = [
+  ...['server.nodeSelector.machine=none', 'injector.nodeSelector.machine=none'],
+  'injector.webhook.namespaceSelector.matchLabels.with=agents',
+].join(',');
+const OWN_SEAL = 'server.standalone.config=storage "raft" {}\n# COFFER_SEAL_KEY\nseal "awskms" {}';
+
+/** @param {3 | 4} major @param {() => import('./kubernetes.mjs').Kubernetes} clusterOf */
+export function describeHelm(major, clusterOf) {
+  const namespace = `helm${major}`;
+  let program = 'helm';
+  let chart;
+  const run = (name, args, input) => clusterOf().run(name, ['-n', namespace, ...args], input);
+  const output = ({ code, stdout, stderr }) => (code === 0 ? stdout : assert.fail(stderr));
+  const helm = (verb, name, values, ...flags) =>
+    run(program, [verb, `${name}${major}`, chart, '--set', UNSCHEDULED, '--set', values, ...flags]);
+  const apply = async (name, values) =>
+    run('kubectl', ['apply', '-f', '-'], output(await helm('template', name, values, '--skip-tests')));
+  const secret = (name) =>
+    clusterOf().ask('GET', `/api/v1/namespaces/${namespace}/secrets/${name}${major}-vault-set-up`);
+  const servers = async () =>
+    (await clusterOf().must('GET', `/apis/apps/v1/namespaces/${namespace}/statefulsets/live${major}-vault`)).spec;
+
+  describe(`with Helm ${major}, from a copy of its directory`, () => {
+    before(async () => {
+      const cluster = clusterOf();
+      if (major === 4)
+        program = relative(cluster.control.programs, join(condaPrograms('helm4', ['kubernetes-helm=4.2.0']), 'helm'));
+      chart = join(cluster.folder, namespace);
+      cpSync(CHART, chart, { recursive: true, verbatimSymlinks: true });
+      await cluster.must('POST', '/api/v1/namespaces', { body: { metadata: { name: namespace } } });
+    });
+
+    it('is applied twice with another seal, and makes no unused key', async () => {
+      for (let round = 0; round < 2; round++) output(await apply('kms', OWN_SEAL));
+      assert.equal((await secret('kms')).status, 404);
+    });
+
+    it('never replaces a generated key, and is applied again once existingSecret names it', async () => {
+      output(await apply('key', RAFT));
+      const { data } = (await secret('key')).body;
+      assert.match((await apply('key', RAFT)).stderr, /field is immutable/);
+      output(await apply('key', `${RAFT},server.setUp.existingSecret=key${major}-vault-set-up`));
+      assert.deepEqual((await secret('key')).body.data, data);
+    });
+
+    it('scales down and up again, and keeps the former image name until told otherwise', async () => {
+      output(await helm('install', 'live', `${RAFT},server.ha.replicas=4,global.image.repository=coffer`));
+      const demoted = (count) =>
+        `${RAFT},server.ha.replicas=${count},server.ha.raft.demotedNode=live${major}-vault-${count}`;
+      assert.match((await helm('upgrade', 'live', demoted(2))).stderr, /4 nodes, of which 2 would remain/);
+      assert.match(output(await helm('upgrade', 'live', demoted(3))), /WARNING: This release keeps its image name/);
+      const smaller = await servers();
+      assert.equal(smaller.replicas, 3);
+      assert.match(smaller.template.spec.containers[0].image, /^coffer:/);
+      output(await helm('upgrade', 'live', `${RAFT},server.ha.replicas=5,global.image.keepShortName=false`));
+      const larger = await servers();
+      assert.equal(larger.replicas, 5);
+      assert.match(larger.template.spec.containers[0].image, /^localhost\/coffer:/);
+    });
+  });
+}
