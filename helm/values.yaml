@@ -287,7 +287,7 @@ ui:
 
 # Prometheus Operator and Grafana. Without `authorization`, the listener serves metrics without authentication.
 serverTelemetry:
-  alerts: # Coffer: the alerts in deploy/monitoring. When enabled, all nodes are scraped
+  alerts: # Coffer: the alerts in helm/monitoring. When enabled, all nodes are scraped
     enabled: false
   dashboard: # Coffer
     enabled: false
