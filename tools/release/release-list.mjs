@@ -6,7 +6,8 @@ import { versionOf } from './version.mjs';
 
 /** @typedef {{version: string, commit: string, format: number}} Release */
 
-const SHIPPED = /^(?:(?:apps|libs|helm|deploy|tools\/release)\/|package(?:-lock)?\.json$|tsconfig\.base\.json$)/;
+const SHIPPED =
+  /^(?:(?:apps|libs|helm|deploy|tools\/release)\/|Dockerfile$|package(?:-lock)?\.json$|tsconfig\.base\.json$)/;
 const TESTS_AND_DOCS = /^libs\/testing\/|\/testdata\/|\.(?:spec|fixture)\.tsx?$|\.md$/;
 
 /** @param {string} root @returns {Release[]} oldest first */
