@@ -114,9 +114,14 @@ export class Container {
     this.#isWanted = false;
   }
 
+  /** @param {string[]} command @returns {string[]} the command line that runs it in this container */
+  commandFor(command) {
+    return this.runtime.execCommand(command, this.#child?.pid);
+  }
+
   /** Runs a command beside it. @returns {{status: number, stdout: string, stderr: string}} */
   exec(command) {
-    const [program, ...args] = this.runtime.execCommand(command, this.#child?.pid);
+    const [program, ...args] = this.commandFor(command);
     return spawnSync(program, args, { encoding: 'utf8', timeout: 60_000 });
   }
 
@@ -197,7 +202,7 @@ export class Container {
   }
 
   #succeeds(command, timeoutMs) {
-    const [program, ...args] = this.runtime.execCommand(command, this.#child?.pid);
+    const [program, ...args] = this.commandFor(command);
     const child = spawn(program, args, { stdio: 'ignore' });
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     return new Promise((resolve) => {

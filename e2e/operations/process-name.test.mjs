@@ -42,9 +42,10 @@ describe('the process name', { skip: process.platform !== 'linux' && 'needs Linu
       t.after(() => monitor.kill());
       let output = '';
       monitor.stdout.on('data', (text) => (output += text));
-      await eventually('the log of a reload', () => process.kill(pid, 'SIGHUP') && output !== '');
+      await eventually('the status line of SIGUSR2', () => process.kill(pid, 'SIGUSR2') && output !== '');
       assert.ok(!pidsOf('pidof', name).includes(monitor.pid));
       monitor.kill();
+      process.kill(pid, 'SIGHUP');
       assert.equal((await call(server.url, 'GET', 'sys/health')).status, 200);
 
       // An unfinished request keeps the shutdown going until the kubelet's SIGTERM has arrived.
