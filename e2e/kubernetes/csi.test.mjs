@@ -7,7 +7,11 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { call, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
+import { skipWithoutGo } from '../plugins/programs.mjs';
 import { eventually, root } from '../program.mjs';
+import { buildCsiClient } from './csi-client.mjs';
+import { serveDatabaseCredentials } from './database-credentials.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { letPodsIn } from './logins.mjs';
 import { SECRET_PROVIDER_CLASSES, secretVolumes } from './secret-volumes.mjs';
@@ -17,7 +21,7 @@ const MACHINE = 'machine-1';
 const PORT = 8200;
 const SOCKETS = '/var/run/secrets-store-csi-providers';
 
-const providerClass = (name, roleName) =>
+const providerClass = (name, roleName, parameters) =>
   JSON.stringify({
     apiVersion: 'secrets-store.csi.x-k8s.io/v1',
     kind: 'SecretProviderClass',
@@ -31,13 +35,19 @@ const providerClass = (name, roleName) =>
           { objectName: 'password', secretPath: 'secret/data/myapp/config', secretKey: 'database_password' },
           { objectName: 'api-key', secretPath: 'secret/data/myapp/config', secretKey: 'api_key' },
         ]),
+        ...parameters,
       },
     },
   });
 
-describe('the CSI provider in a cluster', { skip: whyNoKubernetes() }, () => {
+const LEASED = '- { objectName: lease, secretPath: database/creds/readonly }';
+
+buildCsiClient();
+
+describe('the CSI provider in a cluster', { skip: whyNoKubernetes() || skipWithoutGo }, () => {
   let cluster;
   let server;
+  let database;
   /** From `vault.vault:8200`. */
   let way;
 
@@ -94,13 +104,15 @@ describe('the CSI provider in a cluster', { skip: whyNoKubernetes() }, () => {
     server = await startDevServer({ host: address });
     way = new Way({ host: address, port: PORT }, server.url);
     await way.open();
-    await letPodsIn(cluster, server, 'default', {});
+    await letPodsIn(cluster, server, 'default', { password: 'first-password' });
+    database = await serveDatabaseCredentials(server, isLong ? '30s' : '1h');
+    await ask('sys/policies/acl/leased', { policy: 'path "database/creds/*" { capabilities = ["read"] }' });
     await write('hunter2');
     await ask('sys/policies/acl/myapp', { policy: 'path "secret/data/myapp/*" { capabilities = ["read"] }' });
     await ask('auth/kubernetes/role/myapp', {
       bound_service_account_names: 'myapp',
       bound_service_account_namespaces: 'default',
-      token_policies: 'myapp',
+      token_policies: 'myapp,leased',
     });
     await cluster.must('POST', '/api/v1/namespaces/default/serviceaccounts', { body: { metadata: { name: 'myapp' } } });
     await cluster.must('POST', '/api/v1/namespaces', { body: { metadata: { name: 'vault' } } });
@@ -128,6 +140,7 @@ describe('the CSI provider in a cluster', { skip: whyNoKubernetes() }, () => {
     await cluster?.stop();
     await way?.cut();
     await server?.stop();
+    await database?.program.remove();
   });
 
   it('gives a pod its secrets as files', async () => {
@@ -137,16 +150,50 @@ describe('the CSI provider in a cluster', { skip: whyNoKubernetes() }, () => {
     assert.deepEqual([read(pod, 'password'), read(pod, 'api-key')], ['hunter2', 'k-1']);
   });
 
+  it('mounts the example of the manual, through the agent', async () => {
+    const [, example] = /```yaml\n([^]*?)```/.exec(readFileSync(join(root, 'docs/kubernetes/csi.md'), 'utf8'));
+    await ask('auth/kubernetes/role/app', { audience: 'vault', bound_service_account_names: 'myapp' });
+    await cluster.apply(example.replace('app-secrets', 'example'));
+    await start('example', 'example');
+    assert.equal(read(await running('example'), 'password'), 'first-password');
+  });
+
+  const providerLog = () => podsOf('coffer-csi-provider')[0].container('provider').log;
+
+  it('keeps the lease of a running pod', async () => {
+    await cluster.apply(providerClass('leased', 'myapp', { vaultAddress: undefined, objects: LEASED }));
+    await start('leased', 'leased');
+    const pod = await running('leased');
+    const { lease_id } = JSON.parse(read(pod, 'lease'));
+    assert.match(lease_id, /^database\/creds\//);
+    if (isLong)
+      await eventually('the lease is renewed after its first TTL', async () => {
+        const { body } = await call(server.url, 'PUT', 'sys/leases/lookup', { token: 'root', body: { lease_id } });
+        return Date.parse(body.data.last_renewal) - Date.parse(body.data.issue_time) > 30_000;
+      });
+    const rotated = join(cluster.folder, 'rotated');
+    await cluster.kubelet.volumes.csi.publish(pod.manifest.spec.volumes[0].csi, pod.manifest, rotated);
+    assert.equal(JSON.parse(readFileSync(join(rotated, 'lease'))).lease_id, lease_id);
+    assert.doesNotMatch(providerLog(), /the lease of/);
+  });
+
+  it('warns of a lease that bypasses the agent', async () => {
+    await cluster.apply(providerClass('direct', 'myapp', { objects: LEASED }));
+    await start('direct', 'direct');
+    await running('direct');
+    assert.match(providerLog(), /the lease of database\/creds\/readonly .* nothing renews it.*vaultAddress/);
+  });
+
   it('names a role that does not exist', async () => {
     await cluster.apply(providerClass('unknown', 'unknown'));
     await start('unknown', 'unknown');
-    await refusalOf('unknown', /INVALID_ARGUMENT.*unknown/);
+    await refusalOf('unknown', /InvalidArgument.*unknown/);
   });
 
   it('reports an unreachable server, and returns the current secret when it is back', async () => {
     await way.cut();
     await start('late');
-    await refusalOf('late', /UNAVAILABLE/);
+    await refusalOf('late', /Unavailable/);
     await write('hunter3');
     await way.open();
     assert.equal(read(await running('late'), 'password'), 'hunter3');
