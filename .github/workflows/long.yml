@@ -20,6 +20,7 @@ jobs:
           - npm run test:chaos -- --minutes=60 --rounds=0
           - npm run test:lifetime
           - npm run test:plugins
+          - npm run test:controllers
           - npm run simulate
     steps:
       - uses: actions/checkout@v5
