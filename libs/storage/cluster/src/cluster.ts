@@ -21,6 +21,8 @@ export interface ClusterConfig {
   readonly logBytesMax: number;
   /** The largest value that may be written, in bytes. */
   readonly entryBytesMax: number;
+  /** Free disk space that growth must leave. By default it follows from the size of the volume. */
+  readonly reserveBytes?: number | undefined;
 }
 
 export interface JoinTarget {
@@ -377,6 +379,8 @@ export interface RaftNodeStatus {
   readonly diskBytes: number;
   /** Left on its file system. */
   readonly diskFreeBytes: number;
+  /** See `ClusterConfig.reserveBytes`. */
+  readonly diskReserveBytes: number;
   readonly commitGroups: number;
   /** Those that this node wrote as the leader. */
   readonly commitEntries: number;

@@ -69,6 +69,14 @@ export interface AppliedBatch {
 
 export type AppliedListener = (batch: AppliedBatch) => void;
 
+/** A node's disk has less free space than it should keep in reserve. */
+export interface SpaceShortage {
+  readonly nodeId: string;
+  readonly reserveBytes: number;
+  /** The share of the reserve that is still free, from 0 to below 1. */
+  readonly reserveLeft: number;
+}
+
 /**
  * A physical store. It is untrusted: it sees ciphertext only. Each passes `describeBackend` (see `@coffer/testing`).
  */
@@ -85,6 +93,11 @@ export interface Backend extends Reader {
   write(batch: WriteBatch): Promise<WriteResult>;
   /** What `write` would refuse these operations with for their size, by the limits that this node knows. */
   refuseSize(ops: readonly WriteOp[]): StorageError | undefined;
+  /**
+   * The worst shortage after a write of so many bytes, if any. `write` does not check it: the caller decides what may
+   * use the reserve. Left out by stores that have no disk of their own.
+   */
+  spaceShortage?(bytes: number): SpaceShortage | undefined;
   /**
    * Returns (at once where nothing is to wait for) when this node's state is at least as new as any write acknowledged
    * anywhere before the call: reads that follow are linearizable.

@@ -44,6 +44,7 @@ export class LevelDisk {
   readonly #space: SpaceKeeper;
   readonly #clearing: RangeClearing;
   readonly #oneWrite = new OneWrite();
+  readonly #views = new Set<StateView>();
   readonly #state: PresentState;
   readonly #restore: RestoreStaging;
   #identity: DiskIdentity | undefined;
@@ -115,6 +116,12 @@ export class LevelDisk {
   /** Tells what goes wrong outside of `commit`: reads that fail, space that cannot be cleared. One listener. */
   onFault(listener: (error: StorageError) => void): void {
     this.#onFault = listener;
+  }
+
+  /** See `SpaceKeeper.compactWhile`. */
+  compactWhile(isScarce: () => boolean): void {
+    // What a view still sees would be moved to the last level, where no later compaction need reach it.
+    this.#space.compactWhile(() => this.#views.size === 0 && isScarce());
   }
 
   get identity(): DiskIdentity | undefined {
@@ -242,6 +249,7 @@ export class LevelDisk {
       await written(batch.write({ sync: true }));
       this.#settle();
       this.#state.written();
+      this.#space.committed();
       this.log.written(this.#applied);
       // Not before: after a crash the disk would begin with what is being cleared.
       if (garbage.length > 0) this.#clearing.begin(garbage.map(below));
@@ -349,7 +357,9 @@ export class LevelDisk {
 
   /** A consistent view of what is on disk, for streaming; the caller closes it. */
   view(): StateView {
-    return new StateView(this.#db);
+    const view: StateView = new StateView(this.#db, () => this.#views.delete(view));
+    this.#views.add(view);
+    return view;
   }
 
   /**

@@ -41,6 +41,8 @@ export class LogStore implements LogReader {
   #cut: LogIndex;
   #cutTerm: Term;
   #bytes = 0;
+  #appendedBytes = 0;
+  #writtenBytes = 0;
   /** Chunks from here on may be decoded; before, none is. */
   #recentFrom = 0;
   #recentBytes = 0;
@@ -73,6 +75,11 @@ export class LogStore implements LogReader {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** All that was written to the log since it was opened. Cuts do not lower it. */
+  get writtenBytes(): number {
+    return this.#writtenBytes;
   }
 
   get count(): number {
@@ -202,6 +209,7 @@ export class LogStore implements LogReader {
    * Entries that stay any longer survive V8's cheap collections, and then take one of the whole heap.
    */
   written(applied: LogIndex): void {
+    this.#writtenBytes = this.#appendedBytes;
     for (; this.#recentFrom < this.#chunks.length; this.#recentFrom++) {
       const chunk = this.#chunks[this.#recentFrom] as Chunk;
       if (chunk.last > applied && this.#recentBytes <= RECENT_BYTES_MAX) return;
@@ -217,6 +225,7 @@ export class LogStore implements LogReader {
     this.#chunks.push({ first: index, last: index + entries.length - 1, term, bytes: value.length, entries });
     this.#bytes += value.length;
     this.#recentBytes += value.length;
+    this.#appendedBytes += value.length;
   }
 
   /** Removes everything from an index on. */

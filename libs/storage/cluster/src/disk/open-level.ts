@@ -1,3 +1,4 @@
+import { statfs } from 'node:fs/promises';
 import { makeFolders, memoryBytesMax } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { Level as LevelDatabase } from 'level';
@@ -28,8 +29,14 @@ const LEVEL_OPTIONS = {
   // a table holds up that of the log for some 20 ms.
   writeBufferSize: 4 << 20,
   cacheSize: blockCacheBytes(memoryBytesMax()),
-  maxFileSize: 8 << 20,
 } as const;
+
+/** A compaction needs space for up to 25 new tables before it deletes the old ones: a small volume gets small ones. */
+async function tableBytes(path: string): Promise<number> {
+  // Where the size is unknown, opening the database reports what is wrong with the directory.
+  const volume = await statfs(path).catch(() => undefined);
+  return volume && volume.blocks * volume.bsize < 1536 * 2 ** 20 ? 1 << 20 : 8 << 20;
+}
 
 /**
  * Opens the database of a folder.
@@ -49,7 +56,8 @@ export async function openLevel(
   const tables = await prepare(path, create).catch((error: unknown) => {
     throw error instanceof StorageError ? error : diskError('the storage directory cannot be used', error);
   });
-  const db = new LevelDatabase<string, Uint8Array>(path, { ...LEVEL_OPTIONS, createIfMissing: create }) as Level;
+  const options = { ...LEVEL_OPTIONS, maxFileSize: await tableBytes(path), createIfMissing: create };
+  const db = new LevelDatabase<string, Uint8Array>(path, options) as Level;
   await db.open().catch((error: unknown) => {
     throw openingFailed(error);
   });

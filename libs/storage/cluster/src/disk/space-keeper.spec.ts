@@ -105,3 +105,14 @@ it('compacts the cut log seldom while cuts go on, and soon after they end', asyn
   }
   expect([...compactedAt]).toEqual([32, 45]);
 });
+
+it('frees a few large values that were deleted before a restart, once space is scarce', async () => {
+  const keys = ['a', 'b', 'c'];
+  await write(keys.map((key) => ({ kind: 'put', key, value: new Uint8Array(1 << 21) })));
+  await write(keys.map((key) => ({ kind: 'delete', key })));
+  await disk.close();
+  disk = await LevelDisk.open(folder, 'n1');
+  expect(await bytesOnDisk()).toBeGreaterThan(1 << 22);
+  disk.compactWhile(() => true);
+  await shrinks(1 << 20);
+});

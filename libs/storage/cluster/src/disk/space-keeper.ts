@@ -25,6 +25,8 @@ const REST_FACTOR = 2;
 /** Deletes are counted by folders of so many names, and by no more folders than this. */
 const FOLDER_DEPTH = 3;
 const FOLDERS_MAX = 256;
+/** Every key begins with an ASCII character. */
+const ALL_KEYS = { from: '\0', to: '\x7f' } as const;
 
 interface Freed {
   from: string;
@@ -50,9 +52,22 @@ export class SpaceKeeper {
   /** When the work under way began, if it began in `tend`. */
   #startedAtMs: number | undefined;
   #working: Promise<void> | undefined;
+  #isScarce = (): boolean => false;
+  /** Also at first: what was deleted before a restart is not remembered. */
+  #mayHaveGarbage = true;
 
   constructor(db: Level) {
     this.#db = db;
+  }
+
+  /** While space is scarce, everything is compacted: counts miss a few large deletions, and overwritten values. */
+  compactWhile(isScarce: () => boolean): void {
+    this.#isScarce = isScarce;
+  }
+
+  /** A batch has reached LevelDB. */
+  committed(): void {
+    this.#mayHaveGarbage = true;
   }
 
   /** A record was written. */
@@ -109,6 +124,14 @@ export class SpaceKeeper {
     }
     if (nowMs < this.#lookAtMs) return;
     this.#lookAtMs = nowMs + LOOK_MS;
+    if (this.#mayHaveGarbage && this.#isScarce()) {
+      this.#mayHaveGarbage = false;
+      this.#cutBytes = 0;
+      this.#freed.clear();
+      this.#startedAtMs = nowMs;
+      this.#work(() => this.#compact(ALL_KEYS.from, ALL_KEYS.to));
+      return;
+    }
     if (this.#cutBytes >= (nowMs - this.#cutAtMs >= QUIET_MS ? QUIET_CUT_BYTES_MIN : CUT_BYTES_MIN)) {
       this.#cutBytes = 0;
       this.#startedAtMs = nowMs;

@@ -6,7 +6,7 @@ import { decodeMembers, NO_MEMBERS, type Members } from './members.ts';
 import { decodeMeta, EMPTY_META, type DiskMeta } from './meta.codec.ts';
 import type { Level } from './open-level.ts';
 import type { StateRecord } from './restore.codec.ts';
-import { below, statePrefix } from './state-roots.ts';
+import { below, statePrefix, type KeyInterval } from './state-roots.ts';
 
 /** How many records are read at a time, and stand in one frame of a snapshot. */
 export const PAGE_RECORDS = 1024;
@@ -19,8 +19,10 @@ export class StateView {
   readonly members: Members;
   readonly #db: Level;
   readonly #snapshot: AbstractSnapshot;
+  readonly #closed: () => void;
 
-  constructor(db: Level) {
+  constructor(db: Level, closed: () => void) {
+    this.#closed = closed;
     this.#db = db;
     this.#snapshot = db.snapshot();
     const reading = { snapshot: this.#snapshot };
@@ -43,28 +45,36 @@ export class StateView {
 
   async *#pages(root: LogIndex): AsyncGenerator<StateRecord[]> {
     const prefix = statePrefix(this.meta.generation, root);
+    let rest = below(prefix);
+    let page: StateRecord[] = [];
+    let bytes = 0;
+    for (;;) {
+      const found = await this.#read(rest);
+      const last = found.at(-1);
+      if (last === undefined) break;
+      rest = { ...rest, gte: `${last[0]}\0` };
+      for (const [key, value] of found) {
+        page.push([key.slice(prefix.length), value]);
+        bytes += key.length + value.length;
+        if (bytes < PAGE_BYTES && page.length < PAGE_RECORDS) continue;
+        yield page;
+        page = [];
+        bytes = 0;
+      }
+    }
+    if (page.length > 0) yield page;
+  }
+
+  /** An open iterator keeps every table that a compaction replaces, up to a second copy of the data: each is brief. */
+  async #read(keys: KeyInterval): Promise<readonly StateRecord[]> {
     const iterator = this.#db.iterator({
-      ...below(prefix),
+      ...keys,
       fillCache: false,
       highWaterMarkBytes: PAGE_BYTES,
       snapshot: this.#snapshot,
     });
-    let page: StateRecord[] = [];
-    let bytes = 0;
     try {
-      for (;;) {
-        const found = await iterator.nextv(PAGE_RECORDS);
-        if (found.length === 0) break;
-        for (const [key, value] of found) {
-          page.push([key.slice(prefix.length), value]);
-          bytes += key.length + value.length;
-          if (bytes < PAGE_BYTES && page.length < PAGE_RECORDS) continue;
-          yield page;
-          page = [];
-          bytes = 0;
-        }
-      }
-      if (page.length > 0) yield page;
+      return await iterator.nextv(PAGE_RECORDS);
     } finally {
       await iterator.close();
     }
@@ -72,5 +82,6 @@ export class StateView {
 
   async close(): Promise<void> {
     await this.#snapshot.close();
+    this.#closed();
   }
 }

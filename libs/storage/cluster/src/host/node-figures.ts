@@ -39,6 +39,7 @@ export function nodeStatus(parts: {
   readonly session: RaftSession | undefined;
   readonly figures: CommitFigures;
   readonly writes: PendingWrites;
+  readonly reserveBytes: number;
 }): RaftNodeStatus {
   const { disk, sizes, session, figures, writes } = parts;
   return {
@@ -49,6 +50,7 @@ export function nodeStatus(parts: {
     logLastTerm: disk?.log.term(disk.log.lastIndex()) ?? 0,
     logBytes: disk?.log.bytes ?? 0,
     ...sizes,
+    diskReserveBytes: parts.reserveBytes,
     commitGroups: figures.groups,
     commitEntries: figures.entries,
     commitMsTotal: figures.msTotal,

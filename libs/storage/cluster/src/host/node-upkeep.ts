@@ -2,6 +2,7 @@ import type { NodeAddress } from '@coffer/storage';
 import type { PeerId } from 'raft-ts';
 import { encodeAnnounce } from '../disk/payload.codec.ts';
 import { ClockWatch } from './clocks/clock-watch.ts';
+import { ClusterSpace } from './storage/cluster-space.ts';
 import type { DiskKeeper } from './storage/disk-keeper.ts';
 import type { HaRole } from './leadership/ha-role.ts';
 import { LeaderContact } from './leadership/leader-contact.ts';
@@ -36,6 +37,7 @@ export class NodeUpkeep {
   readonly renumbering: Renumbering;
   readonly restores: RestoreRunner;
   readonly contact: LeaderContact;
+  readonly space: ClusterSpace;
   readonly #quorum: QuorumWatch;
 
   constructor(node: KeptNode) {
@@ -43,6 +45,7 @@ export class NodeUpkeep {
     const { forward } = transport;
     this.members = membersOf(node, (peer) => this.members.mayLead(peer));
     this.clocks = clocksOf(node);
+    this.space = spaceOf(node, this.members);
     this.contact = new LeaderContact(
       {
         tickMs: node.tickMs,
@@ -82,6 +85,7 @@ export class NodeUpkeep {
   tend(): void {
     this.renumbering.tend();
     this.members.tend();
+    this.space.tick();
     this.clocks.tend();
     this.#quorum.tend();
     this.contact.tick();
@@ -96,6 +100,7 @@ function membersOf(node: KeptNode, mayLead: (peer: PeerId) => boolean): Membersh
       self: node.self,
       tickMs: node.tickMs,
       appliedIndex: () => keeper.found?.applied ?? 0,
+      space: () => keeper.space.report(),
       stepDown: node.stepDown,
       handOver: async (to) => session()?.handOver((peer) => peer === to && mayLead(peer)),
       selfPeer: () => selfPeer(keeper),
@@ -115,6 +120,21 @@ function membersOf(node: KeptNode, mayLead: (peer: PeerId) => boolean): Membersh
     parts.clock,
     parts.log,
   );
+}
+
+function spaceOf({ self, parts, keeper, proposals }: KeptNode, members: MembershipManager): ClusterSpace {
+  return new ClusterSpace({
+    nodeId: self.nodeId,
+    clock: parts.clock,
+    own: () => keeper.space.report(),
+    voters: () => {
+      const { list, membership } = keeper.disk.members;
+      return list.filter(({ peer }) => membership.voters.includes(peer)).map(({ nodeId }) => nodeId);
+    },
+    heartbeats: () => members.echoes(),
+    log: () => keeper.found?.log,
+    pendingBytes: () => proposals.pendingBytes,
+  });
 }
 
 function clocksOf({ parts, keeper, session, stepDown }: KeptNode): ClockWatch {

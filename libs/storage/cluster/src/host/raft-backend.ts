@@ -6,6 +6,7 @@ import {
   type KeyRange,
   type ListOptions,
   type NodeAddress,
+  type SpaceShortage,
   type WriteBatch,
   type WriteResult,
 } from '@coffer/storage';
@@ -53,6 +54,7 @@ export class RaftBackend implements RaftNode {
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
   readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
+  readonly spaceShortage = (bytes: number): SpaceShortage | undefined => this.#upkeep.space.shortage(bytes);
   readonly #retained = new RetainedLog(
     () => this.#opened(),
     () => this.#keeper.sizes,
@@ -87,8 +89,7 @@ export class RaftBackend implements RaftNode {
     this.#links = new ClusterLinks(transport, this.self);
     this.#conditions = new Conditions(() => this.#keeper.failure ?? this.#session === undefined);
     this.#keeper = new DiskKeeper({
-      path: config.path,
-      nodeId: config.nodeId,
+      ...config,
       clock,
       log,
       host: {
@@ -143,7 +144,7 @@ export class RaftBackend implements RaftNode {
     transport.onExcluded((by, why) => this.#belonging.excluded(by, why));
     transport.onSnapshot((from, meta, contents) => {
       if (this.#session === undefined) return Promise.reject(noLeader());
-      return this.#session.snapshots.receive(from, meta, contents);
+      return this.#session.snapshots.receive(from, meta, this.#keeper.space.whileFitting(contents));
     });
   }
 
@@ -209,7 +210,10 @@ export class RaftBackend implements RaftNode {
   }
 
   unfitWhile(reason: () => string | undefined): void {
-    this.#upkeep.members.unfitWhile(() => (this.#belonging.isGuest ? 'it has joined, and is still sealed' : reason()));
+    this.#upkeep.members.unfitWhile(() => {
+      if (this.#belonging.isGuest) return 'it has joined, and is still sealed';
+      return this.#keeper.space.report()?.isFilledByOthers ? 'other files have nearly filled its disk' : reason();
+    });
   }
 
   // ---- RaftNode ----
@@ -345,6 +349,7 @@ export class RaftBackend implements RaftNode {
       session: this.#session,
       figures: this.#figures,
       writes: this.#writes,
+      reserveBytes: this.#keeper.space.report()?.reserveBytes ?? 0,
     });
   }
 
@@ -364,6 +369,7 @@ export class RaftBackend implements RaftNode {
       figures: this.#figures,
       appliedListeners: this.#appliedListeners,
       stateBytes: () => this.#keeper.sizes?.stateBytes,
+      logBytesMax: () => this.#keeper.space.logBytesMax,
       retention: () => this.#retained.retention(),
       knowsTime: () => this.#upkeep.clocks.knowsTime,
       isCutOff: () => this.#upkeep.contact.isCutOff,

@@ -53,6 +53,8 @@ export interface SessionHost {
   diverged(): void;
   /** How large the state is on disk, in bytes; undefined while that is not known. */
   stateBytes(): number | undefined;
+  /** See `DiskSpace.logBytesMax`. */
+  logBytesMax(): number;
   retention(): LogRetention | undefined;
   /** Whether this node's clock agrees with others: it is not active before. */
   knowsTime(): boolean;
@@ -120,7 +122,7 @@ export class RaftSession {
     );
     const limits = {
       entriesMax: config.logEntriesMax,
-      bytesMax: config.logBytesMax,
+      bytesMax: Math.min(config.logBytesMax, host.logBytesMax()),
       stateBytes: () => host.stateBytes(),
       retention: () => host.retention(),
     };

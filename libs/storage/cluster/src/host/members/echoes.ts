@@ -3,6 +3,7 @@ import type { Clock, Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { ForwardChannel } from '../../cluster.ts';
 import type { MemberTraits } from '../../disk/members.ts';
+import type { SpaceReport } from '../storage/disk-space.ts';
 
 /** What a standby tells the active node about itself, besides its traits. */
 export interface EchoFacts {
@@ -21,6 +22,7 @@ export interface Echo extends EchoFacts, MemberTraits {
   readonly appliedIndex: number;
   /** It would refuse all requests if it led. */
   readonly unfit?: true;
+  readonly space?: SpaceReport;
   /** When it came, in milliseconds since 1970. */
   readonly atMs: number;
 }
@@ -40,6 +42,7 @@ export interface EchoHost {
   appliedIndex(): number;
   /** See `Echo.unfit`. */
   unfit(): boolean;
+  space(): SpaceReport | undefined;
   leaderAddress(): NodeAddress | undefined;
   isMember(nodeId: string): boolean;
 }
@@ -107,6 +110,7 @@ export class Echoes {
       ...this.#traits,
       ...this.#facts(),
       appliedIndex: this.#host.appliedIndex(),
+      space: this.#host.space(),
       ...(unfit ? { unfit } : {}),
     };
     const payload = Buffer.from(JSON.stringify(told));
@@ -147,8 +151,15 @@ function readEcho(payload: Uint8Array, atMs: number): Echo | undefined {
     ...(isShort(zone) ? { zone } : {}),
     ...(unfit === true ? { unfit } : {}),
     ...(typeof format === 'number' ? { format } : {}),
+    ...readSpace(raw?.space),
     ...(raw?.readsEntries === true ? { readsEntries: true } : {}),
   };
+}
+
+function readSpace(raw: Partial<SpaceReport> | null | undefined): Pick<Echo, 'space'> {
+  const { freeBytes, reserveBytes, isFilledByOthers } = raw ?? {};
+  if (typeof freeBytes !== 'number' || typeof reserveBytes !== 'number') return {};
+  return { space: { freeBytes, reserveBytes, isFilledByOthers: isFilledByOthers === true } };
 }
 
 function isShort(text: unknown): text is string {

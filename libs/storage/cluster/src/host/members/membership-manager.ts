@@ -10,6 +10,7 @@ import { Announcer } from './announcer.ts';
 import { Echoes, type Echo, type EchoFacts } from './echoes.ts';
 import { Silence } from './silence.ts';
 import { Successors } from '../leadership/successors.ts';
+import type { SpaceReport } from '../storage/disk-space.ts';
 
 /** What failed is tried again after so long. */
 const REST_MS = 500;
@@ -25,6 +26,7 @@ export interface MembershipHost {
   selfPeer(): PeerId;
   members(): Members;
   appliedIndex(): number;
+  space?(): SpaceReport | undefined;
   raftStatus(): RaftStatus | undefined;
   active(): boolean;
   leaderAddress(): NodeAddress | undefined;
@@ -68,6 +70,7 @@ export class MembershipManager implements ClusterMembership {
         active: () => host.active(),
         appliedIndex: () => host.appliedIndex(),
         unfit: () => this.#successors.unfit,
+        space: () => host.space?.(),
         leaderAddress: () => host.leaderAddress(),
         isMember,
       },

@@ -26,9 +26,15 @@ export interface ProposingNode {
 export class Proposals {
   readonly #node: ProposingNode;
   #isHeld = false;
+  #pendingBytes = 0;
 
   constructor(node: ProposingNode) {
     this.#node = node;
+  }
+
+  /** The size of the entries that are proposed and not yet applied. */
+  get pendingBytes(): number {
+    return this.#pendingBytes;
   }
 
   /** While another state is about to take the place of the present one, nothing is written to that. */
@@ -80,6 +86,10 @@ export class Proposals {
 
   #queue(data: Uint8Array, epoch: Epoch): Promise<WriteResult> {
     const applied = this.#node.writes.queue(data, epoch);
+    const { length } = data;
+    const settled = (): void => void (this.#pendingBytes -= length);
+    this.#pendingBytes += length;
+    applied.then(settled, settled);
     this.#node.session()?.driver.wake();
     return applied;
   }

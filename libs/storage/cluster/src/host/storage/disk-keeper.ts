@@ -5,6 +5,7 @@ import { FolderMark } from '../../disk/folder-mark.ts';
 import { isKept } from '../../disk/durable.ts';
 import { LevelDisk } from '../../disk/level-disk.ts';
 import { freeRoom, measureDisk, type DiskSizes } from './disk-sizes.ts';
+import { DiskSpace } from './disk-space.ts';
 import { replayLocally } from './replay.ts';
 
 /** How long it waits before it opens a failed disk anew, at first and at most, in milliseconds. */
@@ -17,8 +18,6 @@ const FREE_SHARE = 1 / 20;
 const MEASURE_MS = 5000;
 /** How often it looks whether the files are still there, in milliseconds. */
 const LOOK_MS = 1000;
-/** It is said in the log when so many times the room is left at which a full disk would be used again, or less. */
-const SCARCE_FACTOR = 4;
 /** Verifying tables rests so long after each slice (256 KiB), in milliseconds. */
 const VERIFY_REST_MS = 8;
 
@@ -35,6 +34,7 @@ export interface DiskKeeperHost {
  * damaged disk lost, the vote among it, only an operator can judge.
  */
 export class DiskKeeper {
+  readonly space: DiskSpace;
   readonly #path: string;
   readonly #nodeId: string;
   readonly #clock: Clock;
@@ -50,7 +50,6 @@ export class DiskKeeper {
   #looking: Promise<void> | undefined;
   #cancelLooking: CancelTimer | undefined;
   #mark: FolderMark | undefined;
-  #scarce = false;
   #recovering: Promise<void> | undefined;
   #verifying: Promise<void> | undefined;
   readonly #rests = new Set<() => void>();
@@ -61,12 +60,14 @@ export class DiskKeeper {
     readonly clock: Clock;
     readonly log: Log;
     readonly host: DiskKeeperHost;
+    readonly reserveBytes?: number | undefined;
   }) {
     this.#path = parts.path;
     this.#nodeId = parts.nodeId;
     this.#clock = parts.clock;
     this.#log = parts.log;
     this.#host = parts.host;
+    this.space = new DiskSpace({ ...parts, writtenBytes: () => this.#disk?.log.writtenBytes ?? 0 });
   }
 
   /** What is wrong with the disk, if anything. */
@@ -97,6 +98,7 @@ export class DiskKeeper {
     this.#opened = true;
     this.#use(await this.#openNow(true));
     this.#cancelLooking = this.#clock.every(LOOK_MS, () => {
+      void this.space.measure();
       this.#looking ??= this.#look().finally(() => {
         this.#looking = undefined;
       });
@@ -149,6 +151,7 @@ export class DiskKeeper {
     try {
       await replayLocally(disk);
       this.#mark = await FolderMark.of(this.#path);
+      await this.space.measure();
       return disk;
     } catch (error) {
       await this.#drop(disk);
@@ -159,6 +162,7 @@ export class DiskKeeper {
   #use(disk: LevelDisk): void {
     this.#disk = disk;
     this.#failure = undefined;
+    disk.compactWhile(() => this.space.needsCompaction);
     disk.onFault((error) => {
       if (this.#disk === disk) this.fail(error);
     });
@@ -228,12 +232,9 @@ export class DiskKeeper {
     const disk = this.#disk;
     try {
       if (disk !== undefined && this.#failure === undefined) this.#sizes = await measureDisk(this.#path, disk);
-      const { freeBytes, totalBytes } = await freeRoom(this.#path);
+      const { freeBytes } = await freeRoom(this.#path);
       // Also of a disk that failed: its operator is making room.
       this.#sizes &&= { ...this.#sizes, diskFreeBytes: freeBytes };
-      const scarce = freeBytes < SCARCE_FACTOR * Math.min(FREE_BYTES_MIN, totalBytes * FREE_SHARE);
-      if (scarce && !this.#scarce) this.#log.warn('the disk is nearly full', { freeBytes, totalBytes });
-      this.#scarce = scarce;
     } catch (error) {
       this.#log.debug('failed to measure disk usage', { error });
     }

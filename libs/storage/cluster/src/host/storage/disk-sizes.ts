@@ -25,7 +25,8 @@ export async function freeRoom(folder: string): Promise<{ readonly freeBytes: nu
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 
-async function folderBytes(folder: string): Promise<number> {
+/** The size of the files in a folder. */
+export async function folderBytes(folder: string): Promise<number> {
   const sizes = await Promise.all(
     (await readdir(folder)).map((name) =>
       stat(join(folder, name)).then(
