@@ -63,6 +63,16 @@ function fill(folder, keepBytes) {
   }
 }
 
+/** A tmpfs, for tests that need only a size. */
+export function smallVolume(folder, bytes) {
+  mount(folder, '-t', 'tmpfs', '-o', `size=${bytes}`, 'tmpfs');
+  return {
+    fill: (keepBytes = 0) => fill(folder, keepBytes),
+    free: () => rmSync(join(folder, 'filler'), { force: true }),
+    remove: () => unmount(folder),
+  };
+}
+
 export class SmallDisk {
   /**
    * @param {string} folder where it is mounted

@@ -44,7 +44,7 @@ export async function ask(node, method, path, { token, body, headers = {}, timeo
   if (status < 500) return { outcome: 'answered', ...answer };
   const why = `${status} ${JSON.stringify(answer.body?.errors ?? answer.body ?? '')}`;
   // 503 says whether it is safe to repeat: all but "the outcome is unknown" promise that nothing was done
-  const certain = status === 503 && !/outcome of the request is unknown/.test(why);
+  const certain = status === 507 || (status === 503 && !/outcome of the request is unknown/.test(why));
   return { outcome: certain ? 'refused' : 'unknown', why, status };
 }
 

@@ -79,7 +79,8 @@ describe('disaster recovery with full disks', { skip: noSmallDisks() }, () => {
   it("the primary's full disk rejects writes, and replication goes on when there is space", async () => {
     await eventually('a write is rejected', async () => {
       a.disk.fill();
-      return (await a.request('POST', 'kv/rejected', { value: 'x'.repeat(MIB / 8) })).status === 503;
+      // 503 where a write meets the full disk before a measurement does.
+      return [503, 507].includes((await a.request('POST', 'kv/rejected', { value: 'x'.repeat(MIB / 8) })).status);
     });
     a.disk.free();
     await eventually('it writes again', () => write(1, () => 'afterwards').then(() => true));

@@ -163,6 +163,8 @@ tests:
       - { series: 'vault_raft_storage_disk_ok{instance="b"}', values: 1x10 }
       - { series: 'vault_raft_storage_disk_free_bytes{instance="a"}', values: 1048576x10 }
       - { series: 'vault_raft_storage_disk_free_bytes{instance="b"}', values: 2e9x10 }
+      - { series: 'vault_raft_storage_disk_nearly_full{instance="a"}', values: 1x10 }
+      - { series: 'vault_raft_storage_disk_nearly_full{instance="b"}', values: 0x10 }
       - { series: 'vault_storage_writes_refused{instance="a"}', values: 1x10 }
       - { series: 'vault_storage_writes_refused{instance="b"}', values: 0x10 }
       - { series: 'vault_autosnapshots_failing{instance="a"}', values: 2x10 }
@@ -211,7 +213,14 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The disk of a has only 1MiB free
-              runbook: docs/operations/runbooks.md#the-disk-is-full
+              runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
+      - eval_time: 10m
+        alertname: CofferDiskRejectsGrowth
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: A nearly full disk keeps a from storing more data
+              runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
       - eval_time: 10m
         alertname: CofferDatabaseRefusesWrites
         exp_alerts:

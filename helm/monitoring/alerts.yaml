@@ -134,7 +134,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free
-          runbook: docs/operations/runbooks.md#the-disk-is-full
+          runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
+
+      - alert: CofferDiskRejectsGrowth
+        expr: vault_raft_storage_disk_nearly_full == 1 or increase(vault_raft_storage_disk_rejected_writes[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A nearly full disk keeps {{ $labels.instance }} from storing more data
+          runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
 
       - alert: CofferDatabaseRefusesWrites
         expr: vault_storage_writes_refused > 0

@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
-import type { Located } from '@coffer/core-api';
+import type { Located, SizeLimits } from '@coffer/core-api';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
 import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
@@ -33,6 +33,7 @@ export async function wholeNode(
   cacheBytesMax: number,
   clock: Clock = systemClock,
   compatibility?: '0.3',
+  sizeLimits?: Partial<SizeLimits>,
 ): Promise<WholeNode> {
   const application = await NestFactory.createApplicationContext(PluginRegistryModule.forRoot(PLUGINS), {
     logger: false,
@@ -50,6 +51,7 @@ export async function wholeNode(
     cacheBytesMax,
     rawStorageEndpoint: true,
     compatibility,
+    sizeLimits,
     auditLogFolders: [],
     sanitizedConfig: {},
     logLevels: { all: () => new Map(), set: () => false, reset: () => false },

@@ -1,6 +1,6 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { ForwardChannel } from '@coffer/cluster';
-import type { NodeLockout, PluginSettings, PluginSource } from '@coffer/core-api';
+import type { NodeLockout, PluginSettings, PluginSource, SizeLimits } from '@coffer/core-api';
 import type { RequestsInFlight } from '@coffer/core-pipeline';
 import type {
   AutopilotOperations,
@@ -61,6 +61,8 @@ export interface NodeParts {
   readonly namespacesUseNodeIdentity?: boolean;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
+  /** Those that differ from the defaults. */
+  readonly sizeLimits?: Partial<SizeLimits> | undefined;
   /** Left out: as Vault does by default. */
   readonly userLockout?: NodeLockout;
   readonly sanitizedConfig: Readonly<Record<string, unknown>>;

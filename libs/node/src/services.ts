@@ -1,7 +1,7 @@
 import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { JudgedTransactor } from '@coffer/core-api';
+import { DEFAULT_SIZE_LIMITS, JudgedTransactor, PrefixLimit } from '@coffer/core-api';
 import type {
   ActiveNode,
   BuiltInMount,
@@ -11,21 +11,26 @@ import type {
   PluginSettings,
   PluginSource,
   Sites,
+  SizeLimits,
 } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { StateTokens } from '@coffer/core-pipeline';
 import type { CoreServices } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
-import type { HaCoordinator } from '@coffer/storage';
+import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
 import type { IsLegacy, ReservedFolder } from '@coffer/sdk';
 import type { CompatibilityState } from './compatibility.ts';
+import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
+import { diskReserve } from './limits/disk-reserve.ts';
+import { metadataLimit } from './limits/metadata-limit.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { VERSION } from './version.ts';
 
 export interface ServiceDeps {
   readonly barrier: AesGcmBarrier;
+  readonly backend: Pick<Backend, 'spaceShortage'>;
   readonly ha: Pick<HaCoordinator, 'state' | 'self'>;
   readonly effects?: ExternalEffects | undefined;
   readonly activeNode: ActiveNode;
@@ -53,6 +58,8 @@ export interface ServiceDeps {
   readonly namespacesUseNodeIdentity?: boolean;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
+  /** Those that differ from the defaults. */
+  readonly sizeLimits?: Partial<SizeLimits> | undefined;
   readonly userLockout?: NodeLockout;
   readonly externalPlugins?: PluginSettings | undefined;
 }
@@ -72,6 +79,10 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId, compatibility } = deps;
   const isLegacy: IsLegacy = () => compatibility().enabled;
   const transactor = new OptimisticTransactor(barrier, ha);
+  const sizeLimits = { ...DEFAULT_SIZE_LIMITS, ...deps.sizeLimits };
+  transactor.guard(metadataLimit(sizeLimits, barrier));
+  transactor.guard(cubbyholeLimit(new PrefixLimit(sizeLimits.cubbyholeBytes, deps.clock)));
+  transactor.guard(diskReserve(deps));
   const stateTokens = usingThenWipe(
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
     (key) => new StateTokens(key, clusterId, deps.ownClusterId),
@@ -90,6 +101,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       reservedFolders: deps.reservedFolders,
       namespacesUseNodeIdentity: deps.namespacesUseNodeIdentity ?? false,
       irrevocableLeaseSecondsMax: deps.irrevocableLeaseSecondsMax,
+      sizeLimits,
       userLockout: deps.userLockout ?? {},
       othersWrite: deps.othersWrite ?? false,
       externalPlugins: deps.externalPlugins,

@@ -92,6 +92,7 @@ function makeNode(
     compatibility: settings.compatibility,
     auditLogFolders: settings.auditLogFolders,
     reservedFolders: settings.reservedFolders,
+    sizeLimits: settings.sizeLimits,
     irrevocableLeaseSecondsMax: settings.irrevocableLeaseSecondsMax,
     namespacesUseNodeIdentity: settings.namespacesUseNodeIdentity ?? false,
     userLockout: settings.userLockout ?? {},

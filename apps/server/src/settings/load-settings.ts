@@ -81,6 +81,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
     externalPlugins: pluginSettings(config, switchOf(env, 'ENABLE_FILE_PERMISSIONS_CHECK') ?? false),
+    sizeLimits: config.sizeLimits,
     irrevocableLeaseSecondsMax: config.irrevocableLeaseSecondsMax,
     userLockout: lockoutSettings(config.userLockout, env),
     ...telemetrySettings(config.telemetry, env, (caution) => cautions.push(caution)),
@@ -157,6 +158,7 @@ export function storageSettings(
     ...autopilotTraits(storage, env),
     logEntriesMax: logEntriesOf(storage.trailingLogs, storage.snapshotThreshold),
     logBytesMax: LOG_BYTES_MAX,
+    reserveBytes: storage.minFreeSpace,
     entryBytesMax: storage.maxEntrySize ?? ENTRY_BYTES_MAX,
   };
 }

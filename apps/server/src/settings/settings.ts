@@ -1,4 +1,4 @@
-import type { Finding, ListenerOpening, SeedRequest } from '@coffer/config';
+import type { Finding, ListenerOpening, SeedRequest, ServerConfig } from '@coffer/config';
 import type { JoinSource } from '@coffer/cluster';
 import type { PluginSettings } from '@coffer/core-api';
 import type { ListenerOptions, HandlerOptions } from '@coffer/gateway';
@@ -28,6 +28,7 @@ export interface RaftSettings {
   readonly upgradeVersion?: string;
   readonly logEntriesMax: number;
   readonly logBytesMax: number;
+  readonly reserveBytes?: number | undefined;
   readonly entryBytesMax: number;
 }
 
@@ -91,6 +92,7 @@ export interface ServerSettings {
   readonly externalPlugins?: PluginSettings;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
+  readonly sizeLimits?: ServerConfig['sizeLimits'];
   readonly userLockout?: NonNullable<NodeParts['userLockout']>;
   /** What is measured, where that is not the usual. */
   readonly metrics?: Partial<MetricsOptions>;

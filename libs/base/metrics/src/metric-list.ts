@@ -124,6 +124,10 @@ export const GAUGES = {
   'raft_storage.state.bytes': { help: 'Size of the stored data on disk, in bytes.' },
   'raft_storage.disk.bytes': { help: 'Size of the storage directory, in bytes.' },
   'raft_storage.disk.free_bytes': { help: 'Free space on the storage volume, in bytes.' },
+  'raft_storage.disk.reserve_bytes': { help: 'Free space that growth must leave (min_free_space), in bytes.' },
+  'raft_storage.disk.nearly_full': {
+    help: "1 while this node's disk, or on the active node a voter's, is in reserve.",
+  },
   'raft_storage.disk.ok': { help: '1 while the storage disk is healthy.' },
   'raft_storage.fsync.last_ms': { help: 'Duration of the last synced write, in milliseconds.' },
   'raft_storage.fsync.max_ms': { help: 'Longest duration of a synced write, in milliseconds.' },
@@ -262,6 +266,7 @@ export const COUNTERS = {
   'raft.state.leader': { help: 'Times that this node became the leader.' },
   'raft.state.candidate': { help: 'Times that this node became a candidate.' },
   'raft.state.follower': { help: 'Times that this node became a follower.' },
+  'raft_storage.disk.rejected_writes': { help: 'Writes rejected because a disk is nearly full.' },
   'raft.snapshots.sent': { help: 'Raft snapshots sent to followers.' },
   'raft.snapshots.installed': { help: 'Raft snapshots installed from the leader.' },
   'raft_storage.bolt.write.time': {

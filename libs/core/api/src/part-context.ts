@@ -12,6 +12,7 @@ import type { OtherNodes } from './other-nodes.ts';
 import type { PluginSource } from './plugin-source.ts';
 import type { ExternalEffects } from './replication.ts';
 import type { Sites } from './sites.ts';
+import type { SizeLimits } from './size-limits.ts';
 
 /** The node's settings, as far as parts look at them. */
 export interface PartSettings {
@@ -26,6 +27,7 @@ export interface PartSettings {
   readonly namespacesUseNodeIdentity: boolean;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
+  readonly sizeLimits: SizeLimits;
   readonly userLockout: NodeLockout;
   readonly externalPlugins?: PluginSettings | undefined;
   /** Others than nodes may write to the storage. */

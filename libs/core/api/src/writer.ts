@@ -1,5 +1,6 @@
-import type { NamespaceRef, Operation, PathTraits, WriteEffect } from '@coffer/sdk';
+import type { NamespaceRef, Operation, PathTraits, Request, WriteEffect } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import type { LiveMount, MountEntry } from './mount-table.ts';
 import type { TokenEntry } from './tokens.ts';
 
 /** The request that a transaction writes for, by which a `CommitGuard` distinguishes growth from cleanup. */
@@ -9,6 +10,10 @@ export interface Writer {
   readonly path: PathTraits;
   readonly namespace: NamespaceRef;
   readonly token: TokenEntry | undefined;
+  readonly request: Request;
+  readonly mount: LiveMount;
+  /** Of the token that a login issues. */
+  readonly loginEntityId: string | undefined;
   /** The request has committed another transaction before this one. */
   readonly isFollowUp: boolean;
 }
@@ -23,3 +28,12 @@ export function setWriter(tx: Attributed, writer: Writer | undefined): void {
 
 /** Undefined for background work, and for the storage calls of external plugins. */
 export const writerOf = (tx: Attributed): Writer | undefined => tx[WRITER];
+
+const pluginMounts = new WeakMap<Transaction, MountEntry>();
+
+/** Attributes a transaction to a storage call of an external plugin. */
+export function setPluginMount(tx: Transaction, mount: MountEntry): void {
+  pluginMounts.set(tx, mount);
+}
+
+export const pluginMountOf = (tx: Transaction): MountEntry | undefined => pluginMounts.get(tx);

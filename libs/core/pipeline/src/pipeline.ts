@@ -254,7 +254,8 @@ export class Pipeline {
       // log with it. The cluster itself logs, once, that there is no leader.
       const isAskedAgain = told.code === 'standby' || told.code === 'gateway-timeout' || told.code === 'locked';
       if (request.signal.aborted) log.debug('request canceled by the client', fields);
-      else if (told.code === 'overloaded' || told.code === 'unavailable') this.#logRejection(request, told, fields);
+      else if (['overloaded', 'unavailable', 'insufficient-storage'].includes(told.code))
+        this.#logRejection(request, told, fields);
       else if (isAskedAgain) log.debug('request temporarily rejected', fields);
       // `mistake` is an invalid request that has status 500 only because it has in Vault.
       else if (told.code !== 'mistake' && this.#isNews(request, passage, told)) log.error('request failed', fields);

@@ -1,4 +1,4 @@
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, byKeyLength } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { load, newPolicy } from './loaded-policy.ts';
@@ -10,7 +10,7 @@ const KEPT_MAX = 1000;
 
 /** Rules that tokens of agents bring themselves, by their text. */
 export class TokenRules {
-  readonly #known = new BoundedCache<string, LoadedPolicy>(KEPT_MAX);
+  readonly #known = new BoundedCache<string, LoadedPolicy>(KEPT_MAX, byKeyLength(2048));
 
   /** @throws RequestError `permission-denied` for rules that cannot be read */
   in({ id }: NamespaceRef, text: string): LoadedPolicy {

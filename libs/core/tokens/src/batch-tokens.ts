@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createSecretKey } from 'node:crypto';
 import type { DecipherGCM, KeyObject } from 'node:crypto';
-import { BoundedCache, usingThenWipe } from '@coffer/kernel';
+import { BoundedCache, byKeyLength, usingThenWipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import type { TokenEntry } from '@coffer/core-api';
 import { KEY_ID_BYTES } from './batch-keys.ts';
@@ -28,7 +28,7 @@ export class BatchTokens {
   readonly #random: Random;
   /** By salt. */
   readonly #derived = new Map<string, KeyObject>();
-  readonly #opened = new BoundedCache<string, BatchRecord>(CACHED_MAX);
+  readonly #opened = new BoundedCache<string, BatchRecord>(CACHED_MAX, byKeyLength(1024));
 
   constructor(derive: (purpose: string) => Uint8Array, random: Random) {
     this.#derive = derive;

@@ -1,5 +1,5 @@
 import { idIn, namespaceIdOf } from '@coffer/core-api';
-import { BoundedCache, KeyedHash } from '@coffer/kernel';
+import { BoundedCache, byKeyLength, KeyedHash } from '@coffer/kernel';
 import { innerToken } from './inner-token.ts';
 
 const CACHED_IDS_MAX = 50_000;
@@ -15,7 +15,7 @@ export const TOKEN_LENGTH_MAX = 32_768;
 export class Salts {
   readonly #tokens: KeyedHash;
   readonly #accessors: KeyedHash;
-  readonly #ids = new BoundedCache<string, string>(CACHED_IDS_MAX);
+  readonly #ids = new BoundedCache<string, string>(CACHED_IDS_MAX, byKeyLength(512));
 
   constructor(tokenKey: Uint8Array, accessorKey: Uint8Array) {
     this.#tokens = new KeyedHash(tokenKey);

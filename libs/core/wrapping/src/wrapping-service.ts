@@ -2,7 +2,16 @@ import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSl
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
-import { encodeJson, isApproved, keyPages, placeOf, placeOfId } from '@coffer/core-api';
+import {
+  DEFAULT_SIZE_LIMITS,
+  EMPTY,
+  PrefixLimit,
+  encodeJson,
+  isApproved,
+  keyPages,
+  placeOf,
+  placeOfId,
+} from '@coffer/core-api';
 import type {
   Authorizer,
   HeldRequest,
@@ -17,6 +26,8 @@ import type { ParsingBackend, Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
 import { requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
+import { chargeKey, chargeWrapped } from './wrapped-limit.ts';
+import type { WrappedCharge } from './wrapped-limit.ts';
 import { isJwt, packToken, unpackToken } from './wrapping-jwt.ts';
 
 export interface WrappingServiceDeps extends ApprovalDeps {
@@ -27,6 +38,8 @@ export interface WrappingServiceDeps extends ApprovalDeps {
    * How long a wrapping token lives at most, whatever is asked for: nothing else ends it before its answer is taken.
    */
   readonly ttlSecondsMax: number;
+  /** See `SizeLimits.wrappedBytes`. */
+  readonly bytesMax?: number;
   /** Of this node, for tokens that say where they are good. */
   readonly apiAddress: string;
 }
@@ -50,6 +63,7 @@ export interface WrappedResponse {
   readonly wrappedAccessor?: string;
   /** In the place of an answer: the request that is still to be done. */
   readonly held?: HeldRequest;
+  readonly charge?: WrappedCharge | undefined;
 }
 
 /** A wrapping token, as a transaction has read it. */
@@ -64,6 +78,11 @@ export type WrappedRequest = WrappedResponse & { readonly held: HeldRequest };
 const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Numbers stay as they were sent. */
 const parseWrapped = (bytes: Uint8Array): WrappedResponse => parseExactJson(decoder.decode(bytes)) as WrappedResponse;
+
+function deleteWrapped(tx: Transaction, saltedId: string, wrapped: WrappedResponse | undefined): void {
+  tx.delete(wrappedKey(saltedId));
+  if (wrapped?.charge) tx.delete(chargeKey(saltedId, wrapped.charge));
+}
 
 const KEYS_PER_PAGE = 500;
 
@@ -104,9 +123,11 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   readonly #deps: WrappingServiceDeps;
   /** A response that is wrapped again stays in its namespace, and so under its tenant quota. */
   readonly #takenFrom = new WeakMap<Transaction, NamespaceRef>();
+  readonly #limit: PrefixLimit;
 
   constructor(deps: WrappingServiceDeps) {
     this.#deps = deps;
+    this.#limit = new PrefixLimit(deps.bytesMax ?? DEFAULT_SIZE_LIMITS.wrappedBytes, deps.clock);
   }
 
   wrap(
@@ -250,8 +271,8 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   }
 
   /** Part of a token's revocation (`TokenServiceDeps.cleanUps`). */
-  readonly cleanUp = (tx: Transaction, saltedId: string): void => {
-    tx.delete(wrappedKey(saltedId));
+  readonly cleanUp = async (tx: Transaction, saltedId: string): Promise<void> => {
+    deleteWrapped(tx, saltedId, await tx.getParsed(wrappedKey(saltedId), parseWrapped));
   };
 
   async #store(tx: Transaction, request: Request, wrapped: WrappedResponse): Promise<WrapInfo> {
@@ -276,7 +297,10 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
       noIdentityPolicies: true,
       wrapping: true,
     });
-    tx.put(wrappedKey(entry.saltedId), encodeJson(wrapped));
+    // A rewrapped response keeps its owner.
+    if (wrapped.charge) tx.put(chargeKey(entry.saltedId, wrapped.charge), EMPTY);
+    const charge = wrapped.charge ?? (await chargeWrapped(tx, this.#limit, entry.saltedId, encodeJson(wrapped).length));
+    tx.put(wrappedKey(entry.saltedId), encodeJson({ ...wrapped, charge }));
     const info: WrapInfo = {
       token: token.reveal(),
       accessor: entry.accessor,
@@ -291,8 +315,8 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     return { ...info, token: await packToken(tx, packed) };
   }
 
-  #take(tx: Transaction, { entry }: FoundWrapping): void {
-    tx.delete(wrappedKey(entry.saltedId));
+  #take(tx: Transaction, { entry, wrapped }: FoundWrapping): void {
+    deleteWrapped(tx, entry.saltedId, wrapped);
     this.#deps.tokens.consume(tx, entry);
     this.#takenFrom.set(tx, entry.namespace);
   }

@@ -14,6 +14,7 @@ export const wrapping = definePart({
       identity,
       clock,
       ttlSecondsMax: settings.systemTtl.maxSeconds,
+      bytesMax: settings.sizeLimits.wrappedBytes,
       apiAddress,
     }),
   paths: wrappingPaths,

@@ -287,6 +287,7 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     const ageMs = this.#logAge.look(status.logFirstIndex, status.logLastIndex, clock.monotonicMs());
     return [
       ...raftReadings(raft.self.nodeId, status, raft.health()),
+      gauge('raft_storage.disk.nearly_full', Number(raft.spaceShortage?.(0) !== undefined)),
       ...(raft.state().role === 'active' ? [gauge('raft.leader.oldestLogAge', ageMs)] : []),
       ...autopilotReadings(raft.membership.autopilot()),
     ];

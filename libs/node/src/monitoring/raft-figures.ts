@@ -94,6 +94,7 @@ export function raftReadings(nodeId: string, status: RaftNodeStatus, health: Raf
     gauge('raft_storage.state.bytes', status.stateBytes),
     gauge('raft_storage.disk.bytes', status.diskBytes),
     gauge('raft_storage.disk.free_bytes', status.diskFreeBytes),
+    gauge('raft_storage.disk.reserve_bytes', status.diskReserveBytes),
     gauge('raft_storage.disk.ok', Number(health.disk === 'ok')),
     gauge('raft_storage.fsync.last_ms', status.commitMsLast),
     gauge('raft_storage.fsync.max_ms', status.commitMsMax),

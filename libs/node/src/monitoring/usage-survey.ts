@@ -243,6 +243,8 @@ const nameOf = ({ path }: NamespaceRef): string => path || 'root';
 
 /** Labels of one metric; the limit keeps a figure for each policy of thousands out of every answer. */
 const SERIES_MAX = 500;
+/** A token may name a policy of any length. */
+const LABEL_LENGTH_MAX = 1024;
 
 /** Counts by namespace and one more label. */
 class Tally {
@@ -250,6 +252,7 @@ class Tally {
   #series = 0;
 
   add(namespace: string, label: string, count = 1): void {
+    if (label.length > LABEL_LENGTH_MAX) return;
     let counts = this.#counts.get(namespace);
     if (!counts) this.#counts.set(namespace, (counts = new Map()));
     const before = counts.get(label);

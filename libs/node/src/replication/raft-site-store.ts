@@ -6,6 +6,7 @@ import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, Stage
 import { RequestError } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
 import { REPLICATION_FORMAT } from '../version.ts';
+import { lacksSpace } from './lacks-space.ts';
 import { buildReport } from './lost-writes/build-report.ts';
 import { encodeReport } from './lost-writes/stored-report.ts';
 import type { ReplicationDeps } from './replication-deps.ts';
@@ -58,6 +59,8 @@ export class RaftSiteStore implements SiteStore {
   async commit({ site, set, position, ops = [], rotatesKey, raisesFormat }: Change): Promise<number> {
     if (this.#host.isReplacing())
       throw new ReplicationError('unreachable', 'a snapshot is being installed: try again when that is done');
+    if (position && ops.length > 0 && lacksSpace(this.#deps.raft))
+      throw new ReplicationError('unreachable', 'the disk is nearly full: replication resumes when there is space');
     const { barrier } = this.#deps;
     const all = [...ops];
     if (site) all.push(barrier.ownOp(SITE_KEY, encodeJson(site)));

@@ -8,6 +8,7 @@ import {
 } from '@coffer/replication';
 import type { Peer, SiteRecord } from '@coffer/replication';
 import type { NodeReplication } from './node-replication.ts';
+import { lacksSpace } from './lacks-space.ts';
 
 /** Another site, as the active node sees it. Durations in milliseconds. */
 export interface PeerReport extends Peer {
@@ -121,7 +122,7 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
     : `differed from the primary's by more than ${String(CLOCK_SKEW_MS_MAX / 1000)} s when it was last measured`;
   const reasons: readonly [boolean, string][] = [
     [!leader, 'it has no active node'],
-    [disk === 'full', 'its disk is full'],
+    [disk === 'full' || lacksSpace(deps.raft), 'its disk is full'],
     [disk === 'failed' || disk === 'damaged', 'its disk is failing'],
     [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
     [site.formerPrimary !== 'fenced' && lacksPromotion(records), 'it has copied nothing since the last promotion'],

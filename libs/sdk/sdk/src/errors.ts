@@ -42,6 +42,7 @@ export const ERRORS = {
     text: 'the outcome of the request is unknown: the active node did not confirm it',
   },
   'gateway-timeout': { status: 504, text: 'deadline exceeded' },
+  'insufficient-storage': { status: 507, text: 'the disk is nearly full' },
 } as const satisfies Record<string, { readonly status: number; readonly text: string }>;
 
 /**

@@ -18,6 +18,7 @@ import { readUserLockout } from './read-user-lockout.ts';
 import { BlockReader } from './reader.ts';
 import type { Block, ConfigNote } from './reader.ts';
 import { readHaStorage, refuseContradiction } from './read-remote-storage.ts';
+import { readSizeLimits } from './read-size-limits.ts';
 import { readSwitches } from './read-switches.ts';
 import type { HaStorageConfig, ListenerConfig, SealStanza, ServerConfig, StorageConfig } from './server-config.ts';
 import { COMPATIBILITY_VALUES } from './server-config.ts';
@@ -104,6 +105,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
       ...readAddresses(reader, advertising && new BlockReader(name, advertising.body)),
       ...readTop(reader),
       ...switches,
+      ...readSizeLimits(reader, top.sizeLimits),
       ...pluginFiles,
       ...optional('telemetry', telemetry.telemetry),
       ...registration,

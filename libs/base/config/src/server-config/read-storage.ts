@@ -69,6 +69,7 @@ export function readStorage(
     ...optional('nodeId', nodeId),
     ...optional('trailingLogs', reader.int('trailing_logs', { min: 0, max: 100_000_000 })),
     ...optional('snapshotThreshold', reader.int('snapshot_threshold', { min: 0, max: 100_000_000 })),
+    ...optional('minFreeSpace', readMinFreeSpace(reader)),
     ...optional('maxEntrySize', reader.int('max_entry_size', { min: 1024, max: 64 * 1024 * 1024 })),
   };
   return {
@@ -76,6 +77,9 @@ export function readStorage(
     notes: [...joins.flatMap((join) => join.notes), ...reader.notInEffect(RAFT_NOT_IN_EFFECT), ...reader.rest()],
   };
 }
+
+const readMinFreeSpace = (reader: BlockReader): number | undefined =>
+  reader.int('min_free_space', { min: 0, max: Number.MAX_SAFE_INTEGER });
 
 /** Vault's storage for one node, which most files for its image name. Here that is Raft with nobody to join. */
 function readFileStorage(reader: BlockReader): ReturnType<typeof readStorage> {
@@ -90,6 +94,7 @@ function readFileStorage(reader: BlockReader): ReturnType<typeof readStorage> {
       performanceMultiplier: 1,
       retryJoin: [],
       joinAsNonVoter: false,
+      ...optional('minFreeSpace', readMinFreeSpace(reader)),
     },
     notes: reader.rest(),
   };

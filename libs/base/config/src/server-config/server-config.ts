@@ -220,6 +220,7 @@ export type StorageConfig =
       readonly trailingLogs?: number;
       readonly snapshotThreshold?: number;
       readonly maxEntrySize?: number;
+      readonly minFreeSpace?: number;
       readonly retryJoin: readonly RetryJoinConfig[];
       readonly joinAsNonVoter: boolean;
       /** Of these one member votes; checked by `redundancyZoneError`. */
@@ -318,6 +319,12 @@ export interface ServerConfig {
   readonly opens?: readonly ListenerOpening[];
   /** `remove_irrevocable_lease_after`: counted from a lease's expiry. */
   readonly irrevocableLeaseSecondsMax?: number;
+  readonly sizeLimits?: {
+    readonly cubbyholeBytes?: number;
+    readonly wrappedBytes?: number;
+    readonly metadataBytes?: number;
+    readonly mountMetadataBytes?: number;
+  };
   /** `enable_response_header_hostname`. */
   readonly sendsHostname?: boolean;
   /** `enable_response_header_raft_node_id`. */

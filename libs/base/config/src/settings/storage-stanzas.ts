@@ -6,6 +6,10 @@ import {
 } from '../server-config/known-members.ts';
 import type { Settings, Stanza } from './stanza.ts';
 
+const RESERVE: Settings = {
+  min_free_space: ['int', 'Bytes that growth must leave free. Unset: 512 MiB, at most a third of the volume. 0: none.'],
+};
+
 const RAFT: Settings = {
   path: ['string', 'Data directory. Required. `VAULT_RAFT_PATH` overrides it.'],
   node_id: ['string', 'Unique name of the node, up to 64 characters. `VAULT_RAFT_NODE_ID` overrides it.'],
@@ -13,6 +17,7 @@ const RAFT: Settings = {
   trailing_logs: ['int', 'Log entries kept, plus `snapshot_threshold`. If neither is set, 20,000 are kept.', '10000'],
   snapshot_threshold: ['int', 'Added to `trailing_logs`.'],
   max_entry_size: ['int', 'Maximum bytes of a storage entry, 1 KiB to 64 MiB.', '1048576'],
+  ...RESERVE,
   retry_join: ['block', 'A node to join at startup. May be repeated.'],
   retry_join_as_non_voter: ['bool', 'Joins as a non-voter.', 'false'],
   autopilot_redundancy_zone: ['string', 'Redundancy zone of the node. One node of each zone votes.'],
@@ -35,6 +40,7 @@ const RETRY_JOIN: Settings = {
 
 const FILE: Settings = {
   path: ['string', 'Data directory. Required.'],
+  ...RESERVE,
 };
 
 const POSTGRESQL: Settings = {

@@ -8,6 +8,12 @@ interface Held<K, V> {
   newer: Held<K, V> | undefined;
 }
 
+/** A `sizeOf` for caches that count entries and whose keys clients choose: a long key counts as several entries. */
+export const byKeyLength =
+  (usualLength: number) =>
+  (_: unknown, key: string): number =>
+    Math.max(1, Math.ceil(key.length / usualLength));
+
 /**
  * A map that holds at most a total size and drops what was used longest ago (LRU). The order is a list of its own: to
  * delete from a `Map` and set again at each hit leaves a dead entry in the key's bucket each time, which every later

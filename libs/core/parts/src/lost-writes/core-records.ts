@@ -13,6 +13,7 @@ const DERIVED = [
   ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due'].map((index) => `sys/token/${index}/`),
   ...['due', 'away', 'token', 'irrevocable', 'batch-owner'].map((index) => `sys/expire/${index}/`),
   'sys/wrapping/response/',
+  'sys/wrapping/owner/',
   'sys/activity/clients/',
   'sys/lease-counts/',
   'sys/mfa/waiting-end/',

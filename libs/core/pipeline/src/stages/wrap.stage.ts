@@ -37,6 +37,7 @@ export async function wrapIfAsked(
   // What is unwrapped comes in the envelope.
   const { bare, ...enveloped } = response;
   void bare;
+  setWriter(transaction, writerFor(run));
   const wrapInfo = await run.services.wrapping.wrap(
     transaction,
     { ...enveloped, warnings, mountType: mountTypeOf(run, response) },
@@ -59,10 +60,7 @@ export async function wrapLate(
   if (!response || run.request.wrapTtlSeconds === undefined || !isWrappable(run, response))
     return answer(run, response, warnings);
   try {
-    return await run.services.transactor.run((transaction) => {
-      setWriter(transaction, writerFor(run));
-      return wrapIfAsked(run, transaction, response, warnings);
-    });
+    return await run.services.transactor.run((transaction) => wrapIfAsked(run, transaction, response, warnings));
   } catch (error) {
     if (!run.path.answerDespiteAuditFailure) throw error;
     return answer(run, response, [...warnings, NOT_WRAPPED]);

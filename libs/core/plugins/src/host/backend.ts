@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { MountView } from '@coffer/core-api';
+import { MountView, setPluginMount } from '@coffer/core-api';
 import type { ExternalPlugin } from '@coffer/core-api';
 import { sleep, within } from '@coffer/kernel';
 import { BACKEND, BACKEND_TYPES, EVENTS, OBSERVATIONS, RpcServer, STORAGE, SYSTEM_VIEW } from '@coffer/plugin-protocol';
@@ -60,6 +60,7 @@ export class Backend {
     return this.#served.mount.transact((view) => {
       this.#checkFence();
       if (MountView.storeOf(view).epoch !== this.#epoch) throw new Error('leadership changed; nothing was written');
+      setPluginMount(MountView.storeOf(view), this.#served.entry());
       return body(view);
     });
   }

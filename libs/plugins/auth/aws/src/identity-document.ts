@@ -1,5 +1,5 @@
 import { X509Certificate, verify } from 'node:crypto';
-import { BoundedCache, normalizePem } from '@coffer/kernel';
+import { BoundedCache, byKeyLength, normalizePem } from '@coffer/kernel';
 import { badRequest, refuseLargeJson } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import { certificates } from './certificates.path.ts';
@@ -23,7 +23,7 @@ export interface ShownDocument {
 
 const PARSED_MAX = 200;
 /** By their PEM: to parse them again for each login of a stranger would take longer than to judge it. */
-const parsed = new BoundedCache<string, X509Certificate>(PARSED_MAX);
+const parsed = new BoundedCache<string, X509Certificate>(PARSED_MAX, byKeyLength(4096));
 
 /**
  * A document in base64 has some two thousand characters. Strangers' bytes are parsed before a signature can be checked,

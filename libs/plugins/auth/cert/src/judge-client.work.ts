@@ -1,4 +1,4 @@
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, byKeyLength } from '@coffer/kernel';
 import { offLoopWork } from '@coffer/sdk';
 import { X509Error, derText, findChains, readCertificate, whyUnusable } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
@@ -100,7 +100,8 @@ const DEFAULT_CACHE_SIZE = 1000;
 /** Mounts with the same size share a cache: the key is the whole certificate. */
 function readAuthority(text: string, cacheSize: number): Certificate | undefined {
   if (cacheSize < 0) return readable(text);
-  const authorities = cachesBySize.get(cacheSize) ?? new BoundedCache(cacheSize || DEFAULT_CACHE_SIZE);
+  const authorities =
+    cachesBySize.get(cacheSize) ?? new BoundedCache(cacheSize || DEFAULT_CACHE_SIZE, byKeyLength(4096));
   cachesBySize.set(cacheSize, authorities);
   const known = authorities.get(text);
   if (known) return known;

@@ -7,6 +7,7 @@ import { checkBeforeOpening, damagedDisk, listTables, withWayBack } from './chec
 /** In Node, `level` is LevelDB, which has these methods too. Its types name only those that browsers also have. */
 export interface Level extends LevelDatabase<string, Uint8Array> {
   approximateSize(start: string, end: string): Promise<number>;
+  getProperty(name: string): string;
   compactRange(start: string, end: string): Promise<void>;
 }
 

@@ -1,5 +1,6 @@
 import { chunkKey, CHUNK_KEYS } from './log-store.ts';
 import type { Level } from './open-level.ts';
+import { FIRST_KEY, tableSlices } from './table-slices.ts';
 
 /**
  * After this many bytes were cut off the log, their range is compacted. That rewrites the newest tables of the state,
@@ -25,8 +26,6 @@ const REST_FACTOR = 2;
 /** Deletes are counted by folders of so many names, and by no more folders than this. */
 const FOLDER_DEPTH = 3;
 const FOLDERS_MAX = 256;
-/** Every key begins with an ASCII character. */
-const ALL_KEYS = { from: '\0', to: '\x7f' } as const;
 
 interface Freed {
   from: string;
@@ -55,6 +54,7 @@ export class SpaceKeeper {
   #isScarce = (): boolean => false;
   /** Also at first: what was deleted before a restart is not remembered. */
   #mayHaveGarbage = true;
+  #isStopped = false;
 
   constructor(db: Level) {
     this.#db = db;
@@ -129,7 +129,7 @@ export class SpaceKeeper {
       this.#cutBytes = 0;
       this.#freed.clear();
       this.#startedAtMs = nowMs;
-      this.#work(() => this.#compact(ALL_KEYS.from, ALL_KEYS.to));
+      this.#work(() => this.#compactAll());
       return;
     }
     if (this.#cutBytes >= (nowMs - this.#cutAtMs >= QUIET_MS ? QUIET_CUT_BYTES_MIN : CUT_BYTES_MIN)) {
@@ -148,6 +148,7 @@ export class SpaceKeeper {
 
   /** Ends; resolves when what is under way is done. */
   async stop(): Promise<void> {
+    this.#isStopped = true;
     this.#lookAtMs = Number.POSITIVE_INFINITY;
     await this.#working;
   }
@@ -167,6 +168,15 @@ export class SpaceKeeper {
       }
     }
     this.#lookAtMs += LOOK_AGAIN_MS;
+  }
+
+  async #compactAll(): Promise<void> {
+    // Only writes LevelDB's memory out, as a table.
+    await this.#db.compactRange(FIRST_KEY, FIRST_KEY);
+    for (const [from, to] of tableSlices(this.#db)) {
+      if (this.#isStopped) return;
+      await this.#db.compactRange(from, to);
+    }
   }
 
   async #compact(from: string, to: string): Promise<void> {

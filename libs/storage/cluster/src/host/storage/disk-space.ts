@@ -15,7 +15,7 @@ const LOG_SHARE = 1 / 8;
 /** Garbage is collected before it causes a rejected write. */
 const COMPACT_BELOW = 3 / 2;
 /** With less, a compaction or a snapshot could fill the disk, which would stop reads too. */
-const WORKING_SPACE = 1 / 4;
+const WORKING_SPACE = 1 / 2;
 
 /** The space on one node's volume. */
 export interface SpaceReport {
@@ -88,9 +88,14 @@ export class DiskSpace {
 
   /** Passes a snapshot on for as long as it fits. @throws StorageError `too-large` */
   async *whileFitting(contents: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let bytes = 0;
     for await (const chunk of contents) {
+      bytes += chunk.length;
       await this.measure();
-      if (this.#last && this.#last.freeBytes < this.#workingBytes(this.#last.totalBytes))
+      if (
+        this.#last &&
+        this.#last.freeBytes < Math.min(bytes * WRITE_AMPLIFICATION, this.#workingBytes(this.#last.totalBytes))
+      )
         throw new StorageError('too-large', 'the disk is too full for a snapshot from the leader');
       yield chunk;
     }

@@ -1,0 +1,82 @@
+import { InmemBackend } from '@coffer/storage';
+import { limitedNode } from './limited-node.fixture.ts';
+
+let reserveLeft = 1;
+const spaceShortage = () => (reserveLeft < 1 ? { nodeId: 'n1', reserveBytes: 1 << 29, reserveLeft } : undefined);
+const { ask, must, newToken, close } = await limitedNode(Object.assign(new InmemBackend(), { spaceShortage }));
+afterAll(close);
+
+const policy = (capability: string) => ({ policy: `path "kv/*" { capabilities = ["${capability}"] }` });
+const logIn = (role: string) => ask('auth/approle/login', { role_id: role }, { token: '' });
+
+beforeAll(async () => {
+  await must('sys/mounts/kv', { type: 'kv-v2' });
+  await must('sys/mounts/transit', { type: 'transit' });
+  await must('transit/keys/a');
+  await must('sys/auth/approle', { type: 'approle' });
+  for (const role of ['app', 'operator'])
+    await must(`auth/approle/role/${role}`, { role_id: role, bind_secret_id: false, token_bound_cidrs: '127.0.0.0/8' });
+  await must('kv/data/a', { data: { a: 'b' } });
+  await must('sys/policy/a', policy('read'));
+});
+beforeEach(() => {
+  reserveLeft = 1;
+});
+
+it.each([
+  ['kv/data/a', { data: { a: 'c' } }],
+  ['kv/data/tidy', { data: { a: 'c' } }],
+  ['cubbyhole/a', { a: 'b' }],
+  ['sys/mounts/new', { type: 'kv' }],
+  ['sys/namespaces/tenant', {}],
+  ['sys/policy/new', policy('read')],
+  ['auth/token/create', {}],
+  ['identity/entity', {}],
+  ['transit/keys/new', {}],
+])('rejects %s until there is space', async (path, data) => {
+  reserveLeft = 0.99;
+  const { status, error } = await ask(path, data);
+  expect([status, error]).toEqual([507, expect.stringMatching(/nearly full on node "n1".*min_free_space/)]);
+  reserveLeft = 1;
+  await must(path, data);
+});
+
+it('serves reads, renewals, withdrawals and deletions from the last of the reserve', async () => {
+  const token = await newToken({ num_uses: 10 });
+  const { wrap_info: wrapped } = await must('sys/wrapping/wrap', { a: 'b' }, { wrapTtlSeconds: 600 });
+  await must('identity/entity/name/ann');
+  await must('sys/namespaces/old');
+  await must('sys/mounts/pki', { type: 'pki' });
+  await must('pki/root/generate/internal', { common_name: 'ca', key_type: 'ec' });
+  await must('pki/roles/a', { allow_any_name: true, key_type: 'ec', ttl: 600 });
+  const { data: issued } = await must('pki/issue/a', { common_name: 'a' });
+  reserveLeft = 0.1;
+  await must('kv/data/a', {}, { operation: 'read' });
+  await must('transit/encrypt/a', { plaintext: 'YQ==' });
+  await must('auth/token/renew-self', {}, { token });
+  await must('sys/wrapping/unwrap', { token: wrapped.token });
+  await must('sys/policy/a', policy('deny'));
+  await must('identity/entity/name/ann', { disabled: true });
+  await must('sys/namespaces/api-lock/lock/old');
+  await must('sys/quotas/rate-limit/a', { path: 'kv/', rate: 1000 });
+  await must('sys/audit/a', { type: 'file', options: { file_path: 'discard' } });
+  await must('pki/revoke', { serial_number: issued.serial_number });
+  await must('pki/tidy', { tidy_cert_store: true });
+  await must('kv/delete/a', { versions: [1] });
+  await must('kv/destroy/a', { versions: [1] });
+  await must('auth/token/revoke', { token });
+  for (const path of ['kv/metadata/a', 'sys/mounts/transit']) await must(path, {}, { operation: 'delete' });
+  expect((await ask('auth/token/lookup-self', {}, { token, operation: 'read' })).status).toBe(403);
+});
+
+it('rations logins, so that one client cannot lock an operator out', async () => {
+  reserveLeft = 0.7;
+  let count = 0;
+  while (count < 200 && (await logIn('app')).status === 200) count++;
+  expect(count).toBeGreaterThan(10);
+  const { status, error } = await logIn('app');
+  expect([status, error]).toEqual([507, expect.not.stringContaining('n1')]);
+  expect((await logIn('operator')).status).toBe(200);
+  reserveLeft = 0.8;
+  expect((await logIn('app')).status).toBe(200);
+});

@@ -1,0 +1,116 @@
+import { pluginMountOf, tenantOf, writerOf } from '@coffer/core-api';
+import type { MountEntry, Writer } from '@coffer/core-api';
+import type { Clock } from '@coffer/kernel';
+import type { Meter } from '@coffer/metrics';
+import { RequestError } from '@coffer/sdk';
+import type { Backend, CommitGuard, PendingCommit, SpaceShortage, WriteOp } from '@coffer/storage';
+import { ReserveAllowance, type ReserveClient } from './reserve-allowance.ts';
+
+/** What a login, a withdrawal of access or an operator's remedy may add. */
+const SMALL_BYTES = 32 << 10;
+/** What marking records as deleted or disabled adds to them. */
+const MARK_BYTES = 256;
+/** What any update may add to existing records, as when a counter gains a digit. */
+const SLACK_BYTES = 8;
+/** Receipts and events accompany any write, so they do not make it growth. */
+const BOOKKEEPING = /^core\/(?:receipts|events)\//;
+/** The only bookkeeping that is not bounded in number. */
+const IDEMPOTENCY_KEYS = 'core/receipts/keys/';
+/** How an operator regains access, stops a writer, or moves the audit log to another volume. */
+const REMEDIES = /^sys\/(?:audit|quotas|generate-root|generate-root-token|rotate|rekey)(?:\/|$)/;
+const RENEWALS = /^(?:auth\/token|sys|sys\/leases)\/renew/;
+
+export interface DiskReserveDeps {
+  readonly backend: Pick<Backend, 'spaceShortage'>;
+  readonly clock: Clock;
+  readonly meter: Meter;
+}
+
+/** What a transaction does to the stored data, without its bookkeeping. */
+interface Change {
+  readonly writtenBytes: number;
+  /** Negative where it shrinks, as is `addedRecords`. */
+  readonly addedBytes: number;
+  readonly addedRecords: number;
+  readonly receiptBytes: number;
+}
+
+/** Keeps the reserve of a nearly full disk for deletions, revocations, logins and the server's own work. */
+export function diskReserve({ backend, clock, meter }: DiskReserveDeps): CommitGuard {
+  const allowance = new ReserveAllowance(clock);
+  const rejection = ({ nodeId, reserveBytes }: SpaceShortage, writer: Writer | undefined): RequestError => {
+    meter.count('raft_storage.disk.rejected_writes');
+    // Without a token, a client learns nothing about the nodes.
+    const where = writer?.token ? ` on node "${nodeId}", which keeps ${String(reserveBytes)} bytes free` : '';
+    return new RequestError(
+      'insufficient-storage',
+      `the disk is nearly full${where} (min_free_space): requests that add data are rejected until data is deleted ` +
+        'or the volume is enlarged',
+    );
+  };
+  return (tx) => {
+    const shortage = backend.spaceShortage?.(tx.ops().reduce((sum, op) => sum + bytesOf(op), 0));
+    if (!shortage) return undefined;
+    const writer = writerOf(tx);
+    const mount = pluginMountOf(tx) ?? writer?.mount.entry;
+    if (!mount || (writer && isAlwaysServed(writer))) return undefined;
+    return measure(tx).then((change) => {
+      const { writtenBytes, addedBytes, receiptBytes } = change;
+      if (writtenBytes <= -addedBytes || (writer && isUnrationed(writer, change))) return undefined;
+      if (!mayUseReserve(writer, change)) throw rejection(shortage, writer);
+      // A large value that is overwritten takes its space again until the next compaction.
+      const bytes = (writtenBytes > SMALL_BYTES ? writtenBytes : addedBytes) + receiptBytes;
+      if (bytes > 0 && !allowance.take(shortage, clientOf(mount, writer), bytes)) throw rejection(shortage, writer);
+      return undefined;
+    });
+  };
+}
+
+const bytesOf = (op: WriteOp): number => (op.kind === 'put' ? op.key.length + op.value.length : 0);
+
+/** A request that has begun to take effect is finished: a rotated password must be stored. */
+const isAlwaysServed = ({ operation, effect, isFollowUp }: Writer): boolean =>
+  isFollowUp || operation === 'delete' || effect === 'revocation' || effect === 'site';
+
+/** A fleet's renewals and soft deletions would exceed any allowance, and repeating them adds nothing. */
+function isUnrationed({ request, effect }: Writer, change: Change): boolean {
+  if (change.receiptBytes > 0) return false;
+  const isMark = change.addedRecords <= 0 && change.addedBytes <= MARK_BYTES && change.writtenBytes <= SMALL_BYTES;
+  return RENEWALS.test(request.path) || (effect === 'withdrawal' && isMark);
+}
+
+/** @param writer undefined for an external plugin, whose storage calls may belong to a login or a revocation */
+function mayUseReserve(writer: Writer | undefined, { addedBytes, addedRecords }: Change): boolean {
+  if (addedBytes > SMALL_BYTES) return false;
+  if (!writer || isLoginStep(writer) || isRemedy(writer) || RENEWALS.test(writer.request.path)) return true;
+  return addedRecords <= 0 && (addedBytes <= SLACK_BYTES || writer.effect === 'withdrawal');
+}
+
+const isLoginStep = ({ path, mount, request }: Writer): boolean =>
+  path.login === true ||
+  (path.unauthenticated === true && (mount.entry.table === 'auth' || /^(?:sys|identity)\/mfa\//.test(request.path)));
+
+const isRemedy = ({ namespace, request, effect }: Writer): boolean =>
+  (namespace.path === '' && REMEDIES.test(request.path)) || (effect === 'withdrawal' && request.path.endsWith('/tidy'));
+
+function clientOf(mount: MountEntry, writer: Writer | undefined): ReserveClient {
+  const { token, request } = writer ?? {};
+  const id = writer?.loginEntityId || token?.entityId || token?.saltedId || request?.connection.remoteAddress;
+  return { tenant: tenantOf(token?.namespace ?? mount.namespace), mount: mount.accessor, id: id ?? '' };
+}
+
+async function measure(tx: PendingCommit): Promise<Change> {
+  const change = { writtenBytes: 0, addedBytes: 0, addedRecords: 0, receiptBytes: 0 };
+  for (const op of tx.ops()) {
+    const before = await tx.storedSize(op.key);
+    const addedBytes = bytesOf(op) - (before === undefined ? 0 : op.key.length + before);
+    if (BOOKKEEPING.test(op.key)) {
+      if (op.key.startsWith(IDEMPOTENCY_KEYS)) change.receiptBytes += addedBytes;
+      continue;
+    }
+    change.writtenBytes += bytesOf(op);
+    change.addedBytes += addedBytes;
+    change.addedRecords += Number(op.kind === 'put') - Number(before !== undefined);
+  }
+  return change;
+}
