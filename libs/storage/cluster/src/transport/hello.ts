@@ -7,7 +7,7 @@ import { ProtocolError } from './protocol-error.ts';
 export const HELLO_BYTES_MAX = 4096;
 const VERSION = 1;
 const TEXT_LENGTH_MAX = 512;
-/** So many fit `HELLO_BYTES_MAX` with the longest node IDs. */
+/** The number of sources that fit `HELLO_BYTES_MAX` with the longest node IDs. */
 const SOURCES_MAX = 12;
 
 /** The IP address from which a node has connected, with the port that it advertises. */
