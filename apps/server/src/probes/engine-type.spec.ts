@@ -230,8 +230,9 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  */
 // `keyPrefixes` takes two clusters: e2e/cluster/replication-waits.test.mjs probes it.
 // So does `lostWrites`: e2e/cluster/lost-writes.test.mjs.
+// `renewsLocally` changes no response: renew.path.spec.ts probes it.
 const TYPE_PROBES: Readonly<
-  Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes' | 'lostWrites'>, () => Promise<void>>
+  Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes' | 'lostWrites' | 'renewsLocally'>, () => Promise<void>>
 > = {
   async help() {
     expect((await node.ask('GET', `${await mount()}/?help=1`)).body.help).toContain('Tells of each call.');
