@@ -172,9 +172,9 @@ describe('two nodes on a database that others write to', () => {
     await eventually('it answers', async () => (await call(wrong.url, 'GET', 'sys/seal-status')).status === 200);
     await cluster.unseal(wrong);
     assert.equal(await lookup(wrong), 200);
-    await eventually('it says so', async () => (await health(wrong)).status === 474);
-    const said = (await health(wrong)).body;
-    assert.deepEqual([said.storage_status, Math.round(said.clock_skew_ms / 60_000)], ['clock', 50]);
+    await eventually('it says so', async () => (await health(wrong)).body.storage_status === 'clock');
+    const said = await health(wrong);
+    assert.deepEqual([said.status, Math.round(said.body.clock_skew_ms / 60_000)], [474, 50]);
     assert.equal((await fetch(`${wrong.url}/health/ready`)).status, 503);
 
     assert.equal((await cluster.request(right, 'PUT', 'sys/step-down')).status, 204);
