@@ -18,16 +18,16 @@ export interface Writer {
   readonly isFollowUp: boolean;
 }
 
-const WRITER = Symbol('writer');
-type Attributed = Transaction & { [WRITER]?: Writer | undefined };
+/** A property, since a WeakMap entry for each write would burden the garbage collector. */
+type Attributed = Transaction & { writer?: Writer | undefined };
 
 /** Attributes one attempt of a transaction to a request. */
 export function setWriter(tx: Attributed, writer: Writer | undefined): void {
-  tx[WRITER] = writer;
+  tx.writer = writer;
 }
 
 /** Undefined for background work, and for the storage calls of external plugins. */
-export const writerOf = (tx: Attributed): Writer | undefined => tx[WRITER];
+export const writerOf = (tx: Attributed): Writer | undefined => tx.writer;
 
 const pluginMounts = new WeakMap<Transaction, MountEntry>();
 

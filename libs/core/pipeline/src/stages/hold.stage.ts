@@ -40,7 +40,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   };
   return services.transactor.run(async (transaction) => {
     if (!(await services.tokens.stillGood(transaction, token))) throw new RequestError('invalid-token');
-    // Whatever the request would do, holding it only stores it.
+    // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
     const wrapInfo = await services.wrapping.hold(transaction, held, request);
     return answer(run, { wrapInfo }, [whoseApproval(controlGroup)]);
