@@ -14,6 +14,8 @@ export class AcceptBacklog {
   #isWatching = false;
   #isDraining = false;
   #hasAccepted = false;
+  /** A single slow window may be a garbage collection. */
+  #wasSlow = false;
   /** Of the present window, or drain. */
   #sinceMs = 0;
   #iterations = 0;
@@ -36,6 +38,7 @@ export class AcceptBacklog {
     this.#hasAccepted = true;
     if (this.#isWatching) return;
     this.#isWatching = true;
+    this.#wasSlow = false;
     this.#restart(false);
     setImmediate(() => this.#endIteration());
   }
@@ -51,7 +54,11 @@ export class AcceptBacklog {
     const elapsedMs = this.#clock.monotonicMs() - this.#sinceMs;
     if (this.#isDraining) {
       if (elapsedMs >= DRAIN_MS_MAX) this.#restart(false);
-    } else if (elapsedMs >= WINDOW_MS) this.#restart(elapsedMs / this.#iterations > SLOW_ITERATION_MS);
+    } else if (elapsedMs >= WINDOW_MS) {
+      const isSlow = elapsedMs / this.#iterations > SLOW_ITERATION_MS;
+      this.#restart(isSlow && this.#wasSlow);
+      this.#wasSlow = isSlow;
+    }
     setImmediate(() => this.#endIteration());
   }
 
