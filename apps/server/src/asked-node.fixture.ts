@@ -16,7 +16,7 @@ export async function askedNode(clock?: Clock) {
   /** @param token '' for none; that of root if left out */
   const ask = async (operation: Operation, path: string, data: Data = {}, token = rootToken): Promise<Asked> => {
     const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);
-    const answer = (typeof body === 'string' && body.startsWith('{') ? JSON.parse(body) : {}) as {
+    const answer = (String(body).startsWith('{') ? JSON.parse(String(body)) : {}) as {
       readonly data?: Data;
       readonly auth?: Data;
       readonly errors?: readonly string[];

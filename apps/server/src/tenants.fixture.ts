@@ -18,7 +18,7 @@ export interface Answer {
 export async function ask(namespace: string, token: string, operation: Operation, path: string, data: Data = {}) {
   const located = await node.namespaces.resolve(namespace, path);
   const rendered = await handle(located, token, operation, data);
-  const text = typeof rendered.body === 'string' ? rendered.body : '';
+  const text = typeof rendered.body === 'string' || Buffer.isBuffer(rendered.body) ? rendered.body.toString() : '';
   return { status: rendered.status, text, body: (text.startsWith('{') ? JSON.parse(text) : {}) as Answer['body'] };
 }
 

@@ -20,7 +20,7 @@ export async function testNode(compatibility?: '0.3') {
   let policies = 0;
   const send = async (operation: Operation, path: string, data: Data = {}, token = rootToken) => {
     const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);
-    const parsed = (typeof body === 'string' && body.startsWith('{') ? JSON.parse(body) : {}) as {
+    const parsed = (String(body).startsWith('{') ? JSON.parse(String(body)) : {}) as {
       data?: Data;
       auth?: Data;
       errors?: string[];
