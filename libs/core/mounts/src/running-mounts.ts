@@ -237,8 +237,8 @@ export class RunningMounts {
 
   /** A key of the store changed: tells the mount whose it is. */
   invalidate(key: string): void {
-    const [table, uuid = ''] = key.split('/', 2);
-    if (table !== 'logical' && table !== 'auth') return;
+    if (!key.startsWith('logical/') && !key.startsWith('auth/')) return;
+    const [, uuid = ''] = key.split('/', 2);
     const running = this.#running.get(uuid);
     if (running?.live) running.invalidate(key.slice(running.live.storagePrefix.length));
   }

@@ -1,4 +1,4 @@
-import { forEachSharing, whenReady } from '@coffer/kernel';
+import { forEachSharing, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { timed } from '@coffer/metrics';
 import type { Meter } from '@coffer/metrics';
@@ -37,6 +37,8 @@ export const ENCRYPTIONS_MAX = 2 ** 31;
 
 /** Records that are encrypted between two chances for other requests: a millisecond or two. */
 const RECORDS_PER_SLICE = 64;
+/** For `ownTurn`: the bookkeeping for one record takes about as long as a pass over this many bytes. */
+const BYTES_PER_RECORD = 512;
 
 /** Ciphertexts that `prepare` made, in the order of the batch's operations. */
 interface PreparedBatch {
@@ -384,7 +386,7 @@ export class AesGcmBarrier implements Barrier {
       const isWanted = op.kind === 'put' && !this.#wrap?.covers(op.key) && this.#isCurrent(batch);
       batch.sealed.push(isWanted ? sealedOp(keyring, op.key, op.value, this.#deps.random) : undefined);
     };
-    return forEachSharing(ops, encrypt, RECORDS_PER_SLICE);
+    return whenReady(forEachSharing(ops, encrypt, RECORDS_PER_SLICE), () => ownTurn(ops.length * BYTES_PER_RECORD));
   }
 
   /** False once the key was rotated or the keyring replaced. @throws BarrierError `sealed` */
@@ -411,11 +413,13 @@ export class AesGcmBarrier implements Barrier {
     const written = backend.write({ ops, epoch: batch.epoch });
     if (usage.used >= encryptionsMax) this.#keys.rotateBecauseUsed();
     return written.then(
-      (result) => {
-        this.#cache.endWrite(wanted, this.sealed ? undefined : result.index);
-        this.#wrote(batch, begunMs);
-        return result;
-      },
+      // The batch was applied in this turn. Until the cache is filled, reads go to the store.
+      (result) =>
+        whenReady(ownTurn(ops.length * BYTES_PER_RECORD), () => {
+          this.#cache.endWrite(wanted, this.sealed ? undefined : result.index);
+          this.#wrote(batch, begunMs);
+          return result;
+        }),
       (error: unknown) => {
         this.#cache.endWrite(wanted, undefined);
         if (note) usage.noteLost();
@@ -447,7 +451,9 @@ export class AesGcmBarrier implements Barrier {
     const { meter, clock } = this.#deps;
     if (!meter) return;
     const tookMs = clock.monotonicMs() - begunMs;
-    for (const { kind } of ops) meter.took(kind === 'put' ? 'barrier.put' : 'barrier.delete', tookMs);
+    const puts = ops.filter(({ kind }) => kind === 'put').length;
+    if (puts > 0) meter.times(puts).took('barrier.put', tookMs);
+    if (puts < ops.length) meter.times(ops.length - puts).took('barrier.delete', tookMs);
   }
 
   close(): Promise<void> {

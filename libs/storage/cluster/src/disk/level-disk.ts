@@ -226,7 +226,7 @@ export class LevelDisk {
       this.#mayLose((change.entries[0]?.index ?? Infinity) - 1);
       const batch = this.#db.batch();
       this.log.append(change.entries, batch);
-      this.#state.handOver(batch);
+      const handingOver = this.#state.handOver(batch);
       this.#restore.handOver(this.#meta.generation, batch);
       if (this.#membersChanged) batch.put(MEMBERS_KEY, encodeMembers(this.#members));
       this.#membersChanged = false;
@@ -246,6 +246,8 @@ export class LevelDisk {
         restore: this.#restore.open,
       };
       batch.put(META_KEY, encodeMeta(this.#meta));
+      // Only now: the applied index above must be that of the changes which were taken.
+      if (handingOver) await handingOver;
       await written(batch.write({ sync: true }));
       this.#settle();
       this.#state.written();

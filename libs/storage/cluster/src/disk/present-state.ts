@@ -1,11 +1,16 @@
+import { forEachSharing } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { KeyRange, ListOptions, StorageError, WriteOp } from '@coffer/storage';
 import { listNames } from './list-names.ts';
 import type { LogBatch } from './log-store.ts';
 import type { OneWrite } from './one-write.ts';
 import { isFault, levelError, written, type Level } from './open-level.ts';
-import { Overlay } from './overlay.ts';
+import { Overlay, type Laid } from './overlay.ts';
 import type { SpaceKeeper } from './space-keeper.ts';
 import { below } from './state-roots.ts';
+
+/** Changes that are added to a batch between two chances for other work: a few milliseconds. */
+const CHANGES_PER_SLICE = 1024;
 
 /**
  * The state that counts now: what of it is in LevelDB, below a prefix, and over that what was applied since
@@ -92,9 +97,9 @@ export class PresentState {
     }
   }
 
-  /** Gives a batch all that was applied; `written` says when it is on disk. */
-  handOver(batch: LogBatch): void {
-    for (const [key, item] of this.#overlay.take()) this.#add(batch, key, item.value);
+  /** Gives a batch all that was applied before this call; `written` says when it is on disk. */
+  handOver(batch: LogBatch): MaybePromise<void> {
+    return this.#add(batch, this.#overlay.take());
   }
 
   /** The batch that was handed everything is on disk. */
@@ -117,16 +122,20 @@ export class PresentState {
     await this.#oneWrite.run(async () => {
       if (this.#overlay.visible) return;
       const batch = this.#db.batch();
-      for (const [key, item] of this.#overlay.peek()) this.#add(batch, key, item.value);
       const mark = this.#overlay.mark();
+      await this.#add(batch, [...this.#overlay.peek()]);
       await written(batch.write({ sync: true }));
       this.#overlay.laid(mark);
     });
   }
 
-  #add(batch: LogBatch, key: string, value: Uint8Array | undefined): void {
-    if (value === undefined) batch.del(this.#prefix + key);
-    else batch.put(this.#prefix + key, value);
+  #add(batch: LogBatch, changes: Iterable<readonly [string, Laid]>): MaybePromise<void> {
+    const prefix = this.#prefix;
+    return forEachSharing(
+      changes,
+      ([key, { value }]) => (value === undefined ? batch.del(prefix + key) : batch.put(prefix + key, value)),
+      CHANGES_PER_SLICE,
+    );
   }
 
   #readingFailed(error: unknown): StorageError {
