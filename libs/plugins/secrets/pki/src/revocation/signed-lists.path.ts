@@ -92,7 +92,7 @@ async function ownList(text: string, index: number, { certificate }: FoundIssuer
 const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   fields: {
     ...listFields,
-    crls: field.strings('CRLs signed by the issuer, in PEM format.', {
+    crls: field.strings('CRLs signed by the issuer, in PEM format. At most 4,000,000 characters together.', {
       default: [],
       display: { editType: 'textarea' },
     }),
