@@ -20,6 +20,7 @@ export * from './system/descriptors.ts';
 export * from './time/duration.ts';
 export * from './text/exact-json.ts';
 export * from './text/json-chunks.ts';
+export * from './crypto/discard.ts';
 export * from './scheduling/fair-queue.ts';
 export * from './scheduling/fair-room.ts';
 export * from './text/fold-name.ts';

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { whenReady } from './maybe-promise.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import { loopShare } from './loop-share.ts';
+import { discard } from '../crypto/discard.ts';
 
 /** Characters or bytes that take under a millisecond to hash, encrypt or encode. A multiple of four, for base64. */
 export const SLICE_LENGTH = 64 * 1024;
@@ -57,13 +58,14 @@ export function ownTurn(length: number): MaybePromise<void> {
   return lastTurn;
 }
 
-/** As `Buffer.concat`, yielding to the event loop. */
+/** As `Buffer.concat`, yielding to the event loop. It consumes the chunks: each is discarded once it is copied. */
 export function concatSharing(chunks: readonly Uint8Array[]): MaybePromise<Buffer> {
   const whole = Buffer.allocUnsafe(chunks.reduce((sum, { length }) => sum + length, 0));
   let offset = 0;
   const copied = forEachSharing(chunks, (chunk) => {
     whole.set(chunk, offset);
     offset += chunk.length;
+    discard(chunk);
   });
   return whenReady(copied, () => whole);
 }

@@ -2,13 +2,11 @@ import { concatSharing, mapSharing } from '@coffer/kernel';
 import { DocumentMaker, openApiDocument } from './openapi.ts';
 import type { OpenApiSource } from './openapi.ts';
 
-const COMMA = Buffer.from(',');
-
 /** An object's JSON without its braces. */
 const membersOf = (object: object): Buffer => Buffer.from(JSON.stringify(object).slice(1, -1));
 
 const commaSeparated = (chunks: readonly Buffer[]): readonly Buffer[] =>
-  chunks.flatMap((chunk) => (chunk.length === 0 ? [] : [COMMA, chunk])).slice(1);
+  chunks.flatMap((chunk) => (chunk.length === 0 ? [] : [Buffer.from(','), chunk])).slice(1);
 
 /**
  * The document of many mounts, as a line of JSON. It yields to the event loop between mounts, and holds the objects of

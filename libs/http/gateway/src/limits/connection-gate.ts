@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { discard } from '@coffer/kernel';
 import type { Place } from '@coffer/kernel';
 import type { Holding } from './body-budget.ts';
-import { discard } from './discard.ts';
 import type { Intake } from './intake.ts';
 import type { AdmissionScheduler } from './admission-scheduler.ts';
 import { MessageFramer } from '@coffer/kernel/message-framer';

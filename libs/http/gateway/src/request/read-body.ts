@@ -1,11 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { concatSharing } from '@coffer/kernel';
+import { concatSharing, discard } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { tooLargeForAnybody } from '@coffer/core-pipeline';
 import { RequestError } from '@coffer/sdk';
 import { SMALL_BYTES } from '../limits/body-budget.ts';
 import type { BodyBudget } from '../limits/body-budget.ts';
-import { discard } from '../limits/discard.ts';
 
 const NOTHING = new Uint8Array(0);
 /** What a buffer takes beside its bytes: a stranger's may have one byte each. */

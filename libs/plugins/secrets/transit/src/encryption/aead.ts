@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv, createHmac, createSecretKey } from 'n
 import type { CipherGCMTypes, Cipheriv, Decipheriv, KeyObject } from 'node:crypto';
 import { badRequest } from '@coffer/sdk';
 import type { OffLoop } from '@coffer/sdk';
-import { byteSlices, forEachSharing, usingThenWipe, wipe } from '@coffer/kernel';
+import { byteSlices, discard, forEachSharing, usingThenWipe, wipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { derived } from '../keys/derive.ts';
 import type { Key, KeyVersion } from '../keys/key.ts';
@@ -70,7 +70,11 @@ export async function sealWith(
 /** Runs a stream cipher to its end, yielding to the event loop. @throws Error if a tag does not match */
 async function transform(cipher: Cipheriv | Decipheriv, input: Uint8Array, output: Buffer, start = 0): Promise<void> {
   let offset = start;
-  await forEachSharing(byteSlices(input), (slice) => (offset += cipher.update(slice).copy(output, offset)));
+  await forEachSharing(byteSlices(input), (slice) => {
+    const part = cipher.update(slice);
+    offset += part.copy(output, offset);
+    discard(part);
+  });
   cipher.final();
 }
 

@@ -1,5 +1,5 @@
 import { constants, publicEncrypt } from 'node:crypto';
-import { ownTurn } from '@coffer/kernel';
+import { discard, ownTurn } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Random } from '@coffer/kernel';
 import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
@@ -55,12 +55,15 @@ export async function encrypt(
     : kem
       ? await sealFor(publicKeyOf(version), plain, binding.associatedData, random, offLoop)
       : encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
+  discard(plain);
   return { ciphertext: versionedText(keyVersion, await toBase64(made)), keyVersion };
 }
 
+/** Consumes the bytes. */
 async function toBase64(bytes: Buffer): Promise<string> {
   await ownTurn(bytes.length);
   const text = bytes.toString('base64');
+  discard(bytes);
   await ownTurn(text.length);
   return text;
 }

@@ -1,4 +1,4 @@
-import { wipe } from '@coffer/kernel';
+import { wipe } from './secret.ts';
 
 /** Smaller pieces may share their memory with others, and are not worth it. */
 const LARGE_BYTES = 16 * 1024;
