@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHmac, createSecretKey } from 'node:crypto';
 import type { CipherGCMTypes, Cipheriv, Decipheriv, KeyObject } from 'node:crypto';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, doOrHandOver } from '@coffer/sdk';
 import type { OffLoop } from '@coffer/sdk';
 import { byteSlices, discard, forEachSharing, usingThenWipe, wipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
@@ -57,7 +57,7 @@ export async function sealWith(
   offLoop: OffLoop,
 ): Promise<Buffer> {
   if (cipher === XCHACHA)
-    return Buffer.concat([nonce, await offLoop(encryptingXChaCha, plain, key, nonce, associatedData)]);
+    return Buffer.concat([nonce, await doOrHandOver(offLoop, encryptingXChaCha, plain, key, nonce, associatedData)]);
   const encrypting = createCipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
   encrypting.setAAD(associatedData);
   const sealed = Buffer.alloc(nonce.length + plain.length + TAG_BYTES);
@@ -116,7 +116,7 @@ export async function unsealWith(
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
   const [nonce, rest] = [sealed.subarray(0, bytes), sealed.subarray(bytes)];
   const plain = await (cipher === XCHACHA
-    ? offLoop(decryptingXChaCha, rest, key, nonce, associatedData)
+    ? doOrHandOver(offLoop, decryptingXChaCha, rest, key, nonce, associatedData)
     : decrypt(cipher, key, nonce, rest, associatedData));
   if (!plain) throw badRequest('cipher: message authentication failed');
   return Buffer.from(plain.buffer, plain.byteOffset, plain.length);
