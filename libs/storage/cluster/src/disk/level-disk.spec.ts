@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
 import { Level } from 'level';
 import type { Entry } from 'raft-ts';
 import { LevelDisk } from './level-disk.ts';
@@ -347,5 +348,18 @@ describe('cutting the log', () => {
   it('spares what is not applied', async () => {
     await disk.commit({ entries: entries(1, 4) });
     await expect(disk.commit({ entries: [], cutUpTo: 2 })).rejects.toThrow('only applied');
+  });
+});
+
+describe('a commit of many changes', () => {
+  it('is durable whole, without what is applied while it is put together', async () => {
+    put(...Array.from({ length: 5000 }, (_, at) => `many/${String(at)}`));
+    let nowMs = performance.now();
+    const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10));
+    setImmediate(() => put('later'));
+    await disk.commit({ entries: entries(1, 2) }).finally(() => clock.mockRestore());
+    await reopen();
+    expect(await disk.list('many/', {})).toHaveLength(5000);
+    expect([disk.applied, disk.get('later')]).toEqual([1, undefined]);
   });
 });
