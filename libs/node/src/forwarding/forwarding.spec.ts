@@ -126,8 +126,10 @@ describe('requests that standbys send here', () => {
     const gone = ask('gone', true, leaving.signal);
     const others = Array.from({ length: 50 }, () => ask('known', false));
     leaving.abort();
-    expect(begun.filter((id) => id === 'stranger')).toHaveLength(2);
     const refused = expect(gone).rejects.toThrow('aborted');
+    // The body is parsed first, within the same turn of the event loop.
+    await Promise.resolve();
+    expect(begun.filter((id) => id === 'stranger')).toHaveLength(2);
     await new Promise(setImmediate);
     // The first batch.
     expect(begun.filter((id) => id === 'known')).toHaveLength(32);
