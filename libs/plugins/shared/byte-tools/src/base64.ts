@@ -66,7 +66,12 @@ const NOTHING = Buffer.alloc(0);
 export function decodeBase64(text: string, what = ''): Buffer {
   // Requests leave out most of what they may send.
   if (text === '') return NOTHING;
+  checkBase64(text, what);
+  return Buffer.from(text, 'base64');
+}
+
+/** @throws RequestError as `decodeBase64` */
+export function checkBase64(text: string, what: string): void {
   const fault = base64Fault(text);
-  if (fault === undefined) return Buffer.from(text, 'base64');
-  throw badRequest(`${what}illegal base64 data at input byte ${String(fault)}`);
+  if (fault !== undefined) throw badRequest(`${what}illegal base64 data at input byte ${String(fault)}`);
 }

@@ -1,3 +1,3 @@
-export { base64Fault, decodeBase64 } from './base64.ts';
+export { base64Fault, checkBase64, decodeBase64 } from './base64.ts';
 export { byteToolPaths } from './byte-tools.path.ts';
 export { HASHES } from './hashes.ts';

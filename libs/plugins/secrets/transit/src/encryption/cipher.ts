@@ -2,7 +2,7 @@ import { constants, publicEncrypt } from 'node:crypto';
 import { discard, ownTurn } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Random } from '@coffer/kernel';
-import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
+import { base64Fault } from '@coffer/byte-tools';
 import { seal, unseal } from './aead.ts';
 import type { Binding } from './aead.ts';
 import { typeOf, versionFor, versionOf } from '../keys/key.ts';
@@ -14,6 +14,7 @@ import type { PaddingScheme } from './padding-scheme.ts';
 import { decryptingOaep, decryptingPkcs1 } from './rsa.work.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import type { OffLoop } from '@coffer/sdk';
+import { decodeInput } from '../decode-input.ts';
 
 export const RSA_FAILED = 'failed to RSA decrypt the ciphertext: crypto/rsa: decryption error';
 
@@ -44,9 +45,7 @@ export async function encrypt(
 ): Promise<Encrypted> {
   const type = typeOf(key);
   if (!encrypts(type)) throw badRequest(`message encryption not supported for key type ${key.type}`);
-  await ownTurn(plaintext.length);
-  const plain = decodeBase64(plaintext);
-  await ownTurn(plain.length);
+  const plain = await decodeInput(plaintext);
   const keyVersion = versionFor(key, wanted, 'encryption');
   const version = versionOf(key, keyVersion);
   const { aead, rsaBits = 0, kem } = type;

@@ -1,4 +1,4 @@
-import { equalInConstantTime, ownTurn } from '@coffer/kernel';
+import { equalInConstantTime } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
@@ -13,6 +13,7 @@ import { isOddDigest, isSigned, signText } from './signature.ts';
 import { signatureFields, signatureOptions } from './signature-options.ts';
 import type { Transit } from '../transit.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
+import { decodeInput } from '../decode-input.ts';
 
 const inputFields = {
   name: field.name('Name of the key.', { word: true }),
@@ -30,11 +31,7 @@ const INPUT = 'unable to decode input as base64: ';
 async function inputOf(item: BatchItem, missing = 'missing input'): Promise<Buffer> {
   const input = textOf(item, 'input');
   if (input === undefined) throw badRequest(missing);
-  await ownTurn(input.length);
-  const bytes = decodeBase64(input, INPUT);
-  // The caller copies them to a worker thread.
-  await ownTurn(bytes.length);
-  return bytes;
+  return decodeInput(input, INPUT);
 }
 
 /** @throws RequestError */
@@ -164,7 +161,7 @@ function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], 
   return async (item) =>
     isSigned(
       key,
-      await inputOf({ input: textOf(item, 'input') ?? '' }),
+      await decodeInput(textOf(item, 'input') ?? '', INPUT),
       textOf(item, 'signature') ?? '',
       contextOf(item),
       options,
