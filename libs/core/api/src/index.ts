@@ -54,6 +54,7 @@ export * from './off-loop.ts';
 export * from './part-context.ts';
 export * from './part-stage.ts';
 export * from './served-paths.ts';
+export * from './changed-folders.ts';
 export * from './due/due-index.ts';
 export * from './due/due-queue.ts';
 export * from './lease-terms.ts';

@@ -1,5 +1,5 @@
 import { BarrierError } from '@coffer/barrier';
-import { CLUSTER_RECORD, parseClusterRecord } from '@coffer/core-api';
+import { CLUSTER_RECORD, changedBelow, parseClusterRecord } from '@coffer/core-api';
 import type { AuditDeviceRecord, ClusterRecord } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 
@@ -26,7 +26,7 @@ export const parseHeaders = (bytes: Uint8Array): AuditedHeaders =>
 
 /** Whether a change of these keys may be one of the audit devices or headers. */
 export const concernAudit = (keys: readonly string[]): boolean =>
-  keys.some((key) => key.startsWith(AUDIT_RECORDS) || key === HEADERS_RECORD || key === CLUSTER_RECORD);
+  changedBelow(keys, AUDIT_RECORDS).length > 0 || keys.includes(HEADERS_RECORD) || keys.includes(CLUSTER_RECORD);
 
 /** What the storage holds of the devices. */
 export interface StoredDevices {

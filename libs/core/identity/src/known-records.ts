@@ -1,3 +1,4 @@
+import { changedFolders } from '@coffer/core-api';
 import type { AppliedBatch } from '@coffer/storage';
 import type { NamedRecords } from './named-records.ts';
 import type { IndexReader } from './reader.ts';
@@ -34,6 +35,6 @@ export class KnownRecords<T, K> {
   }
 
   applied({ keys, everything }: AppliedBatch): void {
-    if (everything || keys.some((key) => this.#records.hold(key))) this.#known.clear();
+    if (everything || changedFolders(keys).some((folder) => this.#records.hold(folder))) this.#known.clear();
   }
 }

@@ -1,3 +1,4 @@
+import { changedBelow } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EngineType, SystemView } from '@coffer/sdk';
 import type { Clock, Log, Random } from '@coffer/kernel';
@@ -211,8 +212,8 @@ export class RunningMounts {
     if (batch.everything) for (const { duties } of this.#running.values()) duties.applied(batch);
     // Every write of the node passes here, and few are of duties.
     let uuids: Set<string> | undefined;
-    for (const key of batch.keys)
-      if (key.startsWith(DUTIES)) (uuids ??= new Set()).add(key.slice(DUTIES.length, key.indexOf('/', DUTIES.length)));
+    for (const key of changedBelow(batch.keys, DUTIES))
+      (uuids ??= new Set()).add(key.slice(DUTIES.length, key.indexOf('/', DUTIES.length)));
     for (const uuid of uuids ?? []) this.#running.get(uuid)?.duties.applied(batch);
   }
 

@@ -2,7 +2,7 @@ import { BoundedCache } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { encodeJson, isRecordOf, placeOf, timed } from '@coffer/core-api';
+import { changedFolders, encodeJson, isRecordOf, placeOf, timed } from '@coffer/core-api';
 import { BarrierError } from '@coffer/barrier';
 import type {
   Acl,
@@ -321,7 +321,7 @@ export class PolicyService implements PolicyStore {
   }
 
   #applied(batch: AppliedBatch): void {
-    if (!batch.everything && !batch.keys.some((key) => isRecordOf(key, POLICY_RECORDS))) return;
+    if (!batch.everything && !changedFolders(batch.keys).some((folder) => isRecordOf(folder, POLICY_RECORDS))) return;
     this.#resolved = new WeakMap();
     if (batch.everything) this.#sets.clear();
   }

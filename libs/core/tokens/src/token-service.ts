@@ -1,6 +1,6 @@
 import { Secret, assert, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { EMPTY, idIn, mayWriteRows, timed } from '@coffer/core-api';
+import { EMPTY, changedBelow, idIn, mayWriteRows, timed } from '@coffer/core-api';
 import type {
   BatchLeaseScope,
   BatchTokenFacts,
@@ -156,8 +156,7 @@ export class TokenService implements TokenStore, TokenLineage {
   start(): void {
     this.#unsubscribe = this.#deps.backend.subscribe((batch) => {
       this.#tasks.queue.applied(batch);
-      for (const key of batch.keys) {
-        if (!key.startsWith(REVOKING_KEYS)) continue;
+      for (const key of changedBelow(batch.keys, REVOKING_KEYS)) {
         const saltedId = key.slice(REVOKING_KEYS.length);
         this.#revocations.recorded(saltedId);
         if (this.#revoked) void this.#rememberRevoked(this.#revoked, saltedId);

@@ -3,6 +3,7 @@ import type { AppliedBatch, Reader } from '@coffer/storage';
 import { dueTime } from './due-index.ts';
 import type { DueIndex } from './due-index.ts';
 import { DueLane } from './due-lane.ts';
+import { changedBelow } from '../changed-folders.ts';
 
 export interface DueQueueDeps {
   readonly reader: Reader;
@@ -73,9 +74,9 @@ export class DueQueue {
     if (!this.#running) return;
     const { index } = this.#deps;
     if (everything) this.look();
-    for (const key of keys) {
+    for (const key of changedBelow(keys, index.prefix)) {
       // One that is being dealt with leaves the index: there is nothing to look for.
-      if (!key.startsWith(index.prefix) || this.#lanes.get(this.#nameOf(key))?.knows(key)) continue;
+      if (this.#lanes.get(this.#nameOf(key))?.knows(key)) continue;
       const inMs = index.dueMsOf(key) - this.#deps.clock.nowMs();
       if (key < this.#from || this.#sweeping) this.#miss(key, inMs);
       else this.#sweepIn(inMs);

@@ -1,4 +1,4 @@
-import { AUDIT_COVERAGE_RECORD, encodeJson, parseFrozen, workForCore } from '@coffer/core-api';
+import { AUDIT_COVERAGE_RECORD, changedBelow, encodeJson, parseFrozen, workForCore } from '@coffer/core-api';
 import type { PartContext } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { ParsingBackend } from '@coffer/storage';
@@ -19,7 +19,7 @@ const WAIT_MS_MAX = 2000;
 
 /** Whether a change of these keys may be one of the coverage record, the devices, the data format or the sites. */
 export const concernCoverage = (keys: readonly string[]): boolean =>
-  keys.some((key) => key === AUDIT_COVERAGE_RECORD || key.startsWith('core/cluster/'));
+  keys.includes(AUDIT_COVERAGE_RECORD) || changedBelow(keys, 'core/cluster/').length > 0;
 
 /** Has this node's chains entered in the coverage record, so that its log cannot go missing unnoticed. */
 export class ChainRegistration {

@@ -1,4 +1,4 @@
-import { isRecordOf } from '@coffer/core-api';
+import { changedFolders, isRecordOf } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch } from '@coffer/storage';
 import type { ParsedReader } from '../reader.ts';
@@ -34,6 +34,7 @@ export class KnownMemberships {
   }
 
   applied({ keys, everything }: AppliedBatch): void {
-    if (everything || keys.some((key) => isRecordOf(key, GROUP_RECORDS))) this.#known = new WeakMap();
+    if (everything || changedFolders(keys).some((folder) => isRecordOf(folder, GROUP_RECORDS)))
+      this.#known = new WeakMap();
   }
 }
