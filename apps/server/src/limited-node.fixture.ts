@@ -38,7 +38,8 @@ export async function limitedNode(backend: InmemBackend, sizeLimits: Partial<Siz
   assert(services !== undefined, 'it is unsealed');
   const ask: Ask = async (path, data = {}, { token = rootToken, operation = 'update', ...more } = {}) => {
     const { status, body } = await handle({ namespace: ROOT_NAMESPACE, path, ...more }, token, operation, data);
-    const parsed = JSON.parse((typeof body === 'string' && body) || '{}') as Body;
+    const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : body;
+    const parsed = JSON.parse((typeof text === 'string' && text) || '{}') as Body;
     return { ...parsed, status, error: parsed.errors?.join() ?? '' };
   };
   const must: Ask = async (path, ...rest) => {

@@ -101,7 +101,8 @@ const DEFAULT_CACHE_SIZE = 1000;
 function readAuthority(text: string, cacheSize: number): Certificate | undefined {
   if (cacheSize < 0) return readable(text);
   const authorities =
-    cachesBySize.get(cacheSize) ?? new BoundedCache(cacheSize || DEFAULT_CACHE_SIZE, byKeyLength(4096));
+    cachesBySize.get(cacheSize) ??
+    new BoundedCache<string, Certificate>(cacheSize || DEFAULT_CACHE_SIZE, byKeyLength(4096));
   cachesBySize.set(cacheSize, authorities);
   const known = authorities.get(text);
   if (known) return known;

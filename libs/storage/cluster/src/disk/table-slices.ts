@@ -11,8 +11,8 @@ const unescaped = (key: string): string =>
   key.replaceAll(/\\x([0-9a-f]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 
 /**
- * Divides all keys into ranges of a few tables. Given a wide range, LevelDB may rewrite a whole level in one compaction,
- * which needs as much free space as there is data.
+ * Divides all keys into ranges of a few tables. Given a wide range, LevelDB may rewrite a whole level in one
+ * compaction, which needs as much free space as there is data.
  */
 export function tableSlices(db: Pick<Level, 'getProperty'>): readonly (readonly [string, string])[] {
   const bounds = [...db.getProperty('leveldb.sstables').matchAll(TABLE_START)]
