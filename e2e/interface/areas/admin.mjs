@@ -37,6 +37,8 @@ export default {
     await ask('POST', 'sys/namespaces/api-lock/lock/research', {});
     await ask('POST', 'sys/quotas/rate-limit/payments', { path: 'payments/', rate: 500 });
     await ask('POST', 'sys/quotas/lease-count/payments', { path: 'payments/', max_leases: 10_000 });
+    // Starts the counts, so that the screen shows figures.
+    await ask('GET', 'sys/quotas/tenant?list=true&detailed=true');
     await ask('POST', 'sys/events/webhooks/deploy', IDLE_WEBHOOK);
   },
   prepare: async () => undefined,

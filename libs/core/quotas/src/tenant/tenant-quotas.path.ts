@@ -8,8 +8,8 @@ import type { TenantQuotaService } from './tenant-quota-service.ts';
 
 const NO_LIMITS = Object.fromEntries(TENANT_RESOURCES.map((resource) => [resource, UNLIMITED])) as TenantQuota;
 
-/** How long a detailed list waits for the count of each entry. */
-const LIST_WAIT_MS = 20;
+/** How long a detailed list waits for counts, in all. */
+const LIST_WAIT_MS = 2000;
 
 const limitFields = {
   max_storage_bytes: field.int('Maximum bytes of keys and values. -1 means no limit.'),
@@ -59,8 +59,10 @@ const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant'
         await loopShare();
         if (namespace.quota) entries.push({ ...namespace, name: withoutEndSlashes(namespace.path) });
       }
+      const { clock } = quotas.deps;
+      const untilMs = clock.monotonicMs() + LIST_WAIT_MS;
       const details = async (namespace: QuotaNamespace): Promise<unknown> => {
-        await quotas.count(namespace, LIST_WAIT_MS);
+        await quotas.count(namespace, Math.max(0, untilMs - clock.monotonicMs()));
         return describe(quotas, namespace);
       };
       return detailedList({ folder: 'sys/quotas/tenant/', sudo: true, entries, describe: details }, fields, context);
