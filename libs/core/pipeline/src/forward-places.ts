@@ -17,7 +17,7 @@ const MIB = 1024 * 1024;
 const ALL: Limit = { requests: 240, bytes: Infinity };
 /** Logins and requests without a known token. They queue again at the active node, so others must get past them. */
 const UNAUTHENTICATED: Limit = { requests: 192, bytes: Infinity };
-/** Logins of one address, which may be an ingress with a whole fleet behind it. The rest is kept for other addresses. */
+/** Logins of one address, which may be an ingress with a fleet behind it. The rest is kept for other addresses. */
 const LOGINS_OF_CLIENT: Limit = { requests: 160, bytes: Infinity };
 /** A top-level namespace with all below it, or the root namespace by itself. */
 const TENANT: Limit = { requests: 192, bytes: 32 * MIB };
