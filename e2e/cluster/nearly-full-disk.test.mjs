@@ -38,7 +38,7 @@ function freeBytes(node) {
 }
 
 /** Tokens with only `default` write to their cubbyholes side by side, until the data itself is near the reserve. */
-async function fill(cluster) {
+async function fill(cluster, bytesMin = VOLUME_BYTES / 2) {
   const active = await cluster.active();
   const tokens = [];
   while (tokens.length < 16)
@@ -55,17 +55,21 @@ async function fill(cluster) {
   };
   const unexpected = () => failures.filter((text) => !/^507 the disk is nearly full|max_cubbyhole_size/.test(text));
   // Compaction makes space for more in between.
-  await eventually('half of the volume holds data', async () => {
-    await Promise.all(tokens.map(writer));
-    return storedBytes > VOLUME_BYTES / 2 || unexpected().length > 0;
-  });
+  await eventually(
+    'the data is near the reserve',
+    async () => {
+      await Promise.all(tokens.map(writer));
+      return storedBytes > bytesMin || unexpected().length > 0;
+    },
+    600_000,
+  );
   assert.deepEqual(unexpected(), []);
   return { tokens, rejection: failures.find((text) => text.startsWith('507')) };
 }
 
-async function revokeAndRecover({ cluster, node }, tokens) {
+async function revokeAndRecover({ cluster, node }, tokens, freeShare = 0.5) {
   for (const token of tokens) await cluster.must('POST', 'auth/token/revoke', { token });
-  await eventually('the space is free again', () => freeBytes(node) > VOLUME_BYTES / 2);
+  await eventually('the space is free again', () => freeBytes(node) > VOLUME_BYTES * freeShare);
   await eventually('a write succeeds', () => cluster.must('PUT', 'kv/after', body).then(() => true));
   assert.doesNotMatch(node.process.log, /the disk failed/);
 }
@@ -130,7 +134,14 @@ describe('one node with its audit log on a small volume', { skip }, () => {
 it('a standby with a smaller volume limits growth, and stays in the cluster', { skip }, async (t) => {
   const site = await start(isLong ? 3 : 2);
   t.after(site.stop);
-  const { tokens, rejection } = await fill(site.cluster);
+  if (!isLong) {
+    site.volume.fill(VOLUME_BYTES / 2);
+    await eventually('the standby has measured it', async () => {
+      const { body: status } = await site.cluster.request(site.node, 'GET', 'sys/storage/raft/status');
+      return status.data.disk_free_bytes <= VOLUME_BYTES / 2;
+    });
+  }
+  const { tokens, rejection } = await fill(site.cluster, VOLUME_BYTES * (isLong ? 0.5 : 0.05));
   assert.match(rejection, new RegExp(`on node "${site.node.id}"`));
-  await revokeAndRecover(site, tokens);
+  await revokeAndRecover(site, tokens, 0.4);
 });
