@@ -114,6 +114,7 @@ const TIMED = [
   'interface/crowd',
   'interface/first-load',
   'kit/outside',
+  'kubernetes/admission',
 ];
 
 /**
