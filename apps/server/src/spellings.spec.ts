@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { RecordingStore, undeclaredSpellings } from '@coffer/testing';
@@ -23,6 +24,8 @@ describe('the paths of the core', () => {
     async (prefix, { type }) => {
       const found = await undeclaredSpellings(type.paths, async (operation, path, data) => {
         const touched = await store.touchedBy(() => ask(operation, prefix + path, data));
+        // A namespace is deleted in the background, which would touch keys during later requests.
+        while (store.list('core/namespace-endings/').length > 0) await nextTurn();
         return new Set([...touched].filter((key) => !COUNTS.test(key)));
       });
       expect(found).toEqual([]);
