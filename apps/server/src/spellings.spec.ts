@@ -23,10 +23,10 @@ describe('the paths of the core', () => {
     'of %s declare which spellings of a name are one, so that policies know it',
     async (prefix, { type }) => {
       const found = await undeclaredSpellings(type.paths, async (operation, path, data) => {
-        const touched = await store.touchedBy(() => ask(operation, prefix + path, data));
+        const touched = [...(await store.touchedBy(() => ask(operation, prefix + path, data)))];
         // A namespace is deleted in the background, which would touch keys during later requests.
         while (store.list('core/namespace-endings/').length > 0) await nextTurn();
-        return new Set([...touched].filter((key) => !COUNTS.test(key)));
+        return new Set(touched.filter((key) => !COUNTS.test(key)));
       });
       expect(found).toEqual([]);
       // Nothing of what was tried has ended the node or the token: the rest was tried in earnest.
