@@ -5,8 +5,10 @@ import type { Clock, Log } from '@coffer/kernel';
 import { lacksAuthority } from './authority-notice.ts';
 
 const CONFIGURATIONS = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
-/** Between two repairs, so that a fight with another controller cannot spin. Also the period of polling. */
-const PAUSE_MS = 500;
+/** Between two watches, so that a fight with another controller cannot spin. */
+const WATCH_PAUSE_MS = 100;
+/** Between two polls, and after a failed repair. */
+const RETRY_PAUSE_MS = 500;
 /** The client library fails a watch that is silent for 30 s. */
 const WATCH_SECONDS = 25;
 /** How long it polls before it tries a failed watch again. */
@@ -43,11 +45,13 @@ export async function watchCaBundle(watch: CaBundleWatch, signal: AbortSignal): 
       }
     }
     if (signal.aborted) return;
+    let pauseMs = pollUntilMs === undefined ? WATCH_PAUSE_MS : RETRY_PAUSE_MS;
     await repair().catch((error: unknown) => {
+      pauseMs = RETRY_PAUSE_MS;
       if (gate.opens(webhookName))
         log.warn('failed to update the CA bundle of the webhook configuration', { webhookName, error });
     });
-    await sleep(clock, PAUSE_MS);
+    await sleep(clock, pauseMs);
   }
 }
 
