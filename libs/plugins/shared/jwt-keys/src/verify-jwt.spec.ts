@@ -96,7 +96,7 @@ describe('the threads on which the storage writes', () => {
     expect(await checksAtOnce(() => Promise.allSettled(tokens.map((token) => verifyJwt(token, keys))))).toBe(1);
     const gone = { connection: { remoteAddress: '10.0.0.1', remotePort: 1 }, signal: AbortSignal.abort() };
     const late = (): Promise<unknown> => verifyJwt(signedToken({ sub: 'gone' }, known), keys, [], gone);
-    expect(await checksAtOnce(() => expect(late()).rejects.toMatchObject({ status: 503 }))).toBe(0);
+    expect(await checksAtOnce(() => expect(late()).rejects.toMatchObject({ status: 504 }))).toBe(0);
   });
 });
 

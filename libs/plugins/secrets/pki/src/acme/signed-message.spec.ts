@@ -18,5 +18,5 @@ it.each([
     Promise.all(Array.from({ length: 8 }, () => verifiedPayload(message, key, asker)));
   expect(await checksAtOnce(all)).toBe(1);
   client.abort();
-  expect(await checksAtOnce(() => expect(all()).rejects.toMatchObject({ status: 503 }))).toBe(0);
+  expect(await checksAtOnce(() => expect(all()).rejects.toMatchObject({ status: 504 }))).toBe(0);
 });
