@@ -36,6 +36,15 @@ export class FolderMark {
    *   may come back; errors of the file system as they are
    */
   async check(): Promise<void> {
+    await this.#checkFolder();
+    const file = await stat(join(this.#path, LASTING)).catch(unlessMissing);
+    if (file?.ino === this.#file) return;
+    // The volume may have disappeared between the two calls.
+    await this.#checkFolder();
+    throw damagedDisk('its files were deleted or replaced while the node was running');
+  }
+
+  async #checkFolder(): Promise<void> {
     const folder = await stat(this.#path).catch(unlessMissing);
     if (folder?.dev !== this.#device) {
       throw new StorageError(
@@ -43,9 +52,6 @@ export class FolderMark {
         'the storage directory disappeared while the node was running: put it back, or restart the node to rejoin',
       );
     }
-    const file = await stat(join(this.#path, LASTING)).catch(unlessMissing);
-    if (file?.ino === this.#file) return;
-    throw damagedDisk('its files were deleted or replaced while the node was running');
   }
 }
 
