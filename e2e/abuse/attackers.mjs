@@ -2,7 +2,7 @@
  * The attackers: a process of its own, so that it shares no thread with those who measure. It reads a job (JSON) on standard
  * input and prints what it did (JSON).
  *
- * Job: { kind, port, tlsPort, nativeTlsPort, seconds, from, percent }; result: { opened, answered, sentBytes, cpuMs }.
+ * Job: { kind, port, tlsPort, uninspectedTlsPort, seconds, from, percent }; result: { opened, answered, sentBytes, cpuMs }.
  *
  * Real attackers have machines of their own. Here they share the server's cores, so they take at most `percent` of one
  * core: above that they rest before they send the next piece.
@@ -16,7 +16,7 @@ import { KINDS } from './kinds.mjs';
 
 const job = JSON.parse(await text(process.stdin));
 const kind = KINDS.find(({ name }) => name === job.kind);
-const tlsPort = kind.native ? job.nativeTlsPort : job.tlsPort;
+const tlsPort = kind.uninspected ? job.uninspectedTlsPort : job.tlsPort;
 const toSend = kind.piece?.();
 const tls = { port: tlsPort, rejectUnauthorized: false, secureContext: createSecureContext(kind.shows?.()) };
 const ANSWER = Buffer.from('HTTP/1.1 ');

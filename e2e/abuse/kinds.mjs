@@ -15,7 +15,7 @@
  * - `shows`    makes the certificates that it shows there
  * - `records`  goes there as well, and sends the records that this makes with a `RecordWriter`, without end
  * - `plainToTls`   goes there as well, and speaks as it likes
- * - `native`   goes to the TLS listener that requests no client certificate
+ * - `uninspected`   goes to the TLS listener that requests no client certificate
  * - `connections`   in the place of eight
  */
 import { constrainedChain, dearChain, ownCurveChain } from '@coffer/testing/certificates';
@@ -202,10 +202,10 @@ const CONNECTIONS = [
   },
 ];
 
-const NATIVE_TLS = CONNECTIONS.filter(({ tls, shows, records }) => (tls && !shows) || records).map((kind) => ({
+const UNINSPECTED_TLS = CONNECTIONS.filter(({ tls, shows, records }) => (tls && !shows) || records).map((kind) => ({
   ...kind,
-  name: `native-${kind.name}`,
-  native: true,
+  name: `uninspected-${kind.name}`,
+  uninspected: true,
 }));
 
 const CREDENTIALS = [
@@ -313,7 +313,7 @@ export const FAMILIES = [
   { name: 'large-bodies', what: 'bodies that are large, or never end', kinds: LARGE_BODIES },
   { name: 'crafted-bodies', what: 'bodies that are dear to read', kinds: CRAFTED_BODIES },
   { name: 'connections', what: 'connections that are slow, many or short', kinds: CONNECTIONS },
-  { name: 'native-sockets', what: 'TLS where no client certificate is requested', kinds: NATIVE_TLS },
+  { name: 'uninspected-tls', what: 'TLS where no client certificate is requested', kinds: UNINSPECTED_TLS },
   { name: 'credentials', what: 'logins and invented tokens', kinds: CREDENTIALS },
   { name: 'operators', what: "operators' endpoints that ask for no token", kinds: OPERATORS },
   { name: 'reads', what: 'all that anybody may read', kinds: READS },

@@ -25,13 +25,13 @@ const AGREEMENT = 2;
 /** A cluster with an audit device, KV 2, logins and the web interface on each node, and two listeners with TLS beside the plain one. */
 async function start(nodes, authority, inspected) {
   const tls = await tlsListeners(authority, nodes);
-  const native = await tlsListeners(authority, nodes, 'tls_disable_client_certs = true');
+  const uninspected = await tlsListeners(authority, nodes, 'tls_disable_client_certs = true');
   const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand()];
-  const settings = (node) => `${tls.settings(node)}${native.settings(node)}ui = true\n`;
+  const settings = (node) => `${tls.settings(node)}${uninspected.settings(node)}ui = true\n`;
   const cluster = await Cluster.start({ nodes, command, settings });
   try {
     for (const node of cluster.nodes)
-      Object.assign(node, { tlsPort: tls.portOf(node), nativeTlsPort: native.portOf(node) });
+      Object.assign(node, { tlsPort: tls.portOf(node), uninspectedTlsPort: uninspected.portOf(node) });
     // all nodes write to one: they share a machine
     const auditFile = join(cluster.folder, 'audit.log');
     return { cluster, auditFile, token: await prepare(cluster, auditFile) };

@@ -70,8 +70,8 @@ export async function tryFamily(family, place, { at, seconds, from, percent, pro
   await clients.next('attack');
 
   const watching = watch(cluster.nodes);
-  const { port = target.apiPort, tlsPort, nativeTlsPort } = target;
-  const attackers = await attackByTurns(family.kinds, { port, tlsPort, nativeTlsPort, seconds, from, percent });
+  const { port = target.apiPort, tlsPort, uninspectedTlsPort } = target;
+  const attackers = await attackByTurns(family.kinds, { port, tlsPort, uninspectedTlsPort, seconds, from, percent });
   const busiest = await profiling?.end(profileFile);
   const during = cluster.nodes.map((node) => (node.process.alive ? gauge(node) : undefined));
   await pause(AFTERMATH_SECONDS * 1000);

@@ -1,4 +1,3 @@
-import { constants } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectPlain, createServer as createAcceptor } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
@@ -25,12 +24,7 @@ async function listen(requestCert: boolean): Promise<void> {
   const gate = new CertificateGate(new EvenTurns());
   accepted = [];
   const asks = { requestCert, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
-  server = createServer({
-    cert: own.certPem,
-    key: own.keyPem,
-    secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
-    ...asks,
-  });
+  server = createServer({ cert: own.certPem, key: own.keyPem, ...asks });
   server.on('tlsClientError', (_, socket) => void socket.destroy());
   server.on('secureConnection', (secured) => secured.on('error', () => undefined).pipe(secured));
   gate.open(server, requestCert);
@@ -151,26 +145,15 @@ describe('clients that are asked for certificates', () => {
 describe('clients that are not asked for certificates', () => {
   beforeEach(() => listen(false));
 
-  it.each(VERSIONS)('connect by %s with their addresses, and logged keys are wiped', async (maxVersion) => {
-    const lines: Buffer[] = [];
-    server.on('keylog', (line) => lines.push(line));
+  it.each(VERSIONS)('connect by %s with their addresses, and no key is logged', async (maxVersion) => {
     const secured = await meet({ ...shows, maxVersion });
     expect([secured?.remoteAddress, secured?.localPort]).toEqual(['127.0.0.1', address().port]);
-    expect(new Set(Buffer.concat(lines))).toEqual(new Set([0]));
-  });
-
-  it('are disconnected when they renegotiate', async () => {
-    const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
-    const socket = open({ maxVersion: 'TLSv1.2' });
-    const [[secured]] = await Promise.all([securing, once(socket, 'secureConnect')]);
-    socket.renegotiate({}, () => undefined);
-    expect(await once(secured, 'error')).toMatchObject([{ code: 'ERR_TLS_RENEGOTIATION_DISABLED' }]);
-    expect(secured.destroyed).toBe(true);
+    expect([server.listenerCount('keylog'), secured?.listenerCount('keylog')]).toEqual([0, 0]);
   });
 });
 
-describe('clients whose handshake was inspected', () => {
-  beforeEach(() => listen(true));
+describe.each([true, false])('clients of a server with requestCert=%s', (requestCert) => {
+  beforeEach(() => listen(requestCert));
 
   it('are heard a few small records at a time, however many come at once', async () => {
     const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
@@ -186,10 +169,6 @@ describe('clients whose handshake was inspected', () => {
     }
     expect(most).toBeLessThanOrEqual(32);
   });
-});
-
-describe.each([true, false])('clients of a server with requestCert=%s', (requestCert) => {
-  beforeEach(() => listen(requestCert));
 
   it('are disconnected when they send key updates without data', async () => {
     const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;

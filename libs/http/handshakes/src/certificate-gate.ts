@@ -5,7 +5,6 @@ import { wipe } from '@coffer/kernel';
 import { GuardedSocket } from './guarded-socket.ts';
 import type { HandshakeTurns } from './handshakes.ts';
 import { randomIn, secretIn } from './key-log.ts';
-import { limitControlMessages } from './native-tls-limits.ts';
 import { ONE_PIECE } from './one-piece.ts';
 
 const SECRET = 'CLIENT_HANDSHAKE_TRAFFIC_SECRET';
@@ -15,8 +14,8 @@ const MASTER_SECRET = 'CLIENT_RANDOM';
 const ADDRESSES = ['remoteAddress', 'remotePort', 'remoteFamily', 'localAddress', 'localPort'] as const;
 
 /**
- * Hands connections to TLS servers. Where a server requests client certificates, it inspects the handshake, so that
- * OpenSSL verifies no certificate that is expensive to check. Other servers get the native socket, which is faster.
+ * Stands before TLS servers. It limits records that are small or carry no data. Where a server requests client
+ * certificates, it also inspects the handshake, so that OpenSSL verifies no certificate that is expensive to check.
  */
 export class CertificateGate {
   readonly #turns: HandshakeTurns;
@@ -28,14 +27,11 @@ export class CertificateGate {
     this.#turns = turns;
   }
 
-  /** Prepares a TLS server. */
+  /** Prepares a TLS server. Only one that requests certificates has its key log read. */
   open(server: Server, requestsCertificates: boolean): void {
-    server.prependListener('secureConnection', (secured: TLSSocket) => {
-      // A TLS server hands no such option on to its connections.
-      (secured as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = ONE_PIECE;
-    });
     if (!requestsCertificates) {
-      limitControlMessages(server as TlsServer);
+      // Before the HTTP server, which reads the addresses.
+      server.prependListener('secureConnection', (secured: TLSSocket) => streamBelow(secured).attach(secured));
       return;
     }
     this.#requesting.add(server);
@@ -52,18 +48,32 @@ export class CertificateGate {
 
   /** @param server one that was opened before */
   shakeHands(socket: Socket, server: Server): void {
-    socket.setNoDelay(true);
+    const client = new ClientSocket(socket, this.#turns);
     const isInspected = this.#requesting.has(server);
-    server.emit('connection', isInspected ? new ClientSocket(socket, this.#turns, this.#inspected) : socket);
+    if (isInspected) client.inspect(this.#inspected);
+    server.emit('connection', client);
+    if (!isInspected) client.skipInspection();
   }
 }
+
+/** Node has no public way from a TLS socket to the stream that it was given. */
+const streamBelow = (secured: TLSSocket): ClientSocket =>
+  (secured as unknown as { _handle: { _parentWrap: { stream: ClientSocket } } })._handle._parentWrap.stream;
 
 class ClientSocket extends GuardedSocket {
   readonly #plain: Socket;
 
-  constructor(plain: Socket, turns: HandshakeTurns, inspected: Map<string, ClientSocket>) {
+  constructor(plain: Socket, turns: HandshakeTurns) {
     super(plain, turns);
     this.#plain = plain;
+    plain.setNoDelay(true);
+  }
+
+  skipInspection(): void {
+    this.limitRecordsOnly();
+  }
+
+  inspect(inspected: Map<string, ClientSocket>): void {
     const greeted = (random: string): void => {
       // Its secret would be told to the other one.
       if (inspected.has(random) && inspected.get(random) !== this) throw new RangeError('a replayed ClientHello');
@@ -76,6 +86,8 @@ class ClientSocket extends GuardedSocket {
   /** @param secured finds no addresses by itself: the connection below it is no socket */
   attach(secured: TLSSocket): void {
     this.carry(secured);
+    // A TLS server hands no such option on to its connections.
+    (secured as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = ONE_PIECE;
     for (const name of ADDRESSES) {
       // Not those that a PROXY header told: they are lent later.
       const value: unknown = Reflect.get(Socket.prototype, name, this.#plain);

@@ -71,8 +71,13 @@ export class GuardedSocket extends Duplex {
     );
   }
 
+  /** Instead of `watch`, where the peer is asked for no certificate. Call it once TLS reads from this stream. */
+  protected limitRecordsOnly(): void {
+    this.#open(Buffer.alloc(0));
+  }
+
   #open(rest: Buffer): void {
-    const later = new LaterRecords();
+    const later = new LaterRecords(this.#watch !== undefined);
     this.#watch = undefined;
     // The TLS socket has taken this over, and ends this one when it has sent all.
     this.allowHalfOpen = true;

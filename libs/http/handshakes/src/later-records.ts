@@ -22,6 +22,12 @@ export class LaterRecords {
   #mayFinish = true;
   #dataBytes = 0;
   #empty = 0;
+  readonly #wasInspected: boolean;
+
+  /** @param wasInspected false where no certificate is requested: then the handshake's own records come here too */
+  constructor(wasInspected: boolean) {
+    this.#wasInspected = wasInspected;
+  }
 
   add(bytes: Buffer): void {
     this.#records.add(bytes);
@@ -32,7 +38,8 @@ export class LaterRecords {
     const record = this.#records.next();
     if (!record) return undefined;
     const isLast = this.#mayFinish && record.content.length <= LAST_RECORD_BYTES_MAX;
-    if (record.kind === RecordKind.handshake && !isLast) throw new RangeError('a renegotiation attempt');
+    if (this.#wasInspected && record.kind === RecordKind.handshake && !isLast)
+      throw new RangeError('a renegotiation attempt');
     this.#mayFinish = false;
     return record.whole;
   }

@@ -42,10 +42,6 @@ const COPIES_OF_HEAD = 4;
 const UNREAD_BYTES = 128 * 1024;
 /** A stranger who has sent no more is read on while others pay for what they sent: small requests get through. */
 const SMALL_BYTES = 4096;
-/** Each TLS record is a chunk, and one read can hold hundreds. An unauthenticated connection yields after so many. */
-const CHUNKS_MAX = 16;
-/** What a chunk counts as at least: a tiny one costs far more than its bytes. */
-const CHUNK_BYTES_MIN = 2048;
 
 /**
  * Stands between a connection and Node's HTTP parser, and lets one message through at a time: the next one when the
@@ -76,8 +72,6 @@ export class ConnectionGate implements Client {
   /** Bytes that were counted as a stranger's, all together and since it was last made to wait. */
   #countedBytes = 0;
   #unpaidBytes = 0;
-  /** Since the last response, or the last pause. */
-  #chunks = 0;
   /** A stranger is not read until the bytes that strangers sent are paid. */
   #mute = false;
   /** Its message asked for more all the same, and the socket holds that. */
@@ -174,7 +168,6 @@ export class ConnectionGate implements Client {
 
   /** The answer is taken, or its client gone. */
   over(): void {
-    this.#chunks = 0;
     this.#answer = undefined;
     this.#hold();
     if (this.socket.isPaused() && !(this.#mute && this.#unreadBytes === 0)) this.#queue();
@@ -190,11 +183,7 @@ export class ConnectionGate implements Client {
       return;
     }
     this.#take(piece);
-    if (this.#trusted) return;
-    if (++this.#chunks >= CHUNKS_MAX) {
-      this.#means.intake.took(Math.max(0, CHUNKS_MAX * CHUNK_BYTES_MIN - this.#unpaidBytes));
-      this.#silence();
-    } else if (this.#unpaidBytes > SMALL_BYTES && !this.#means.intake.open) this.#silence();
+    if (!this.#trusted && this.#unpaidBytes > SMALL_BYTES && !this.#means.intake.open) this.#silence();
   }
 
   /** Has strangers pay for what came in since the last look. */
@@ -219,7 +208,6 @@ export class ConnectionGate implements Client {
     this.#mute = false;
     this.#heldWhileMute = false;
     this.#unpaidBytes = 0;
-    this.#chunks = 0;
     this.#hold();
     // Otherwise it waits for a turn, or for its answer.
     if (!this.#holdsBack && (this.#unreadBytes === 0 || this.#line === 'called')) this.socket.resume();
