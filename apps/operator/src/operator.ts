@@ -14,6 +14,7 @@ import { WorkLoop } from './cluster/work-loop.ts';
 import { Subscriptions } from './synced-secret/subscriptions.ts';
 import { SYNCED_SECRET } from './synced-secret/synced-secret.ts';
 import { SyncedSecrets } from './synced-secret/synced-secrets.ts';
+import { defaultRepository } from './vault-service/default-image.ts';
 import { VAULT_SERVICE } from './vault-service/vault-service.ts';
 import { VaultServices } from './vault-service/vault-services.ts';
 
@@ -23,8 +24,9 @@ const TIMEOUT_MS = 30_000;
 const SETTINGS = {
   namespace: { help: 'Watch only this namespace.', variables: ['WATCH_NAMESPACE'] },
   image: {
-    help: 'Coffer image to use for resources that specify a Vault image.',
-    default: `localhost/coffer:${COFFER_VERSION}`,
+    help:
+      'Coffer image to use for resources that specify a Vault image. ' +
+      `Default: localhost/coffer:${COFFER_VERSION}, or coffer:${COFFER_VERSION} if the operator runs that name.`,
     variables: ['COFFER_IMAGE'],
   },
   'lease-namespace': {
@@ -54,12 +56,17 @@ export const operator: Program<keyof typeof SETTINGS> = {
     const leadership = new Leadership(cluster, place, identity, clock, log);
     const stopHealth = await serveHealth(settings['health-addr'], '/health/ready', () => true);
     const events = new Events(cluster, clock, log);
-    const [, repository = '', tag = ''] = /^(.+):([^:/]+)$/.exec(settings.image) ?? [];
-    if (tag === '') throw new Error(`-image: expected NAME:VERSION, got "${settings.image}"`);
+    const [, given, tag = COFFER_VERSION] = /^(.+):([^:/]+)$/.exec(settings.image) ?? [];
+    if (settings.image !== '' && given === undefined)
+      throw new Error(`-image: expected NAME:VERSION, got "${settings.image}"`);
+    let repository = given;
     const services = new VaultServices({
       cluster,
       events,
-      image: { repository, tag },
+      image: async () => {
+        repository ??= await defaultRepository(cluster, { namespace: place.namespace, name: hostname() }, log);
+        return { repository, tag };
+      },
       clock,
       random: systemRandom,
       log: log.named('vaultservice'),

@@ -50,7 +50,11 @@ const condition = (type: string) => ({
 
 it('says which change of a cluster Kubernetes refuses, and leaves the configuration of its pods as it is', async () => {
   const { applied, told, world } = refusing('StatefulSet', { backend: { consul: {} } });
-  const services = new VaultServices({ ...world, image: { repository: 'coffer', tag: '0.1.0' }, random: systemRandom });
+  const services = new VaultServices({
+    ...world,
+    image: () => Promise.resolve({ repository: 'coffer', tag: '0.1.0' }),
+    random: systemRandom,
+  });
   await services.look(PLACE);
   expect(told).toEqual([expect.objectContaining(condition('Accepted'))]);
   expect(applied).toEqual([]);

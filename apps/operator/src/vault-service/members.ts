@@ -6,7 +6,8 @@ import type { Stored } from '../cluster/cluster.ts';
 import { API_PORT } from './names.ts';
 import type { ServerTls } from './tls.ts';
 
-export type MemberState = 'active' | 'standby' | 'sealed' | 'uninitialized' | 'removed' | 'silent';
+export type MemberState =
+  'active' | 'standby' | 'secondary' | 'unhealthy' | 'sealed' | 'uninitialized' | 'removed' | 'silent';
 
 /** A pod of a cluster, and how the node in it is. */
 export interface Member {
@@ -28,7 +29,9 @@ const ASK_MS_MAX = 5000;
 const STATES: Readonly<Record<number, MemberState>> = {
   200: 'active',
   429: 'standby',
+  472: 'secondary',
   473: 'standby',
+  474: 'unhealthy',
   501: 'uninitialized',
   503: 'sealed',
   530: 'removed',

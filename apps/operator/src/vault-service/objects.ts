@@ -34,8 +34,10 @@ export interface Blueprint {
   readonly replicas: number;
 }
 
+/** A DR secondary is ready too, so that drains and upgrades proceed. */
+const READY = 'standbyok=true&perfstandbyok=true&drsecondarycode=204';
 /** A node that is sealed, or belongs to no cluster yet, is well: to kill it would help nobody. */
-const ALIVE = 'standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&removedcode=204&haunhealthycode=204';
+const ALIVE = `${READY}&sealedcode=204&uninitcode=204&removedcode=204&haunhealthycode=204`;
 export const STATEFUL_SET = { apiVersion: 'apps/v1', kind: 'StatefulSet' } as const;
 const SEAL_VOLUME = 'seal';
 
@@ -161,7 +163,7 @@ function containerOf(blueprint: Blueprint): V1Container {
     resources: plan.resources,
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     // Those serve that are unsealed.
-    readinessProbe: { httpGet: health('standbyok=true&perfstandbyok=true'), periodSeconds: 5, failureThreshold: 2 },
+    readinessProbe: { httpGet: health(READY), periodSeconds: 5, failureThreshold: 2 },
     // A busy machine, or much to read, may hold up a start for minutes.
     startupProbe: { httpGet: health(ALIVE), periodSeconds: 5, failureThreshold: 120, timeoutSeconds: 5 },
     livenessProbe: { httpGet: health(ALIVE), periodSeconds: 10, failureThreshold: 6, timeoutSeconds: 5 },

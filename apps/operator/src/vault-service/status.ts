@@ -32,14 +32,23 @@ export function readiness(place: Place, members: readonly Member[], nodes: numbe
   const type = 'Ready';
   const ready = members.filter(({ isReady }) => isReady);
   const counts = `${String(ready.length)} of ${String(nodes)} nodes are ready`;
-  const others = members.filter(({ isReady }) => !isReady).map(({ name, state }) => `${name} is ${state}`);
+  const others = members.filter(({ isReady }) => !isReady).map(describeMember);
   // Only the StatefulSet hears why Kubernetes refuses a pod: by a quota, or a standard of security.
   const where = `see \`kubectl describe statefulset ${place.name} -n ${place.namespace}\``;
   const missing = members.length < nodes ? [`${String(nodes - members.length)} have no pod: ${where}`] : [];
   const message = [counts, ...others, ...missing].join('; ');
+  if (members.some(({ state }) => state === 'secondary'))
+    return { type, status: 'False', reason: 'DRSecondary', message };
   if (!members.some(({ state }) => state === 'active'))
     return { type, status: 'False', reason: 'NoActiveNode', message };
   if (ready.length < nodes) return { type, status: 'False', reason: 'NodesMissing', message };
   if (!roll || roll.outdated.length > 0) return { type, status: 'True', reason: 'Updating', message };
   return { type, status: 'True', reason: 'AllServe', message };
+}
+
+function describeMember({ name, state, pod: { status } }: Member): string {
+  const reason =
+    status?.containerStatuses?.find((container) => container.state?.waiting)?.state?.waiting?.reason ??
+    status?.conditions?.find((condition) => condition.type === 'PodScheduled' && condition.status === 'False')?.reason;
+  return state === 'silent' && reason ? `${name} is not running (${reason})` : `${name} is ${state}`;
 }

@@ -59,7 +59,7 @@ class World {
       setStatus: (_: Kind, __: Place, status: object) => Promise.resolve(Object.assign(this.status, status)),
     } as unknown as Cluster;
     const events = { tell: () => Promise.resolve() } as unknown as Events;
-    const image = { repository: 'coffer', tag: '0.1.0' };
+    const image = () => Promise.resolve({ repository: 'coffer', tag: '0.1.0' });
     const world = { cluster, events, image, clock: new ManualClock(), random: systemRandom, log: silentLog };
     await new VaultServices(world).look(PLACE);
     return Object.fromEntries((this.status.conditions ?? []).map(({ type, reason }) => [type, reason]));
@@ -291,4 +291,42 @@ it.each([
   const before = world.objects.get('StatefulSet/app');
   expect(await world.look({ pod: options })).toMatchObject({ Accepted: 'NameReserved' });
   expect(world.objects.get('StatefulSet/app')).toBe(before);
+});
+
+describe('a node that serves no clients', () => {
+  const respondWith = (status: number) =>
+    jest.spyOn(ApiClient.prototype, 'sendRaw').mockResolvedValue({ status, headers: {}, body: Buffer.alloc(0) });
+  const messageOf = (world: World) => world.status.conditions?.find(({ type }) => type === 'Ready')?.message;
+
+  it('passes all probes as a DR secondary', async () => {
+    const { spec } = (await running({})).objects.get('StatefulSet/app') as V1StatefulSet;
+    for (const probe of ['startupProbe', 'livenessProbe', 'readinessProbe'] as const)
+      expect(spec?.template.spec?.containers[0]?.[probe]?.httpGet?.path).toContain('drsecondarycode=204');
+  });
+
+  it('is reported and upgraded as a DR secondary', async () => {
+    const world = await running({});
+    respondWith(472);
+    world.pods = [pod('app-0', 'serves', { version: '0.1.0', revision: 'old' })];
+    expect(await world.look({})).toMatchObject({ Ready: 'DRSecondary' });
+    expect(world.removed).toEqual(['app-0']);
+  });
+
+  it('is reported as unhealthy while it catches up', async () => {
+    const world = await running({});
+    respondWith(474);
+    world.pods = [{ ...pod('app-0', 'serves'), status: { podIP: '192.0.2.1' } }];
+    await world.look({});
+    expect(messageOf(world)).toBe('0 of 1 nodes are ready; app-0 is unhealthy');
+  });
+
+  it.each([
+    ['ImagePullBackOff', { containerStatuses: [{ state: { waiting: { reason: 'ImagePullBackOff' } } }] }],
+    ['Unschedulable', { conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }] }],
+  ])('is reported with the reason %s', async (reason, status) => {
+    const world = new World();
+    world.pods = [{ ...pod('app-0', 'waits'), status }];
+    await world.look({});
+    expect(messageOf(world)).toBe(`0 of 1 nodes are ready; app-0 is not running (${reason})`);
+  });
 });
