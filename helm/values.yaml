@@ -374,8 +374,19 @@ injector:
     keyName: tls.key
   resources: {}
   extraEnvironmentVars: {}
+  # A single replica may share its worker with its replacement, or a cluster of one worker could not upgrade it.
   affinity: |
     podAntiAffinity:
+      {{- if eq (int .Values.injector.replicas) 1 }}
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            labelSelector:
+              matchLabels:
+                app.kubernetes.io/instance: {{ .Release.Name }}
+                component: webhook
+            topologyKey: kubernetes.io/hostname
+      {{- else }}
       requiredDuringSchedulingIgnoredDuringExecution:
         - labelSelector:
             matchLabels:
@@ -383,6 +394,7 @@ injector:
               app.kubernetes.io/instance: {{ .Release.Name }}
               component: webhook
           topologyKey: kubernetes.io/hostname
+      {{- end }}
   topologySpreadConstraints: []
   tolerations: []
   nodeSelector: {}

@@ -26,8 +26,8 @@ export function describeHelm(major, clusterOf) {
     run('kubectl', ['apply', '-f', '-'], output(await helm('template', name, values, '--skip-tests')));
   const secret = (name) =>
     clusterOf().ask('GET', `/api/v1/namespaces/${namespace}/secrets/${name}${major}-vault-set-up`);
-  const servers = async () =>
-    (await clusterOf().must('GET', `/apis/apps/v1/namespaces/${namespace}/statefulsets/live${major}-vault`)).spec;
+  const servers = async (name = 'live') =>
+    (await clusterOf().must('GET', `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}${major}-vault`)).spec;
 
   describe(`with Helm ${major}, from a copy of its directory`, () => {
     before(async () => {
@@ -51,6 +51,32 @@ export function describeHelm(major, clusterOf) {
       output(await apply('key', `${RAFT},server.setUp.existingSecret=key${major}-vault-set-up`));
       assert.deepEqual((await secret('key')).body.data, data);
     });
+
+    it('makes a key for a configuration file that it does not render, and protects it from pruning', async () => {
+      const values = 'server.standalone.config=ui = true,server.extraArgs=-config=/vault/userconfig/seal/seal.hcl';
+      output(await helm('install', 'file', `${values},injector.enabled=false`));
+      assert.partialDeepStrictEqual((await secret('file')).body.metadata.annotations, {
+        'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+        'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+      });
+      assert.doesNotMatch(output(await helm('template', 'file', values)), /^ {2}seal-key:/m);
+    });
+
+    // Only Helm 4 uses server-side apply, which rejects a repeated variable.
+    if (major === 4)
+      it("lets extraEnvironmentVars override the chart's variables", async () => {
+        const values = [
+          'server.extraEnvironmentVars.VAULT_ADDR=http://own:8200',
+          'injector.extraEnvironmentVars.AGENT_INJECT_LOG_LEVEL=debug',
+        ].join(',');
+        const addresses = async (name) =>
+          (await servers(name)).template.spec.containers[0].env.filter((variable) => variable.name === 'VAULT_ADDR');
+        for (const verb of ['install', 'upgrade']) output(await helm(verb, 'env', values));
+        assert.deepEqual(await addresses('env'), [{ name: 'VAULT_ADDR', value: 'http://own:8200' }]);
+        output(await run('helm', ['install', 'former4', chart, '--set', `${UNSCHEDULED},${values}`]));
+        output(await helm('upgrade', 'former', values));
+        assert.equal((await addresses('former')).at(-1)?.value, 'http://own:8200');
+      });
 
     it('scales down and up again, and keeps the former image name until told otherwise', async () => {
       output(await helm('install', 'live', `${RAFT},server.ha.replicas=4,global.image.repository=coffer`));

@@ -59,6 +59,9 @@ const CONFLICTS = {
     'global.tlsDisable is false, but',
     'server.setUp.config has no effect',
   ],
+  [`${MODES.raft},server.replication.service.enabled=true,server.readinessProbe.path=/v1/sys/health?standbyok=true`]: [
+    'server.readinessProbe.path fails on a DR secondary',
+  ],
   'server.standalone.enabled=false,global.imagePullSecrets={absent},global.image.repository=a.test:5000/b/coffer': [
     'No server is deployed',
     'global.imagePullSecrets names the Secret absent',
@@ -188,6 +191,13 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       const { mountPath } = container.volumeMounts.find((mount) => mount.name === name);
       assert.equal(variable(container, 'VAULT_CACERT').value, `${mountPath}/ca.crt`);
     }
+  });
+
+  it('lets a single injector be replaced on its own machine', async () => {
+    const rules = async (count) =>
+      Object.keys((await podOf('injector-deployment', `injector.replicas=${count}`)).affinity.podAntiAffinity);
+    assert.deepEqual(await rules(1), ['preferredDuringSchedulingIgnoredDuringExecution']);
+    assert.deepEqual(await rules(2), ['requiredDuringSchedulingIgnoredDuringExecution']);
   });
 
   it('lets an injector review pods until the API server has heard of its end', async () => {

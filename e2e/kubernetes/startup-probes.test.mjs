@@ -36,5 +36,18 @@ it('gives each container with a liveness probe five minutes to start', { skip },
 it('restarts no server earlier than its liveness probe would, and passes while it is sealed', { skip }, () => {
   const [server] = containersOf(render('injector.enabled=false,server.livenessProbe.initialDelaySeconds=3600'));
   assert.ok(secondsToStart(server) > 3600);
-  assert.equal(server.startupProbe.httpGet.path, '/v1/sys/seal-status');
+  assert.match(server.startupProbe.httpGet.path, /sealedcode=204/);
+});
+
+it('waits for a custom liveness check, unless that would keep a sealed pod from being ready', { skip }, () => {
+  const startupPath = (liveness, ...more) => {
+    const values = ['injector.enabled=false', `server.livenessProbe.path=${liveness}`, ...more];
+    return containersOf(render(values.join(',')))[0].startupProbe.httpGet.path;
+  };
+  const health = '/v1/sys/health?standbyok=true';
+  const readyWhileSealed = `server.readinessProbe.path=${health}&sealedcode=204`;
+  // It returns 474 while the node catches up.
+  assert.equal(startupPath(health), health);
+  assert.equal(startupPath(health, readyWhileSealed), '/v1/sys/seal-status');
+  assert.equal(startupPath('/sidecar', readyWhileSealed, 'server.livenessProbe.port=9000'), '/sidecar');
 });

@@ -43,3 +43,23 @@ AGENT_INJECT_TEMPLATE_CONFIG_EXIT_ON_RETRY_FAILURE: {{ $defaults.templateConfig.
 {{- define "vault.injectorIsOther" -}}
 {{- with .Values.injector.image.repository }}{{ if not (include "vault.isVaults" .) }}true{{ end }}{{ end -}}
 {{- end -}}
+
+{{- define "vault.injectorEnvironment" -}}
+{{- $injector := .Values.injector -}}
+- name: AGENT_INJECT_LISTEN
+  value: {{ printf ":%v" $injector.port | quote }}
+{{- include "vault.variables" (include "vault.injectorSettings" . | fromYaml) }}
+{{- $hasOwn := or $injector.externalVaultAddr (hasKey ($injector.extraEnvironmentVars | default dict) "AGENT_INJECT_VAULT_CACERT_BYTES") }}
+{{- if and (include "vault.authoritySecret" .) (not $hasOwn) }}
+- name: AGENT_INJECT_VAULT_CACERT_BYTES
+  valueFrom:
+    secretKeyRef:
+      name: {{ include "vault.authoritySecret" . }}
+      key: ca.crt
+      optional: true
+{{- end }}
+{{- include "vault.variables" $injector.extraEnvironmentVars }}
+{{- $fields := dict "POD_NAME" "metadata.name" }}
+{{- if include "vault.injectorsElect" . }}{{ $_ := set $fields "NAMESPACE" "metadata.namespace" }}{{ end }}
+{{- include "vault.podFields" $fields }}
+{{- end -}}

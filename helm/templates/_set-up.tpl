@@ -17,6 +17,20 @@
 {{- end -}}
 {{- end -}}
 
+{{/*
+"true" if the chart creates that Secret. A configuration file that the chart does not render may read it too. Then it
+is created only with cluster access, where an unused key does no harm.
+*/}}
+{{- define "vault.createsSetUpSecret" -}}
+{{- if and (include "vault.setsItselfUp" .) (not .Values.server.setUp.existingSecret) -}}
+{{- if include "vault.usesSetUpSecret" . -}}
+true
+{{- else if contains "-config" (toString .Values.server.extraArgs) -}}
+{{- include "vault.hasClusterAccess" . -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Optional where the chart sees no use: a configuration file that it does not render may still read them. */}}
 {{- define "vault.setUpEnvironment" -}}
 {{- $secret := include "vault.setUpSecret" . -}}

@@ -10,3 +10,17 @@ periodSeconds: 5
 successThreshold: 1
 timeoutSeconds: {{ max 3 .timeoutSeconds }}
 {{- end -}}
+
+{{/*
+The path of the server's startup probe: that of the liveness probe, so that a node has time to catch up. But no pod is
+ready before this probe passes, so it must pass on a sealed node if the readiness probe does. Takes the server's values.
+*/}}
+{{- define "vault.startupPath" -}}
+{{- $ready := toString .readinessProbe.path -}}
+{{- $readyIfServing := and .readinessProbe.enabled (hasPrefix "/v1/sys/health" $ready) (not (regexMatch "(sealed|uninit|haunhealthy)code" $ready)) -}}
+{{- if and (hasPrefix "/v1/sys/health" (toString .livenessProbe.path)) (not $readyIfServing) -}}
+/v1/sys/seal-status
+{{- else -}}
+{{ .livenessProbe.path }}
+{{- end -}}
+{{- end -}}

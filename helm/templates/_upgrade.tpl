@@ -69,3 +69,8 @@ server.tls.secretName: expected a Secret with tls.crt, tls.key and ca.crt, since
 {{- $found -}}
 {{- end -}}
 {{- end -}}
+
+{{/* "true" unless the chart is only rendered. Helm stores releases in Secrets, so it may list them. */}}
+{{- define "vault.hasClusterAccess" -}}
+{{- if lookup "v1" "Secret" .Release.Namespace "" -}}true{{- end -}}
+{{- end -}}

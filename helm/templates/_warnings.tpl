@@ -33,6 +33,13 @@ The data is lost with each pod: its volume needs server.dataStorage.enabled{{ if
 server.setUp.{{ . }} has no effect while server.setUp.enabled is false.
 {{- end }}
 {{- end }}
+{{- range $name := list "readinessProbe" "livenessProbe" }}
+{{- $probe := get $server $name }}
+{{- $failsOnSecondary := and (contains "sys/health" (toString $probe.path)) (not (contains "drsecondarycode" (toString $probe.path))) }}
+{{- if and (($server.replication).service).enabled $probe.enabled (not $probe.execCommand) $failsOnSecondary }}
+server.{{ $name }}.path fails on a DR secondary: add drsecondarycode=204.
+{{- end }}
+{{- end }}
 {{- if and (not $server.preStop) (ge (int $server.preStopSleepSeconds) (int $server.terminationGracePeriodSeconds)) }}
 server.preStopSleepSeconds uses up server.terminationGracePeriodSeconds: a node has no time to shut down.
 {{- end }}

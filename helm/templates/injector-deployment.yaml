@@ -44,22 +44,7 @@ spec:
           {{- include "vault.securityContext" (list . $injector.securityContext.container "allowPrivilegeEscalation: false\ncapabilities: { drop: [ALL] }") | nindent 10 }}
           args: [agent-inject, "2>&1"]
           env:
-            - name: AGENT_INJECT_LISTEN
-              value: {{ printf ":%v" $injector.port | quote }}
-            {{- include "vault.variables" (include "vault.injectorSettings" . | fromYaml) | nindent 12 }}
-            {{- $hasOwn := or $injector.externalVaultAddr (hasKey ($injector.extraEnvironmentVars | default dict) "AGENT_INJECT_VAULT_CACERT_BYTES") }}
-            {{- if and (include "vault.authoritySecret" .) (not $hasOwn) }}
-            - name: AGENT_INJECT_VAULT_CACERT_BYTES
-              valueFrom:
-                secretKeyRef:
-                  name: {{ include "vault.authoritySecret" . }}
-                  key: ca.crt
-                  optional: true
-            {{- end }}
-            {{- include "vault.variables" $injector.extraEnvironmentVars | nindent 12 }}
-            {{- $fields := dict "POD_NAME" "metadata.name" }}
-            {{- if include "vault.injectorsElect" . }}{{ $_ := set $fields "NAMESPACE" "metadata.namespace" }}{{ end }}
-            {{- include "vault.podFields" $fields | nindent 12 }}
+            {{- include "vault.uniqueVariables" (list . "Deployment" "-agent-injector" (include "vault.injectorEnvironment" .)) | nindent 12 }}
           {{- range $name := list "livenessProbe" "readinessProbe" "startupProbe" }}
           {{ $name }}:
             httpGet:

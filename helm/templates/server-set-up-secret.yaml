@@ -1,4 +1,4 @@
-{{- if and (include "vault.usesSetUpSecret" .) (not .Values.server.setUp.existingSecret) }}
+{{- if include "vault.createsSetUpSecret" . }}
 {{- /*
 The key that unseals the nodes: without it their data is lost. So it stays when the release goes, and nobody can change
 it: where a tool renders the chart without a cluster, it would make up another one each time.
@@ -15,6 +15,8 @@ metadata:
     {{- include "vault.labels" (list . "") | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 immutable: true
 data:
   seal-key: {{ index $found "seal-key" | default (randBytes 32 | b64enc) }}

@@ -71,7 +71,7 @@ spec:
               {{- include "vault.script" . | nindent 14 }}
           {{- include "vault.securityContext" (list . $server.statefulSet.securityContext.container "allowPrivilegeEscalation: false") | nindent 10 }}
           env:
-            {{- include "vault.environment" . | nindent 12 }}
+            {{- include "vault.uniqueVariables" (list . "StatefulSet" "" (include "vault.environment" .)) | nindent 12 }}
           volumeMounts:
             {{- include "vault.mounts" . | nindent 12 }}
           ports:
@@ -93,7 +93,7 @@ spec:
             {{- include "vault.probeQuestion" (list . $server.livenessProbe) | nindent 12 }}
           startupProbe:
             {{- $startup := merge (include "vault.startupTimes" $server.livenessProbe | fromYaml) (pick $server.livenessProbe "execCommand" "port") }}
-            {{- include "vault.probeQuestion" (list . (set $startup "path" "/v1/sys/seal-status")) | nindent 12 }}
+            {{- include "vault.probeQuestion" (list . (set $startup "path" (include "vault.startupPath" $server))) | nindent 12 }}
           {{- end }}
           lifecycle:
             preStop:

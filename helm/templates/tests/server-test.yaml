@@ -27,8 +27,8 @@ spec:
           done
           exit 1
       env:
-        {{- include "vault.variables" (dict "VAULT_ADDR" (include "vault.url" .)) | nindent 8 }}
-        {{- include "vault.variables" $server.extraEnvironmentVars | nindent 8 }}
+        {{- $variables := print (include "vault.variables" (dict "VAULT_ADDR" (include "vault.url" .))) (include "vault.variables" $server.extraEnvironmentVars) }}
+        {{- include "vault.uniqueVariables" (list . "StatefulSet" "" $variables) | nindent 8 }}
       {{- include "vault.field" (list . "volumeMounts" $server.volumeMounts) | nindent 6 }}
   {{- include "vault.field" (list . "volumes" $server.volumes) | nindent 2 }}
 {{- end }}
