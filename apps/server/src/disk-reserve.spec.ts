@@ -8,6 +8,7 @@ afterAll(close);
 
 const policy = (capability: string) => ({ policy: `path "kv/*" { capabilities = ["${capability}"] }` });
 const logIn = (role: string) => ask('auth/approle/login', { role_id: role }, { token: '' });
+const keyedDelete = () => ({ operation: 'delete' as const, headers: { 'idempotency-key': crypto.randomUUID() } });
 
 beforeAll(async () => {
   await must('sys/mounts/kv', { type: 'kv-v2' });
@@ -79,4 +80,18 @@ it('rations logins, so that one client cannot lock an operator out', async () =>
   expect((await logIn('operator')).status).toBe(200);
   reserveLeft = 0.8;
   expect((await logIn('app')).status).toBe(200);
+});
+
+it.each([
+  ['wrapped renewals', 'auth/token/renew-self', () => ({ wrapTtlSeconds: 600 })],
+  ['idempotency records of deletions that delete nothing', 'cubbyhole/missing', keyedDelete],
+])('rations %s', async (_, path, options) => {
+  const token = await newToken();
+  await must('cubbyhole/a', { a: 'b' }, { token });
+  reserveLeft = 0.7;
+  let status = 200;
+  for (let count = 0; count < 500 && status < 300; count++) ({ status } = await ask(path, {}, { token, ...options() }));
+  expect(status).toBe(507);
+  await must('auth/token/renew-self', {}, { token });
+  await must('cubbyhole/a', {}, { token, ...keyedDelete() });
 });

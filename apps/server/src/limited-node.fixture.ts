@@ -9,6 +9,7 @@ interface Options {
   readonly token?: string;
   readonly operation?: Operation;
   readonly wrapTtlSeconds?: number;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 interface Body {

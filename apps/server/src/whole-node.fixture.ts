@@ -74,10 +74,10 @@ export async function wholeNode(
       const request: Request = {
         id: systemRandom.uuid(),
         operation,
+        headers: {},
         ...located,
         data: Object.assign(Object.create(null) as Record<string, unknown>, data),
         token: token === '' ? undefined : new Secret(token),
-        headers: {},
         connection: { remoteAddress: '127.0.0.1', remotePort: 1 },
         deadlineMs: clock.monotonicMs() + 60_000,
         signal: NEVER_ABORTED,

@@ -1,4 +1,4 @@
-import { pluginMountOf, tenantOf, writerOf } from '@coffer/core-api';
+import { TOKEN_KEYS, isRecordOf, pluginMountOf, tenantOf, writerOf } from '@coffer/core-api';
 import type { MountEntry, Writer } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
@@ -14,7 +14,7 @@ const MARK_BYTES = 256;
 const SLACK_BYTES = 8;
 /** Receipts and events accompany any write, so they do not make it growth. */
 const BOOKKEEPING = /^core\/(?:receipts|events)\//;
-/** The only bookkeeping that is not bounded in number. */
+/** The only bookkeeping that a client can accumulate. */
 const IDEMPOTENCY_KEYS = 'core/receipts/keys/';
 /** How an operator regains access, stops a writer, or moves the audit log to another volume. */
 const REMEDIES = /^sys\/(?:audit|quotas|generate-root|generate-root-token|rotate|rekey)(?:\/|$)/;
@@ -33,6 +33,8 @@ interface Change {
   readonly addedBytes: number;
   readonly addedRecords: number;
   readonly receiptBytes: number;
+  /** Also a wrapping token. */
+  readonly addsToken: boolean;
 }
 
 /** Keeps the reserve of a nearly full disk for deletions, revocations, logins and the server's own work. */
@@ -56,7 +58,7 @@ export function diskReserve({ backend, clock, meter }: DiskReserveDeps): CommitG
     if (!mount || (writer && isAlwaysServed(writer))) return undefined;
     return measure(tx).then((change) => {
       const { writtenBytes, addedBytes, receiptBytes } = change;
-      if (writtenBytes <= -addedBytes || (writer && isUnrationed(writer, change))) return undefined;
+      if (freesSpace(change) || (writer && isUnrationed(writer, change))) return undefined;
       if (!mayUseReserve(writer, change)) throw rejection(shortage, writer);
       // A large value that is overwritten takes its space again until the next compaction.
       const bytes = (writtenBytes > SMALL_BYTES ? writtenBytes : addedBytes) + receiptBytes;
@@ -68,12 +70,25 @@ export function diskReserve({ backend, clock, meter }: DiskReserveDeps): CommitG
 
 const bytesOf = (op: WriteOp): number => (op.kind === 'put' ? op.key.length + op.value.length : 0);
 
-/** A request that has begun to take effect is finished: a rotated password must be stored. */
-const isAlwaysServed = ({ operation, effect, isFollowUp }: Writer): boolean =>
-  isFollowUp || operation === 'delete' || effect === 'revocation' || effect === 'site';
+const isCleanup = ({ operation, effect }: Writer): boolean => operation === 'delete' || effect === 'revocation';
+
+function isAlwaysServed(writer: Writer): boolean {
+  const { effect, isFollowUp, request } = writer;
+  const isWrapped = request.wrapTtlSeconds !== undefined;
+  // A request that has begun to take effect is finished: a rotated password must be stored.
+  if (isFollowUp) return !(isWrapped && RENEWALS.test(request.path));
+  return effect === 'site' || (isCleanup(writer) && !isWrapped && !('idempotency-key' in request.headers));
+}
+
+/** Deleting what does not exist frees nothing, so it does not pay for an idempotency record. */
+const freesSpace = ({ writtenBytes, addedBytes, receiptBytes }: Change): boolean =>
+  writtenBytes <= -addedBytes && (addedBytes < 0 || receiptBytes <= 0);
 
 /** A fleet's renewals and soft deletions would exceed any allowance, and repeating them adds nothing. */
-function isUnrationed({ request, effect }: Writer, change: Change): boolean {
+function isUnrationed(writer: Writer, change: Change): boolean {
+  const { request, effect } = writer;
+  if (change.addsToken) return false;
+  if (isCleanup(writer)) return effect === 'revocation' || change.writtenBytes > 0;
   if (change.receiptBytes > 0) return false;
   const isMark = change.addedRecords <= 0 && change.addedBytes <= MARK_BYTES && change.writtenBytes <= SMALL_BYTES;
   return RENEWALS.test(request.path) || (effect === 'withdrawal' && isMark);
@@ -81,6 +96,7 @@ function isUnrationed({ request, effect }: Writer, change: Change): boolean {
 
 /** @param writer undefined for an external plugin, whose storage calls may belong to a login or a revocation */
 function mayUseReserve(writer: Writer | undefined, { addedBytes, addedRecords }: Change): boolean {
+  if (writer && isCleanup(writer)) return true;
   if (addedBytes > SMALL_BYTES) return false;
   if (!writer || isLoginStep(writer) || isRemedy(writer) || RENEWALS.test(writer.request.path)) return true;
   return addedRecords <= 0 && (addedBytes <= SLACK_BYTES || writer.effect === 'withdrawal');
@@ -100,7 +116,7 @@ function clientOf(mount: MountEntry, writer: Writer | undefined): ReserveClient 
 }
 
 async function measure(tx: PendingCommit): Promise<Change> {
-  const change = { writtenBytes: 0, addedBytes: 0, addedRecords: 0, receiptBytes: 0 };
+  const change = { writtenBytes: 0, addedBytes: 0, addedRecords: 0, receiptBytes: 0, addsToken: false };
   for (const op of tx.ops()) {
     const before = await tx.storedSize(op.key);
     const addedBytes = bytesOf(op) - (before === undefined ? 0 : op.key.length + before);
@@ -108,6 +124,7 @@ async function measure(tx: PendingCommit): Promise<Change> {
       if (op.key.startsWith(IDEMPOTENCY_KEYS)) change.receiptBytes += addedBytes;
       continue;
     }
+    change.addsToken ||= op.kind === 'put' && before === undefined && isRecordOf(op.key, TOKEN_KEYS);
     change.writtenBytes += bytesOf(op);
     change.addedBytes += addedBytes;
     change.addedRecords += Number(op.kind === 'put') - Number(before !== undefined);
