@@ -119,9 +119,9 @@ export class LevelDisk {
   }
 
   /** See `SpaceKeeper.compactWhile`. */
-  compactWhile(isScarce: () => boolean): void {
+  compactWhile(isScarce: () => boolean, spareBytes: () => number): void {
     // What a view still sees would be moved to the last level, where no later compaction need reach it.
-    this.#space.compactWhile(() => this.#views.size === 0 && isScarce());
+    this.#space.compactWhile(() => this.#views.size === 0 && isScarce(), spareBytes);
   }
 
   get identity(): DiskIdentity | undefined {

@@ -97,7 +97,10 @@ it('gives back a snapshot that was never finished', async () => {
 it('compacts the cut log seldom while cuts go on, and soon after they end', async () => {
   const compactedAt = new Set<number>();
   let second = 0;
-  const keeper = new SpaceKeeper({ compactRange: () => Promise.resolve(compactedAt.add(second)) } as unknown as Level);
+  const keeper = new SpaceKeeper({
+    approximateSize: () => Promise.resolve(0),
+    compactRange: () => Promise.resolve(compactedAt.add(second)),
+  } as unknown as Level);
   for (second = 1; second <= 60; second++) {
     if (second <= 40) keeper.cut(4 << 20);
     keeper.tend(second * 1000, 's0/', 1);
@@ -113,6 +116,28 @@ it('frees a few large values that were deleted before a restart, once space is s
   await disk.close();
   disk = await LevelDisk.open(folder, 'n1');
   expect(await bytesOnDisk()).toBeGreaterThan(1 << 22);
-  disk.compactWhile(() => true);
+  disk.compactWhile(
+    () => true,
+    () => 0,
+  );
   await shrinks(1 << 20);
+});
+
+it.each([
+  [999, ['bc', 'ce', 'ef']],
+  [1000, ['bf']],
+])('with %i spare bytes, compacts a deleted range of 1000 bytes as %j', async (spareBytes, expected) => {
+  const ranges = new Set<string>();
+  const keeper = new SpaceKeeper({
+    approximateSize: () => Promise.resolve(1000),
+    getProperty: () => Array.from('abcdefgh', (key) => ` 1:200['${key}' @ 1 : 1 .. '${key}z' @ 2 : 1]`).join('\n'),
+    compactRange: (from: string, to: string) => Promise.resolve(from < to && ranges.add(from + to)),
+  } as unknown as Level);
+  keeper.compactWhile(
+    () => false,
+    () => spareBytes,
+  );
+  keeper.cleared('b', 'f');
+  await new Promise((resolve) => setImmediate(resolve));
+  expect([...ranges]).toEqual(expected);
 });

@@ -1,6 +1,6 @@
 import { chunkKey, CHUNK_KEYS } from './log-store.ts';
 import type { Level } from './open-level.ts';
-import { FIRST_KEY, tableSlices } from './table-slices.ts';
+import { FIRST_KEY, LAST_KEY, tableSlices } from './table-slices.ts';
 
 /**
  * After this many bytes were cut off the log, their range is compacted. That rewrites the newest tables of the state,
@@ -52,6 +52,7 @@ export class SpaceKeeper {
   #startedAtMs: number | undefined;
   #working: Promise<void> | undefined;
   #isScarce = (): boolean => false;
+  #spareBytes = (): number => Infinity;
   /** Also at first: what was deleted before a restart is not remembered. */
   #mayHaveGarbage = true;
   #isStopped = false;
@@ -60,8 +61,13 @@ export class SpaceKeeper {
     this.#db = db;
   }
 
-  /** While space is scarce, everything is compacted: counts miss a few large deletions, and overwritten values. */
-  compactWhile(isScarce: () => boolean): void {
+  /**
+   * While space is scarce, everything is compacted: counts miss a few large deletions, and overwritten values.
+   *
+   * @param spareBytes free space above the reserve. A larger range is compacted in slices, which is slower.
+   */
+  compactWhile(isScarce: () => boolean, spareBytes: () => number): void {
+    this.#spareBytes = spareBytes;
     this.#isScarce = isScarce;
   }
 
@@ -129,7 +135,7 @@ export class SpaceKeeper {
       this.#cutBytes = 0;
       this.#freed.clear();
       this.#startedAtMs = nowMs;
-      this.#work(() => this.#compactAll());
+      this.#work(() => this.#compactInSlices(FIRST_KEY, LAST_KEY));
       return;
     }
     if (this.#cutBytes >= (nowMs - this.#cutAtMs >= QUIET_MS ? QUIET_CUT_BYTES_MIN : CUT_BYTES_MIN)) {
@@ -170,16 +176,17 @@ export class SpaceKeeper {
     this.#lookAtMs += LOOK_AGAIN_MS;
   }
 
-  async #compactAll(): Promise<void> {
+  async #compactInSlices(first: string, last: string): Promise<void> {
     // Only writes LevelDB's memory out, as a table.
     await this.#db.compactRange(FIRST_KEY, FIRST_KEY);
-    for (const [from, to] of tableSlices(this.#db)) {
+    for (const [from, to] of tableSlices(this.#db, first, last)) {
       if (this.#isStopped) return;
       await this.#db.compactRange(from, to);
     }
   }
 
   async #compact(from: string, to: string): Promise<void> {
+    if ((await this.#db.approximateSize(from, to)) > this.#spareBytes()) return this.#compactInSlices(from, to);
     // Twice: LevelDB chooses the levels to go through before it writes its memory out, which may be to a deeper one.
     await this.#db.compactRange(from, to);
     await this.#db.compactRange(from, to);

@@ -162,7 +162,10 @@ export class DiskKeeper {
   #use(disk: LevelDisk): void {
     this.#disk = disk;
     this.#failure = undefined;
-    disk.compactWhile(() => this.space.needsCompaction);
+    disk.compactWhile(
+      () => this.space.needsCompaction,
+      () => this.space.spareBytes,
+    );
     disk.onFault((error) => {
       if (this.#disk === disk) this.fail(error);
     });

@@ -78,6 +78,12 @@ export class DiskSpace {
     return this.#last ? defaultReserveBytes(this.#last.totalBytes) * LOG_SHARE : Infinity;
   }
 
+  /** Free space above the reserve; negative within it. */
+  get spareBytes(): number {
+    const report = this.report();
+    return report ? report.freeBytes - report.reserveBytes : Infinity;
+  }
+
   /** Whether all garbage should be compacted away now. */
   get needsCompaction(): boolean {
     if (!this.#last) return false;
