@@ -1,7 +1,7 @@
 import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { DEFAULT_SIZE_LIMITS, JudgedTransactor, PrefixLimit } from '@coffer/core-api';
+import { DEFAULT_SIZE_LIMITS, JudgedTransactor } from '@coffer/core-api';
 import type {
   ActiveNode,
   BuiltInMount,
@@ -25,6 +25,7 @@ import type { CompatibilityState } from './compatibility.ts';
 import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
 import { diskReserve } from './limits/disk-reserve.ts';
 import { metadataLimit } from './limits/metadata-limit.ts';
+import { wrappedLimit } from './limits/wrapped-limit.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { VERSION } from './version.ts';
 
@@ -81,7 +82,8 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   const transactor = new OptimisticTransactor(barrier, ha);
   const sizeLimits = { ...DEFAULT_SIZE_LIMITS, ...deps.sizeLimits };
   transactor.guard(metadataLimit(sizeLimits, barrier));
-  transactor.guard(cubbyholeLimit(new PrefixLimit(sizeLimits.cubbyholeBytes, deps.clock)));
+  transactor.guard(cubbyholeLimit(sizeLimits.cubbyholeBytes, barrier, deps.clock));
+  transactor.guard(wrappedLimit(sizeLimits.wrappedBytes, barrier, deps.clock));
   transactor.guard(diskReserve(deps));
   const stateTokens = usingThenWipe(
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),

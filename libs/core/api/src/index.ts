@@ -8,7 +8,6 @@ export * from './other-nodes.ts';
 export * from './json-record.ts';
 export * from './row-form.ts';
 export * from './key-pages.ts';
-export * from './prefix-limit.ts';
 export * from './size-limits.ts';
 export * from './leases.ts';
 export * from './mount-table.ts';

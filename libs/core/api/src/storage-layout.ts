@@ -8,3 +8,6 @@ export const NAMESPACE_RECORDS = 'core/namespaces/';
 export const TOKEN_KEYS = 'sys/token/id/';
 /** What mounts have to do in time lies beside their own keys, of which a mount may have any. */
 export const DUTIES = 'core/duties/';
+
+/** `<owner's salted ID>/<wrapping token's salted ID>/<bytes>`, in the namespace of the wrapping token. */
+export const WRAPPED_BY_OWNER = 'sys/wrapping/owner/';

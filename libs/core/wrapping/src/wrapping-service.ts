@@ -2,16 +2,7 @@ import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSl
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
-import {
-  DEFAULT_SIZE_LIMITS,
-  EMPTY,
-  PrefixLimit,
-  encodeJson,
-  isApproved,
-  keyPages,
-  placeOf,
-  placeOfId,
-} from '@coffer/core-api';
+import { EMPTY, encodeJson, isApproved, keyPages, placeOf, placeOfId } from '@coffer/core-api';
 import type {
   Authorizer,
   HeldRequest,
@@ -26,8 +17,8 @@ import type { ParsingBackend, Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
 import { requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
-import { chargeKey, chargeWrapped } from './wrapped-limit.ts';
-import type { WrappedCharge } from './wrapped-limit.ts';
+import { chargeKey, chargeWrapped } from './wrapped-charge.ts';
+import type { WrappedCharge } from './wrapped-charge.ts';
 import { isJwt, packToken, unpackToken } from './wrapping-jwt.ts';
 
 export interface WrappingServiceDeps extends ApprovalDeps {
@@ -38,8 +29,6 @@ export interface WrappingServiceDeps extends ApprovalDeps {
    * How long a wrapping token lives at most, whatever is asked for: nothing else ends it before its answer is taken.
    */
   readonly ttlSecondsMax: number;
-  /** See `SizeLimits.wrappedBytes`. */
-  readonly bytesMax?: number;
   /** Of this node, for tokens that say where they are good. */
   readonly apiAddress: string;
 }
@@ -123,11 +112,9 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   readonly #deps: WrappingServiceDeps;
   /** A response that is wrapped again stays in its namespace, and so under its tenant quota. */
   readonly #takenFrom = new WeakMap<Transaction, NamespaceRef>();
-  readonly #limit: PrefixLimit;
 
   constructor(deps: WrappingServiceDeps) {
     this.#deps = deps;
-    this.#limit = new PrefixLimit(deps.bytesMax ?? DEFAULT_SIZE_LIMITS.wrappedBytes, deps.clock);
   }
 
   wrap(
@@ -299,7 +286,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     });
     // A rewrapped response keeps its owner.
     if (wrapped.charge) tx.put(chargeKey(entry.saltedId, wrapped.charge), EMPTY);
-    const charge = wrapped.charge ?? (await chargeWrapped(tx, this.#limit, entry.saltedId, encodeJson(wrapped).length));
+    const charge = wrapped.charge ?? (await chargeWrapped(tx, entry.saltedId, encodeJson(wrapped).length));
     tx.put(wrappedKey(entry.saltedId), encodeJson({ ...wrapped, charge }));
     const info: WrapInfo = {
       token: token.reveal(),

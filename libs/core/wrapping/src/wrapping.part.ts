@@ -14,7 +14,6 @@ export const wrapping = definePart({
       identity,
       clock,
       ttlSecondsMax: settings.systemTtl.maxSeconds,
-      bytesMax: settings.sizeLimits.wrappedBytes,
       apiAddress,
     }),
   paths: wrappingPaths,

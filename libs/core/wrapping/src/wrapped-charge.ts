@@ -1,0 +1,32 @@
+import { EMPTY, WRAPPED_BY_OWNER, placeOfId, readDataFormat, writerOf } from '@coffer/core-api';
+import type { Transaction } from '@coffer/storage';
+
+/** For the wrapping token, with its lease and indexes. */
+const OVERHEAD_BYTES = 1024;
+
+/** What a wrapped response counts for, and against which token's `max_wrapped_size`. */
+export interface WrappedCharge {
+  readonly owner: string;
+  readonly bytes: number;
+}
+
+/** The index entry of a wrapping token, which is deleted with its response. */
+export const chargeKey = (saltedId: string, { owner, bytes }: WrappedCharge): string =>
+  `${placeOfId(saltedId)}${WRAPPED_BY_OWNER}${owner}/${saltedId}/${String(bytes)}`;
+
+/**
+ * Counts a new wrapped response against the token that asked for it.
+ *
+ * @returns undefined for a login, and beside older nodes, which would not delete the index entry
+ */
+export async function chargeWrapped(
+  tx: Transaction,
+  saltedId: string,
+  responseBytes: number,
+): Promise<WrappedCharge | undefined> {
+  const writer = writerOf(tx);
+  if (!writer?.token || (await readDataFormat(tx)) < 5) return undefined;
+  const charge = { owner: writer.token.saltedId, bytes: responseBytes + OVERHEAD_BYTES };
+  tx.put(chargeKey(saltedId, charge), EMPTY);
+  return charge;
+}
