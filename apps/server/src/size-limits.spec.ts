@@ -1,9 +1,11 @@
 import { InmemBackend } from '@coffer/storage';
 import { limitedNode } from './limited-node.fixture.ts';
 
-const { ask, must, newToken, rewrite, keys, close } = await limitedNode(new InmemBackend(), {
+const backend = new InmemBackend();
+const { ask, must, newToken, rewrite, keys, close } = await limitedNode(backend, {
   cubbyholeBytes: 100_000,
   wrappedBytes: 100_000,
+  idempotencyBytes: 50_000,
 });
 afterAll(close);
 
@@ -21,6 +23,23 @@ describe('max_cubbyhole_size', () => {
     await must('cubbyhole/b', value, { token: await newToken() });
     await must('cubbyhole/first', {}, { token, operation: 'delete' });
     await must('cubbyhole/b', value, { token });
+  });
+
+  it('counts a cubbyhole once for concurrent writes, after much was written and deleted', async () => {
+    const token = await newToken();
+    for (let round = 0; round < 3; round++) {
+      await must('cubbyhole/a', value, { token });
+      await must('cubbyhole/a', {}, { token, operation: 'delete' });
+    }
+    const listKeys = backend.keys.bind(backend);
+    let scans = 0;
+    backend.keys = (range) => {
+      scans++;
+      return listKeys(range);
+    };
+    await Promise.all(Array.from({ length: 50 }, (_, at) => must(`cubbyhole/${at}`, { a: 'b' }, { token })));
+    backend.keys = listKeys;
+    expect(scans).toBeLessThan(10);
   });
 
   it('bounds the number of small entries', async () => {
@@ -55,6 +74,19 @@ it('max_wrapped_size counts a response until it is unwrapped or revoked, also af
   expect(statuses([await wrap(), await wrap(), await wrap(), await wrap(await newToken())])).toEqual([
     200, 200, 200, 200,
   ]);
+});
+
+it('max_idempotency_size rejects new keys of one token, but no retry or revocation', async () => {
+  const token = await newToken({ meta: { a: text(10_000) } });
+  const keyed = (key: string, by = token) => ({ token: by, headers: { 'idempotency-key': key.repeat(16) } });
+  for (const key of 'abc') await must('auth/token/renew-self', {}, keyed(key));
+  const { status, error } = await ask('cubbyhole/a', { a: 'b' }, keyed('d'));
+  expect([status, error]).toEqual([429, expect.stringContaining('max_idempotency_size')]);
+  expect((await ask('cubbyhole/a', {}, { token, operation: 'read' })).status).toBe(404);
+  await must('auth/token/renew-self', {}, keyed('a'));
+  await must('auth/token/renew-self', {}, { token });
+  await must('auth/token/renew-self', {}, keyed('d', await newToken()));
+  await must('auth/token/revoke-self', {}, keyed('e'));
 });
 
 describe('text in memory', () => {

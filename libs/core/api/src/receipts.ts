@@ -1,5 +1,6 @@
 import type { Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import type { TokenEntry } from './tokens.ts';
 
 /**
  * What became of a request that was sent before. `unknown`: it has begun to take effect, and nobody knows its answer.
@@ -11,6 +12,13 @@ export type Former =
 export interface Receipt {
   /** Undefined: it has had no effect so far. */
   readonly former: Former | undefined;
+  /**
+   * Before the request takes effect: counts the record of a client's key against its token.
+   *
+   * @param isExempt it counts, but always passes
+   * @throws RequestError `quota-exceeded` over `max_idempotency_size`
+   */
+  admit(token: TokenEntry, isExempt: boolean): void;
   /**
    * Notes that the request takes effect with a transaction.
    *

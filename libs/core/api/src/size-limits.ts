@@ -4,6 +4,8 @@ export interface SizeLimits {
   readonly cubbyholeBytes: number;
   /** `max_wrapped_size` */
   readonly wrappedBytes: number;
+  /** `max_idempotency_size` */
+  readonly idempotencyBytes: number;
   /** `max_metadata_size` */
   readonly metadataBytes: number;
   /** `max_mount_metadata_size` */
@@ -13,6 +15,7 @@ export interface SizeLimits {
 export const DEFAULT_SIZE_LIMITS: SizeLimits = {
   cubbyholeBytes: 16 << 20,
   wrappedBytes: 64 << 20,
+  idempotencyBytes: 256 << 20,
   metadataBytes: 128 << 10,
   mountMetadataBytes: 16 << 10,
 };

@@ -1,12 +1,13 @@
 import { jsonChunks } from '@coffer/kernel';
 import { openEnvelope, sealEnvelope } from '@coffer/barrier';
-import { DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
-import type { Former, Receipt, Receipts } from '@coffer/core-api';
+import { DEFAULT_SIZE_LIMITS, DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
+import type { Former, Receipt, Receipts, TokenEntry } from '@coffer/core-api';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { Epoch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
+import { IdempotencyLimit } from './idempotency-limit.ts';
 import { SlotPlaces, keyPlace, placeOfName } from './place.ts';
 import type { Place } from './place.ts';
 import { decodeReceipt, encodeReceipt, parseAnswer } from './receipt.codec.ts';
@@ -19,6 +20,8 @@ export interface ReceiptServiceDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  /** See `SizeLimits.idempotencyBytes`. */
+  readonly bytesMax?: number;
 }
 
 /** How long a key of a client stands for its request, in milliseconds. */
@@ -35,6 +38,7 @@ export class ReceiptService implements Receipts {
   readonly #slots = new SlotPlaces();
   /** The ends of requests under way, by the keys of their places; of the same request, that of the last in line. */
   readonly #underWay = new Map<string, Promise<undefined>>();
+  readonly #limit: IdempotencyLimit;
   readonly #ending: DueQueue;
   readonly #unused: UnusedPlaces;
   readonly #unsubscribe: () => void;
@@ -48,6 +52,7 @@ export class ReceiptService implements Receipts {
         tx.delete(keyEnds.key(dueMs, name));
       });
     this.#ending = new DueQueue({ reader: backend, clock, log, index: keyEnds, settle });
+    this.#limit = new IdempotencyLimit(deps.bytesMax ?? DEFAULT_SIZE_LIMITS.idempotencyBytes, KEY_LIFE_MS, clock);
     this.#unused = new UnusedPlaces(deps);
     this.#unsubscribe = backend.subscribe((batch) => this.#ending.applied(batch));
   }
@@ -97,23 +102,36 @@ export class ReceiptService implements Receipts {
       epoch = tx.epoch;
       return tx.getParsed(place.key, decodeReceipt);
     });
+    let owner: TokenEntry | undefined;
+    let countedBytes = 0;
     return {
       former: found && formerOf(place, found),
+      admit: (token, isExempt) => {
+        if (place.name === undefined) return;
+        if (!isExempt) this.#limit.check(token);
+        owner = token;
+      },
       keep: (tx, answer) => {
         // Since then another node may have done the same request.
         if (tx.epoch !== epoch) throw new StorageError('epoch-lost', 'leadership changed; nothing was written');
-        this.#keep(tx, place, atMs, answer);
+        const bytes = this.#keep(tx, place, atMs, answer);
+        // Each attempt of a transaction replaces the same record.
+        if (owner) this.#limit.add(owner, bytes - countedBytes);
+        countedBytes = bytes;
       },
       end,
     };
   }
 
-  #keep(tx: Transaction, place: Place, atMs: number, answer: object | undefined): void {
+  /** @returns about how many bytes the record and its expiry index entry take */
+  #keep(tx: Transaction, place: Place, atMs: number, answer: object | undefined): number {
     const { by, number, cipherKey, name } = place;
     const text = answer && storableJson(answer);
     const sealed = text ? sealEnvelope(0, cipherKey, nameOf(place), text, this.#deps.random) : undefined;
-    tx.put(place.key, encodeReceipt({ by, number, atMs, answer: sealed }));
+    const record = encodeReceipt({ by, number, atMs, answer: sealed });
+    tx.put(place.key, record);
     if (name !== undefined) tx.put(keyEnds.key(atMs + KEY_LIFE_MS, name), EMPTY);
+    return record.length + 2 * place.key.length;
   }
 }
 

@@ -5,8 +5,15 @@ import { ReceiptService } from './receipt-service.ts';
 export const receipts = definePart({
   name: 'receipts',
   needs: [],
-  create: ({ barrier, transactor, clock, random, log }) =>
-    new ReceiptService({ backend: barrier, transactor, clock, random, log: log.named('core').named('receipts') }),
+  create: ({ barrier, transactor, clock, random, log, settings }) =>
+    new ReceiptService({
+      backend: barrier,
+      transactor,
+      clock,
+      random,
+      log: log.named('core').named('receipts'),
+      bytesMax: settings.sizeLimits.idempotencyBytes,
+    }),
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),

@@ -77,12 +77,19 @@ describe('server settings', () => {
 it('reads size limits and the disk reserve', () => {
   const config = parseServerConfig(
     `${TCP} storage "file" { path = "/data" min_free_space = 0 }
-    max_cubbyhole_size = 2001 max_wrapped_size = 2002 max_metadata_size = 2003 max_mount_metadata_size = 2004`,
+    max_cubbyhole_size = 2001 max_wrapped_size = 2002 max_metadata_size = 2003 max_mount_metadata_size = 2004
+    max_idempotency_size = 2005`,
     'f.hcl',
   );
   expect(config).toMatchObject({
     storage: { minFreeSpace: 0 },
-    sizeLimits: { cubbyholeBytes: 2001, wrappedBytes: 2002, metadataBytes: 2003, mountMetadataBytes: 2004 },
+    sizeLimits: {
+      cubbyholeBytes: 2001,
+      wrappedBytes: 2002,
+      metadataBytes: 2003,
+      mountMetadataBytes: 2004,
+      idempotencyBytes: 2005,
+    },
   });
   expect(() => parsed(`${TCP} max_metadata_size = 0`)).toThrow('max_metadata_size: expected an integer from 1024');
 });

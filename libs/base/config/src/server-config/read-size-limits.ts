@@ -13,6 +13,7 @@ export function readSizeLimits(
     ...before,
     ...optional('cubbyholeBytes', reader.int('max_cubbyhole_size', RANGE)),
     ...optional('wrappedBytes', reader.int('max_wrapped_size', RANGE)),
+    ...optional('idempotencyBytes', reader.int('max_idempotency_size', RANGE)),
     ...optional('metadataBytes', reader.int('max_metadata_size', RANGE)),
     ...optional('mountMetadataBytes', reader.int('max_mount_metadata_size', RANGE)),
   };

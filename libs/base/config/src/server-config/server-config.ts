@@ -322,6 +322,7 @@ export interface ServerConfig {
   readonly sizeLimits?: {
     readonly cubbyholeBytes?: number;
     readonly wrappedBytes?: number;
+    readonly idempotencyBytes?: number;
     readonly metadataBytes?: number;
     readonly mountMetadataBytes?: number;
   };

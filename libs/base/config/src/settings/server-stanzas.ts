@@ -58,6 +58,7 @@ const TOP: Settings = {
   ],
   max_cubbyhole_size: ['int', "Maximum bytes in a token's cubbyhole.", '16777216'],
   max_wrapped_size: ['int', 'Maximum bytes of the responses that a token has wrapped at one time.', '67108864'],
+  max_idempotency_size: ['int', 'Maximum bytes of idempotency records that a token adds in ten minutes.', '268435456'],
   max_metadata_size: [
     'int',
     'Maximum bytes of text in a token, entity, group, namespace, quota or audit device.',

@@ -1,10 +1,11 @@
+import { effectOf } from '@coffer/core-api';
 import type { Former, Route } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Answered, Outcome } from '../outcome.ts';
 import { withCaller } from '../run.ts';
-import type { UnsealedRun } from '../run.ts';
+import type { ServingRun, UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { auditOutcome, auditRequest, auditResponse } from './audit.stage.ts';
@@ -76,6 +77,13 @@ async function replay(recalled: UnsealedRun, former: Former, context: StageConte
 export function asBefore(former: Former): Answered {
   if (former.kind === 'unknown') throw new RequestError('in-doubt');
   return former.answer as Answered;
+}
+
+/** Revocations, and requests that change nothing, are never rejected. @throws as `Receipt.admit` */
+export function admitReceipt({ receipt, token, path, operation }: ServingRun): void {
+  if (!receipt || !token) return;
+  const effect = effectOf(path, operation);
+  receipt.admit(token, effect === undefined || effect === 'revocation');
 }
 
 /** Before an external plugin gets a request that its client may send again with the same key. */

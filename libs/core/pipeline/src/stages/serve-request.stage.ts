@@ -12,7 +12,7 @@ import { requireHandler } from './locate.stage.ts';
 import { serveLogin } from './lockout.stage.ts';
 import { guardLongResponse } from './long-response.ts';
 import { reauthorizedAtEnd } from './reauthorize.ts';
-import { asBefore } from './recall.stage.ts';
+import { admitReceipt, asBefore } from './recall.stage.ts';
 import { serve } from './serve.stage.ts';
 import { forOneUse } from './use.stage.ts';
 
@@ -22,6 +22,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   const run = requireHandler(authorized);
   if (run.assumedLead && !isOneTransaction(run)) await confirmLead(run);
   if (run.receipt?.former) return asBefore(run.receipt.former);
+  admitReceipt(run);
   if (run.path.login) return serveLogin(run);
   const { controlGroup } = run.decision ?? {};
   if (controlGroup && !isApproved(controlGroup, run.authorizations ?? []))
