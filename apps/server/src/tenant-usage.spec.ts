@@ -223,3 +223,16 @@ describe('the lease count quota of a namespace', () => {
     expect(await accepted(() => admin(`${name}/sub/auth/token/create`, { policies: ['default'] }))).toBe(count);
   });
 });
+
+describe('the rate limit quota of a namespace', () => {
+  it.each([
+    ['covers a child that the tenant creates', 'rate-tenant', {}, 5],
+    ['does not with inheritable=false', 'rate-explicit', { inheritable: false }, 12],
+    ['does not cover a child that an operator creates', 'rate-operator', {}, 12],
+  ])('%s', async (_, name, fields, count) => {
+    const { admin } = await tenant(name);
+    await ok((name === 'rate-operator' ? root : admin)(`${name}/sys/namespaces/sub`));
+    for (const sent of [fields, {}]) await ok(root(`sys/quotas/rate-limit/${name}`, { path: name, rate: 5, ...sent }));
+    expect(await accepted(() => admin(`${name}/sub/sys/mounts`, {}, 'read'))).toBe(count);
+  });
+});

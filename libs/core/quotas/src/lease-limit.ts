@@ -4,8 +4,6 @@ import type { QuotaPlace } from './quota-place.ts';
 /** A lease count quota as stored. */
 export interface LeaseLimit extends QuotaPlace {
   readonly maxLeases: number;
-  /** `inheritable=false` was explicit: not even the namespaces that the tenant creates count toward it. */
-  readonly excludesChildren?: true;
   /** Its leases are counted under this id. A quota that begins to be for something else gets a new one. */
   readonly countId: string;
 }

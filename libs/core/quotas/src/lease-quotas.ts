@@ -126,17 +126,10 @@ export class LeaseQuotas {
     const revision = await tx.getParsed(REVISION, parseRevision);
     if (revision === undefined) return undefined;
     const table = await this.#deps.table();
-    const found = table.find(this.#asked(place))?.limit;
-    if (found?.namespacePath === place.namespace.path) return found;
-    // A tenant cannot leave its quota by creating a namespace: that counts toward the quota of its creator.
-    const lineage = await this.#deps.namespaces().lineage(tx, place.namespace.id);
-    const creatorOf = (path: string): string => lineage.find((each) => each.path === path)?.creatorPath ?? '';
-    const inherited = found?.namespacePath ?? '';
-    for (let path = creatorOf(place.namespace.path); path.length > inherited.length; path = creatorOf(path)) {
-      const own = table.find({ namespacePath: path })?.limit;
-      if (own?.namespacePath === path && !own.excludesChildren) return own;
-    }
-    return found;
+    const found = await table.findWithCreators(this.#asked(place), () =>
+      this.#deps.namespaces().lineage(tx, place.namespace.id),
+    );
+    return found?.limit;
   }
 
   #asked({ namespace, mountAccessor, path, role }: LeasePlace): AskedPlace {

@@ -11,6 +11,8 @@ export interface QuotaPlace {
   readonly role: string;
   /** Of a whole namespace: counts in those below, too, unless these have their own. */
   readonly inheritable: boolean;
+  /** `inheritable=false` was explicit: not even the namespaces that the tenant creates count toward it. */
+  readonly excludesChildren?: true;
 }
 
 /** Whether two quotas are for the same requests: of these there is only one. */

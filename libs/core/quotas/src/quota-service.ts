@@ -1,4 +1,4 @@
-import { LogGate } from '@coffer/kernel';
+import { LogGate, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { askEngine, encodeJson } from '@coffer/core-api';
 import type {
@@ -163,10 +163,15 @@ export class QuotaService implements Quotas {
     const { limits } = this.#rules;
     if (limits.isEmpty || this.#isExempt(asked)) return undefined;
     const { route } = asked;
-    const place = placeOf(asked);
     if (route?.path?.login && limits.looksAtRoles(route.mount.entry.accessor))
-      return roleOf(route, asked).then((role) => this.#judgeBy(asked, limits.find({ ...place, role })));
-    return this.#judgeBy(asked, limits.find(place));
+      return roleOf(route, asked).then(async (role) => this.#judgeBy(asked, await this.#limitOf(asked, role)));
+    return whenReady(this.#limitOf(asked), (running) => this.#judgeBy(asked, running));
+  }
+
+  #limitOf(asked: RoutedRequest, role?: string): MaybePromise<RunningLimit | undefined> {
+    return this.#rules.limits.findWithCreators({ ...placeOf(asked), role }, () =>
+      this.#deps.namespaces().lineage(this.#deps.backend, asked.request.namespace.id),
+    );
   }
 
   async judgeFoundRole(asked: RoutedRequest, role: string): Promise<PartVerdict | undefined> {
@@ -181,12 +186,13 @@ export class QuotaService implements Quotas {
       const route = this.#deps.router.route(request.namespace, where);
       return { request: { ...request, path: where }, ...(route && { route }) };
     };
-    const limitOf = (asked: RoutedRequest): RunningLimit | undefined =>
-      this.#isExempt(asked) ? undefined : this.#rules.limits.find(placeOf(asked));
-    const counted = this.#counted.get(request) ?? new Set([limitOf(at(request.path))]);
+    const limitOf = (asked: RoutedRequest): MaybePromise<RunningLimit | undefined> =>
+      this.#isExempt(asked) ? undefined : this.#limitOf(asked);
+    const own = this.#counted.has(request) ? undefined : await limitOf(at(request.path));
+    const counted = this.#counted.get(request) ?? new Set([own]);
     this.#counted.set(request, counted);
     const asked = at(path);
-    const running = limitOf(asked);
+    const running = await limitOf(asked);
     if (counted.has(running)) return;
     const verdict = await this.#judgeBy(asked, running);
     verdict?.told?.();

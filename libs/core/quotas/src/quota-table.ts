@@ -1,3 +1,6 @@
+import { tenantOf } from '@coffer/core-api';
+import type { QuotaNamespace } from '@coffer/core-api';
+import type { MaybePromise } from '@coffer/kernel';
 import type { QuotaPlace } from './quota-place.ts';
 
 /** What is asked for a quota: a request, or a lease. */
@@ -80,6 +83,25 @@ export class QuotaTable<T extends { readonly limit: QuotaPlace }> {
   find({ namespacePath, mountAccessor, relativePath = '', role }: AskedPlace): T | undefined {
     const ofMount = mountAccessor === undefined ? undefined : this.#ofMount(mountAccessor, relativePath, role);
     return ofMount ?? this.#ofNamespace(namespacePath);
+  }
+
+  /** As `find`, but a tenant cannot leave its quota by creating a namespace: that counts toward its creator's. */
+  findWithCreators(
+    asked: AskedPlace,
+    readLineage: () => Promise<readonly QuotaNamespace[]>,
+  ): MaybePromise<T | undefined> {
+    const { namespacePath } = asked;
+    const found = this.find(asked);
+    const inherited = found?.limit.namespacePath ?? '';
+    if (inherited === namespacePath || tenantOf({ path: namespacePath }) === namespacePath) return found;
+    return readLineage().then((lineage) => {
+      const creatorOf = (path: string): string => lineage.find((each) => each.path === path)?.creatorPath ?? '';
+      for (let path = creatorOf(namespacePath); path.length > inherited.length; path = creatorOf(path)) {
+        const own = this.#byNamespace.get(path);
+        if (own && !own.limit.excludesChildren) return own;
+      }
+      return found;
+    });
   }
 
   #ofMount(accessor: string, relativePath: string, role: string | undefined): T | undefined {

@@ -86,12 +86,16 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
         const isForAll = place.namespacePath === '' && place.mountAccessor === '';
         if (fields.inheritable && place.mountAccessor !== '')
           context.warn('"inheritable" has no effect on a quota for a mount');
-        await quotas.rateLimits.write(coreContext(context).transaction, {
+        const { transaction } = coreContext(context);
+        const before = await quotas.rateLimits.get(transaction, place.name);
+        const excludes = fields.inheritable === undefined ? before?.excludesChildren : !fields.inheritable;
+        await quotas.rateLimits.write(transaction, {
           ...place,
           rate,
           intervalSeconds: fields.interval || 1,
           blockSeconds: fields.block_interval,
           inheritable: fields.inheritable ?? isForAll,
+          ...(excludes && { excludesChildren: true as const }),
           ...groupingOf(fields.group_by, fields.secondary_rate),
         });
       },
