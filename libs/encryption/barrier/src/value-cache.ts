@@ -71,12 +71,12 @@ export class ValueCache {
 
   /**
    * An own write begins. Nobody reads most new records, such as the indexes of a token, and they would push out what is
-   * in use: only keys that somebody has asked for are worth keeping. Of a sealed value the plaintext is not here.
+   * in use: only values that somebody has read are worth keeping. Of a sealed value the plaintext is not here.
    *
    * @returns for `endWrite`
    */
   beginWrite(ops: readonly WriteOp[]): readonly WriteOp[] {
-    const wanted = ops.filter((op) => this.#keepsAllWrites || this.#values.get(op.key) !== undefined);
+    const wanted = ops.filter((op) => this.#keepsAllWrites || (this.#values.get(op.key) ?? ABSENT) !== ABSENT);
     this.#own.begin(wanted);
     return wanted;
   }
