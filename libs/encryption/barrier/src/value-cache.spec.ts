@@ -7,7 +7,7 @@ it('caches the write of a value that was read, but not of a key that was only fo
   cache.keep('read', { plaintext: Uint8Array.of(1) });
   cache.keep('new', ABSENT);
   const wanted = cache.beginWrite(keys.map((key) => ({ kind: 'put', key, value })));
-  cache.applied({ index: 1, keys, everything: false });
+  cache.applied({ index: 1, keys });
   cache.endWrite(wanted, 1);
   expect(keys.map((key) => cache.find(key))).toEqual([{ plaintext: value }, undefined]);
 });
