@@ -3,6 +3,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LeaseLimit } from './lease-limit.ts';
+import { childCoverage } from './quota-place.ts';
 import type { QuotaPlace } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
@@ -86,8 +87,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
         const inheritable = inheritance(place, fields.inheritable);
         const { transaction } = coreContext(context);
         const before = await quotas.leaseLimits.get(transaction, place.name);
-        const excludes = fields.inheritable === undefined ? before?.excludesChildren : !fields.inheritable;
-        const limit = { ...place, inheritable, maxLeases, ...(excludes && { excludesChildren: true as const }) };
+        const limit = { ...place, inheritable, maxLeases, ...childCoverage(fields.inheritable, before) };
         await quotas.leaseQuotas.write(transaction, limit);
         return onceCounted(quotas);
       },

@@ -231,6 +231,6 @@ function isAtSamePlace(one: Omit<LeaseLimit, 'countId'>, other: Omit<LeaseLimit,
   return (
     isForSame(one, other) &&
     one.inheritable === other.inheritable &&
-    (one.mountAccessor !== '' || one.excludesChildren === other.excludesChildren)
+    (one.mountAccessor !== '' || one.inheritable || one.coversTenantChildren === other.coversTenantChildren)
   );
 }

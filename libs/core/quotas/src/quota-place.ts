@@ -11,8 +11,20 @@ export interface QuotaPlace {
   readonly role: string;
   /** Of a whole namespace: counts in those below, too, unless these have their own. */
   readonly inheritable: boolean;
-  /** `inheritable=false` was explicit: not even the namespaces that the tenant creates count toward it. */
-  readonly excludesChildren?: true;
+  /** Even without `inheritable`, it covers the namespaces that the tenant's own tokens create. */
+  readonly coversTenantChildren?: true;
+}
+
+/**
+ * Only a new quota covers them by default: earlier releases did not record whether `inheritable=false` was explicit.
+ *
+ * @param inheritable as the request sent it
+ */
+export function childCoverage(
+  inheritable: boolean | undefined,
+  before: QuotaPlace | undefined,
+): Pick<QuotaPlace, 'coversTenantChildren'> {
+  return (inheritable ?? (!before || before.coversTenantChildren)) ? { coversTenantChildren: true } : {};
 }
 
 /** Whether two quotas are for the same requests: of these there is only one. */

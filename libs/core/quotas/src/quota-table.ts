@@ -98,7 +98,7 @@ export class QuotaTable<T extends { readonly limit: QuotaPlace }> {
       const creatorOf = (path: string): string => lineage.find((each) => each.path === path)?.creatorPath ?? '';
       for (let path = creatorOf(namespacePath); path.length > inherited.length; path = creatorOf(path)) {
         const own = this.#byNamespace.get(path);
-        if (own && !own.limit.excludesChildren) return own;
+        if (own?.limit.coversTenantChildren) return own;
       }
       return found;
     });

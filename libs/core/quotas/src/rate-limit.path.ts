@@ -1,6 +1,7 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
+import { childCoverage } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
 import { GROUPINGS, countsEntities } from './rate-limit.ts';
@@ -88,14 +89,13 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
           context.warn('"inheritable" has no effect on a quota for a mount');
         const { transaction } = coreContext(context);
         const before = await quotas.rateLimits.get(transaction, place.name);
-        const excludes = fields.inheritable === undefined ? before?.excludesChildren : !fields.inheritable;
         await quotas.rateLimits.write(transaction, {
           ...place,
           rate,
           intervalSeconds: fields.interval || 1,
           blockSeconds: fields.block_interval,
           inheritable: fields.inheritable ?? isForAll,
-          ...(excludes && { excludesChildren: true as const }),
+          ...childCoverage(fields.inheritable, before),
           ...groupingOf(fields.group_by, fields.secondary_rate),
         });
       },

@@ -112,7 +112,7 @@ export async function writeQuota(type: QuotaType, values: QuotaValues): Promise<
   }
   await ask('POST sys/quotas/rate-limit/{name}', {
     ...scope,
-    inheritable,
+    ...((inheritable || path === '') && { inheritable }),
     rate: positiveNumber('Requests', values.rate),
     interval: values.interval.trim() || 0,
     block_interval: values.blockInterval.trim() || 0,
