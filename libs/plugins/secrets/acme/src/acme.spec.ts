@@ -202,7 +202,7 @@ describe('an account', () => {
     [{ terms_of_service_agreed: false }, 'terms_of_service_agreed: expected true, once you have read data:'],
     [{ eab_key_id: '', eab_hmac_key: '' }, 'are required by this CA'],
     [{ eab_hmac_key: 'A'.repeat(43) }, 'registering: the CA responded with unauthorized'],
-    [{ ca_bundle: '' }, 'unable to verify'],
+    [{ ca_bundle: '' }, 'unable to get local issuer certificate'],
     [{ ca_bundle: pebble.caPem.repeat(200) }, 'ca_bundle: expected 64 KiB at most'],
     [{ ca_bundle: 'text' }, 'ca_bundle: expected certificates'],
     [{ directory_url: 'http://ca.example.test/dir' }, 'directory_url: expected an https URL'],

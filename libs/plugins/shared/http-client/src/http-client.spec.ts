@@ -61,7 +61,7 @@ describe('httpClient', () => {
     const tls = { cert: readFileSync(certFile), key: readFileSync(keyFile) };
     const url = `https://127.0.0.1:${await portOf(createSecureServer(tls, (_, response) => response.end('{}')))}`;
     expect((await get(url, { caPem: readFileSync(authority.caFile, 'utf8') })).status).toBe(200);
-    await expect(get(url)).rejects.toThrow(/unable to verify the first certificate: configure the .* CA[^;]*$/);
+    await expect(get(url)).rejects.toThrow(/unable to get local issuer certificate: configure the .* CA[^;]*$/);
     authority.remove();
   });
 

@@ -106,7 +106,7 @@ describe('through a forward proxy', () => {
 
   it('still verifies the certificate', async () => {
     const get = clientWith({ HTTPS_PROXY: proxy.url }, { caPem: '' });
-    await expect(get(`https://${HOST}:${securePort}/`)).rejects.toThrow('unable to verify');
+    await expect(get(`https://${HOST}:${securePort}/`)).rejects.toThrow('unable to get local issuer certificate');
   });
 
   it('names the proxy and its status, but not the password', async () => {
@@ -144,7 +144,9 @@ describe('through a forward proxy', () => {
     );
     const settings = fixedProxy(`https://ann:pass-word@127.0.0.1:${await listen(front)}`, 'the proxy');
     expect(await getWith({ proxy: settings, proxyCaPem: caPem })).toContain(`"sni":"${HOST}"`);
-    await expect(getWith({ proxy: settings })).rejects.toThrow(/^proxy 127.0.0.1:\d+: unable to verify/);
+    await expect(getWith({ proxy: settings })).rejects.toThrow(
+      /^proxy 127.0.0.1:\d+: unable to get local issuer certificate/,
+    );
   });
 
   it('speaks SOCKS5, and leaves the name to the proxy', async () => {

@@ -66,8 +66,10 @@ describe('the database engine with MySQL', () => {
     await expect(connect(at(), { tls_ca, tls_server_name: '127.0.0.9' })).rejects.toThrow(
       "127.0.0.9 does not match certificate's altnames: it is valid for IP Address:127.0.0.1",
     );
-    await expect(connect(at('tls=true'))).rejects.toThrow('unable to verify the first certificate');
-    await expect(connect(at('tls=true&allowFallbackToPlaintext=true'))).rejects.toThrow('unable to verify');
+    await expect(connect(at('tls=true'))).rejects.toThrow('unable to get local issuer certificate');
+    await expect(connect(at('tls=true&allowFallbackToPlaintext=true'))).rejects.toThrow(
+      'unable to get local issuer certificate',
+    );
   });
 
   it.each([
