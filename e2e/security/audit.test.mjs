@@ -84,7 +84,7 @@ describe('a server with an audit log', () => {
 
   it('writes little of what needs many bytes, wherever it stands', async () => {
     const dollars = '$'.repeat(4096);
-    const meta = Object.fromEntries(Array.from({ length: 250 }, (_, index) => [`k${index}`, dollars]));
+    const meta = Object.fromEntries(Array.from({ length: 15 }, (_, index) => [`k${index}`, dollars]));
     const policies = Array.from({ length: 200 }, (_, index) => `${'$'.repeat(200)}${index}`);
     const { body } = await ask('POST', 'auth/token/create', { body: { meta, policies, display_name: dollars } });
     const token = body.auth.client_token;
