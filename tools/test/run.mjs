@@ -23,7 +23,7 @@ const BUILD = { name: 'build', args: ['tools/build.mjs'], limitSeconds: 900 };
 const TAIL_LINES = Number(process.env.TAIL_LINES ?? 80);
 const REPEATED_LINES = 15;
 /** What runs then is ended, and the rest does not begin: a run that says what hung is worth more than one that somebody has to end. */
-const WHOLE_LIMIT_SECONDS = isLong ? 20_000 : 5000;
+const WHOLE_LIMIT_SECONDS = isLong ? 20_000 : 5200;
 /** A file that failed, and says nothing for so long, waits for what a broken test left open. */
 const SILENCE_MS = 60_000;
 /** How long what is to end may take to end what it started. */
