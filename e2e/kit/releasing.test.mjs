@@ -111,7 +111,7 @@ describe('release:prepare', () => {
       lock.packages[''].version,
     ];
     assert.deepEqual(new Set([versionOf(repository.root), ...copies]), new Set(['90.0.0']));
-    assert.match(repository.read('deploy/compose.yaml'), /image: coffer:90\.0\.0/);
+    assert.match(repository.read('deploy/compose.yaml'), /image: localhost\/coffer:90\.0\.0/);
     assert.equal(repository.read('CHANGELOG.md'), '## 90.0.0\n\n[Notes](docs/operations/upgrades.md#9000)\n');
     assert.equal(repository.read('docs/operations/upgrades.md'), '## 90.0.0\n\nFrom coffer:0.3.0\n');
   });

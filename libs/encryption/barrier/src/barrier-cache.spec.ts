@@ -39,6 +39,7 @@ describe('the cache', () => {
   it('holds what was just written, as far as it is still what is stored', async () => {
     const readAll = async (node: AesGcmBarrier): Promise<(string | undefined)[]> =>
       Promise.all(['logical/a', 'logical/b', 'logical/c'].map((key) => read(node, key)));
+    for (const key of ['logical/a', 'logical/b', 'logical/c']) await put(barrier, key, 'old');
     await readAll(barrier);
     await barrier.write({
       epoch: 1,
@@ -85,6 +86,7 @@ describe('the cache', () => {
   });
 
   it('holds nothing of a write during which the node was sealed', async () => {
+    await put(barrier, 'logical/a', 'old');
     await read(barrier, 'logical/a');
     barrier.subscribe(() => barrier.seal());
     await put(barrier, 'logical/a', 'one');
@@ -92,6 +94,7 @@ describe('the cache', () => {
   });
 
   it('keeps no place for a key that was deleted', async () => {
+    await put(barrier, 'logical/a', 'old');
     await read(barrier, 'logical/a');
     await barrier.write({ epoch: 1, ops: [{ kind: 'delete', key: 'logical/a' }] });
     const before = barrier.cacheFigures.writes;
@@ -100,10 +103,11 @@ describe('the cache', () => {
   });
 
   it('holds nothing of a write that failed', async () => {
+    await put(barrier, 'logical/a', 'old');
     await read(barrier, 'logical/a');
     const batch = { epoch: 7, ops: [{ kind: 'put', key: 'logical/a', value: bytes('x') } as const] };
     await expect(barrier.write(batch)).rejects.toMatchObject({ code: 'epoch-lost' });
-    expect(await read(barrier, 'logical/a')).toBeUndefined();
+    expect(await read(barrier, 'logical/a')).toBe('old');
     await put(barrier, 'logical/a', 'y');
     expect(await read(barrier, 'logical/a')).toBe('y');
   });
@@ -162,6 +166,7 @@ describe('the cache', () => {
   });
 
   it('counts what it answers, and all that is put there', async () => {
+    await put(barrier, 'logical/a', 'old');
     await read(barrier, 'logical/a');
     await put(barrier, 'logical/a', 'one');
     for (const key of ['logical/a', 'logical/none', 'logical/none']) await read(barrier, key);
