@@ -1,4 +1,4 @@
-import { openEngine } from '@coffer/testing';
+import { loopIterationsDuring, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { pemOf } from '@coffer/x509';
 import { TestAuthority, derOf } from './authority.fixture.ts';
@@ -34,6 +34,14 @@ describe('a bundle to import', () => {
     const answer = await take([key, ...between, certificate].join('\r\n'));
     expect(answer?.data).toMatchObject({ imported_keys: [expect.any(String)], imported_issuers: [expect.any(String)] });
     expect(String(engine.warnings)).not.toContain('signature');
+  });
+
+  it('yields to the event loop while it parses the issuers that the mount has', async () => {
+    const der = derOf(certificate);
+    const variant = (_: unknown, byte: number) =>
+      pemOf('CERTIFICATE', der.fill(byte, der.length - 1).toString('base64'));
+    await take(Array.from({ length: 60 }, variant).join('\n'));
+    expect(await loopIterationsDuring(() => take(certificate))).toBeGreaterThan(8);
   });
 
   it('brings a warning where the signature of a root fails', async () => {

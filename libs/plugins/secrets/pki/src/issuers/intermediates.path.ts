@@ -118,6 +118,7 @@ async function importBundle(
   const existingKeys: string[] = [];
   const keyIds = await idsByPublicKey(view);
   for (const { label, der } of keys) {
+    await loopShare();
     const key = readKey(pemOf(label, Buffer.from(der).toString('base64')), '', sentIn);
     const known = keyIds.get(key.publicKey);
     const id = known ?? (await importKey(pki, key, context));

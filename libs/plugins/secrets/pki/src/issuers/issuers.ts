@@ -1,4 +1,4 @@
-import { onceForEach } from '@coffer/kernel';
+import { loopShare, onceForEach } from '@coffer/kernel';
 import { badRequest, collection, failedOrBadRequest, singleton } from '@coffer/sdk';
 import type { ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import { extensions, pemOf, readCertificate } from '@coffer/x509';
@@ -62,9 +62,13 @@ export async function issuersForChains(view: ReadableView): Promise<readonly Fou
   return known ? issuersWith(view, known.ids) : allIssuers(view);
 }
 
+const ISSUERS_PER_SLICE = 8;
+
 async function issuersWith(view: ReadableView, ids: readonly string[]): Promise<readonly FoundIssuer[]> {
   const found: FoundIssuer[] = [];
   for (const id of ids) {
+    // Parsing a certificate that is not cached takes a millisecond.
+    if (found.length > 0 && found.length % ISSUERS_PER_SLICE === 0) await loopShare();
     const issuer = await issuers.get(view, id);
     if (issuer) found.push({ id, issuer, certificate: certificateOf(issuer) });
   }
