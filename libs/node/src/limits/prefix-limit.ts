@@ -93,7 +93,7 @@ export class PrefixLimit {
       if (keys.length < PAGE_KEYS || counted > bytesMax) break;
       await loopShare();
     }
-    // What was committed meanwhile may be counted twice, so the estimate can be the tighter bound.
+    // Growth committed meanwhile may be counted twice, so the estimate can be the tighter bound.
     const bound = Math.min(usage.bytes, counted + usage.bytes - settledBytes);
     usage.bytes = Math.max(counted, bound);
     usage.attemptedBytes = usage.bytes;
