@@ -87,6 +87,7 @@ describe('plugins under DR replication', { skip: skipWithoutGo }, () => {
     await a.must('POST', `${DR}/resume`);
     assert.equal((await a.must('GET', 'app/items/a')).data.color, 'red');
     await a.must('POST', 'sys/leases/revoke', ofDatabase);
-    assert.deepEqual(databaseCalls(), ['create', 'delete']);
+    // Revocation is at least once: this request can meet the background retry of the rejected one.
+    assert.deepEqual([...new Set(databaseCalls())], ['create', 'delete']);
   });
 });
