@@ -282,7 +282,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
   isSelfInitializing = false;
 
   starting(): boolean {
-    if (this.isSelfInitializing && this.ha().role === 'active') return true;
+    const ha = this.ha();
+    if (this.isSelfInitializing && (ha.role === 'active' || !ha.leader)) return true;
     return !this.#barrier.sealed && this.#life.current === undefined;
   }
 

@@ -95,11 +95,11 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     }
     checkSeeds(this.#seeds, process.env);
     this.#node.isSelfInitializing = true;
-    const { rootToken } = await this.#node.initialize({
-      secretShares: 1,
-      secretThreshold: 1,
-      withoutRecoveryKey: true,
-    });
+    // Initialization unseals the node, seals it and unseals it again: the requests must not begin in between.
+    this.#isAtWork = true;
+    const { rootToken } = await this.#node
+      .initialize({ secretShares: 1, secretThreshold: 1, withoutRecoveryKey: true })
+      .finally(() => (this.#isAtWork = false));
     await this.#node.asRoot(({ tokens }) => tokens.revokeTree(tokens.saltedIdOf(new Secret(rootToken))));
     this.#log.info('the cluster is initialized');
   }
@@ -116,15 +116,19 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     try {
       const done = await this.#node.asRoot(readSeedProgress);
       if (done) await this.seed(done);
-      this.#stop?.();
+      this.#finish();
     } catch (error) {
       if (error instanceof ConfigError) {
         this.#log.error('an initialize request failed: correct it, and restart the server', { error });
-        this.#stop?.();
+        this.#finish();
       } else this.#log.warn('self-initialization was interrupted; resuming', { error });
     }
-    this.#node.isSelfInitializing = false;
     this.#isAtWork = false;
+  }
+
+  #finish(): void {
+    this.#stop?.();
+    this.#node.isSelfInitializing = false;
   }
 
   /**
