@@ -4,13 +4,14 @@ import { after, before, describe, it } from 'node:test';
 import { call } from '../cluster.mjs';
 import { isLong } from '../long.mjs';
 import { blocksOf } from '../printed-commands.mjs';
-import { eventually } from '../program.mjs';
+import { coffer, eventually } from '../program.mjs';
 import { runInCluster } from './guide.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, urlOf } from './release.mjs';
 
 const REPLICAS = isLong ? 3 : 1;
 const SITES = ['a', 'b'];
+const CLI = `coffer() { '${coffer}' "$@"; }`;
 
 /** @param {string} heading */
 const printed = (heading) => blocksOf('kubernetes/replication.md', heading).join('\n');
@@ -33,7 +34,10 @@ describe('two DR sites from the chart', { skip: whyNoKubernetes() }, () => {
       return true;
     });
     await write(from, `written on ${from}`);
-    await runInCluster(cluster, `export A=${url(from)} B=${url(to)} VAULT_TOKEN=${token}\n${printed('Switch over')}`);
+    await runInCluster(
+      cluster,
+      `${CLI}\nexport A=${url(from)} B=${url(to)} VAULT_TOKEN=${token}\n${printed('Switch over')}`,
+    );
     const health = async (site) => (await request(site, 'GET', 'sys/health?standbyok=true')).status;
     await eventually('the roles are swapped', async () => (await health(to)) === 200 && (await health(from)) === 472);
     assert.equal((await request(to, 'GET', 'secret/data/app')).body.data.data.value, `written on ${from}`);
@@ -61,7 +65,7 @@ describe('two DR sites from the chart', { skip: whyNoKubernetes() }, () => {
 
   it('links them through their replication services', async () => {
     const commands = printed('Link the sites').replace(/^export A=.*/, `export A=${url('a')} B=${url('b')}`);
-    token = (await runInCluster(cluster, `${commands}\nprintf %s "$VAULT_TOKEN"`)).split('\n').at(-1);
+    token = (await runInCluster(cluster, `${CLI}\n${commands}\nprintf %s "$VAULT_TOKEN"`)).split('\n').at(-1);
     await eventually('site B knows only the load balancer of site A', async () => {
       const { body } = await request('b', 'GET', 'sys/replication/dr/status');
       assert.deepEqual(body.data.known_primary_cluster_addrs, ['https://vault-a-replication.vault.svc:8201']);
