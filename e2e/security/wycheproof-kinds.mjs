@@ -215,7 +215,7 @@ export const KINDS = {
           const name = await restoreSecret(engine, parameterSet.toLowerCase(), bytes);
           // The engine opens it if it has found the same key.
           const key = K.length === 64 ? hex(K) : Buffer.alloc(32);
-          const sealed = sealWith(
+          const sealed = await sealWith(
             'aes-256-gcm',
             createSecretKey(key),
             Buffer.alloc(12),
