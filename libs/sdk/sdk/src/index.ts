@@ -17,6 +17,8 @@ export type * from './paths/issued-credential.ts';
 export * from './paths/path.ts';
 export * from './request.ts';
 export * from './response.ts';
+export * from './responses/returns.ts';
+export * from './responses/schema.ts';
 export * from './fields/identity-token-fields.ts';
 export * from './fields/root-rotation-fields.ts';
 export * from './seal.ts';

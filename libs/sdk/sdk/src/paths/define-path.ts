@@ -1,9 +1,28 @@
 import { assert } from '@coffer/kernel';
 import type { Fields } from '../fields/field.ts';
-import type { DeclaredOperation, OperationDeclaration, PathDeclaration, PathSpec, PathTraits } from './path.ts';
+import type {
+  DeclaredOperation,
+  OperationDeclaration,
+  PathDeclaration,
+  PathSpec,
+  PathTraits,
+  TypedOperation,
+} from './path.ts';
 import type { Operation } from '../request.ts';
+import type { AnyData } from '../responses/returns.ts';
 
 const DECLARED: readonly DeclaredOperation[] = ['read', 'head', 'update', 'patch', 'delete', 'list', 'scan'];
+
+/** A `PathSpec` with the type of each operation's data. */
+interface TypedPathSpec<E, F extends Fields, R, U, P, D, L, S> extends Omit<PathSpec<E, F>, DeclaredOperation> {
+  readonly read?: TypedOperation<E, F, R>;
+  readonly head?: OperationDeclaration<E, F>;
+  readonly update?: TypedOperation<E, F, U>;
+  readonly patch?: TypedOperation<E, F, P>;
+  readonly delete?: TypedOperation<E, F, D>;
+  readonly list?: TypedOperation<E, F, L>;
+  readonly scan?: TypedOperation<E, F, S>;
+}
 
 /**
  * Declares a path. Write `fields` first, so that the compiler knows them in the handlers:
@@ -12,12 +31,25 @@ const DECLARED: readonly DeclaredOperation[] = ['read', 'head', 'update', 'patch
  *     export const codePath = definePath('code/:name', {
  *       fields: { name: field.name('Name of the key'), code: field.string('Code to check') },
  *       help: { synopsis: 'Makes and checks codes.' },
- *       read: { summary: 'A code for the key', handler: (engine: Totp, { name }, { view }) => engine.generate(view,
- *       name) },
+ *       read: {
+ *         summary: 'A code for the key',
+ *         response: returns.data({ code: schema.string('The current code.') }),
+ *         handler: (engine: Totp, { name }, { view }) => engine.generate(view, name),
+ *       },
  *     });
  *
  * @throws AssertionFailure for a help text or a header's name that is not well-formed: at start, not when serving
  */
+export function definePath<
+  E,
+  const F extends Fields,
+  R = AnyData,
+  U = AnyData,
+  P = AnyData,
+  D = AnyData,
+  L = AnyData,
+  S = AnyData,
+>(pattern: string, spec: TypedPathSpec<E, F, R, U, P, D, L, S>): PathDeclaration<E>;
 export function definePath<E, const F extends Fields>(pattern: string, spec: PathSpec<E, F>): PathDeclaration<E> {
   assert(spec.help.synopsis !== '', `path ${pattern} has a synopsis`);
   for (const name of spec.headers ?? [])

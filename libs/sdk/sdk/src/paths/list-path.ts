@@ -3,6 +3,7 @@ import { definePath } from './define-path.ts';
 import { listResponse } from './list-response.ts';
 import { pageFields, pageOf } from '../fields/page-fields.ts';
 import type { PathDeclaration } from './path.ts';
+import { returns } from '../responses/returns.ts';
 
 /**
  * Declares a path that lists the names of a collection, page by page.
@@ -21,6 +22,7 @@ export const listPath = (
     help: { synopsis },
     list: {
       summary,
+      response: returns.keys,
       handler: async (_: unknown, page, { view }) => {
         return listResponse(await records.list(view, '', pageOf(page)));
       },

@@ -6,6 +6,7 @@ import type { IssuedCredential } from './issued-credential.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
 import type { ListenerOpening, Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
+import type { AnyData, ResponseDeclaration, ResponseWith } from '../responses/returns.ts';
 import type { ReadableView } from '../storage-view.ts';
 import type { CompatibilityRule } from '../compatibility.ts';
 import type { WriteEffect } from './write-effect.ts';
@@ -21,6 +22,8 @@ export interface OperationDeclaration<E, F extends Fields> {
   /** One line, for help and OpenAPI. */
   readonly summary: string;
   readonly description?: string;
+  /** What it returns on success (`returns`). It types the handler, and appears in OpenAPI. */
+  readonly response?: ResponseDeclaration<AnyData>;
   readonly handler: Handler<E, F>;
   /**
    * Where it runs. `active`: forwarded by a standby; the default of all that may write. `any`: served by any node after
@@ -38,8 +41,21 @@ export interface OperationDeclaration<E, F extends Fields> {
   /** @deprecated Has no effect: `handler` serves every request. */
   // eslint-disable-next-line tidy/unread-member -- existing engines declare it
   readonly draft?: Draftable;
-  /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
+  /** Statuses for OpenAPI, where `response` cannot describe them. It does not type the handler. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
+}
+
+/** An operation whose handler must return the data that `response` declares. */
+export interface TypedOperation<E, F extends Fields, D = AnyData> extends Omit<
+  OperationDeclaration<E, F>,
+  'response' | 'handler'
+> {
+  readonly response?: ResponseDeclaration<D>;
+  readonly handler: (
+    engine: E,
+    fields: FieldValues<F>,
+    context: RequestContext,
+  ) => MaybePromise<ResponseWith<NoInfer<D>> | undefined>;
 }
 
 /** What is special about a path is said here and nowhere else. */
