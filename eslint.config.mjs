@@ -6,7 +6,16 @@ import { tidy } from './tools/tidy/config.mjs';
 import { newFileRules } from './tools/tidy/new-files.mjs';
 
 const plugins = ['scope:kernel', 'scope:outbound', 'scope:sdk', 'scope:sdk-nest'];
-const core = ['scope:kernel', 'scope:storage', 'scope:barrier', 'scope:sdk', 'scope:core-api', 'scope:config'];
+const core = [
+  'scope:kernel',
+  'scope:metrics',
+  'scope:storage',
+  'scope:barrier',
+  'scope:sdk',
+  'scope:core-api',
+  'scope:core-lib',
+  'scope:config',
+];
 
 /** The table of docs/internals/design/packages.md, which says what each package may import, as a lint rule. */
 const boundaries = [
@@ -32,8 +41,8 @@ const boundaries = [
     sourceTag: 'scope:core-api',
     onlyDependOnLibsWithTags: ['scope:kernel', 'scope:metrics', 'scope:storage', 'scope:barrier', 'scope:sdk'],
   },
-  { sourceTag: 'scope:core-router', onlyDependOnLibsWithTags: core },
-  { sourceTag: 'scope:core-service', onlyDependOnLibsWithTags: [...core, 'scope:core-router', 'scope:plugin-lib'] },
+  { sourceTag: 'scope:core-lib', onlyDependOnLibsWithTags: core },
+  { sourceTag: 'scope:core-service', onlyDependOnLibsWithTags: [...core, 'scope:plugin-lib'] },
   {
     sourceTag: 'scope:core-parts',
     onlyDependOnLibsWithTags: [
@@ -41,10 +50,10 @@ const boundaries = [
       'scope:sdk',
       'scope:core-api',
       'scope:core-service',
-      'scope:core-router',
+      'scope:core-lib',
     ],
   },
-  { sourceTag: 'scope:pipeline', onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:core-router'] },
+  { sourceTag: 'scope:pipeline', onlyDependOnLibsWithTags: [...core, 'scope:core-service'] },
   { sourceTag: 'scope:plugin', onlyDependOnLibsWithTags: [...plugins, 'scope:handshakes', 'scope:plugin-lib'] },
   { sourceTag: 'scope:plugin-runtime', onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:plugin-lib'] },
   {
@@ -57,7 +66,7 @@ const boundaries = [
   },
   {
     sourceTag: 'scope:gateway',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:handshakes', 'scope:sdk', 'scope:core-api', 'scope:pipeline'],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:handshakes', 'scope:sdk', 'scope:metrics', 'scope:core-api', 'scope:core-lib', 'scope:pipeline'],
   },
   { sourceTag: 'scope:client', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound'] },
   { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:plugin-lib'] },
@@ -154,7 +163,7 @@ const connectors = [
   // the outbound layer
   'libs/base/outbound/src/*.ts',
   'libs/sdk/sdk/src/outbound/outside-connection.ts',
-  'libs/http/handshakes/src/*.ts',
+  'libs/base/handshakes/src/*.ts',
   // HTTP clients on an outboundAgent
   'libs/clients/api-client/src/{transmit,receive-messages}.ts',
   // never through a proxy: the cluster port, ACME validation, protocols other than HTTP, this machine
@@ -205,7 +214,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'libs/{plugins/{auth,secrets,shared},formats,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts',
+      'libs/{plugins/{auth,secrets,shared},formats,integrations,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts',
       'apps/server/**/*.ts',
     ],
     ignores: ['**/*.{spec,fixture}.ts'],

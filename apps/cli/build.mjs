@@ -49,7 +49,7 @@ const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-tra
 /** A thread finds its work by the file (`offLoopWork`), so that each module of that kind is a file of the bundle, too. */
 const works = globSync('{apps,libs}/**/src/**/*.work.ts', { cwd: root, exclude: ['**/node_modules', '**/dist'] });
 
-/** `libs/plugins/shared/byte-tools/src/hash.work.ts` is `plugins-shared-byte-tools-hash.work`. */
+/** `libs/formats/byte-tools/src/hash.work.ts` is `formats-byte-tools-hash.work`. */
 const nameOf = (work) => work.replace(/^\w+\/(.*)\/src\/(.*)\.ts$/, '$1-$2').replaceAll('/', '-');
 
 /** Programs of other apps: the folder is the name behind `coffer-`. */

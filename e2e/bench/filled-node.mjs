@@ -1,5 +1,5 @@
 /** Fills the store of a node that is not running: in this process, without HTTP, and so in a fraction of the time. */
-import { MountView } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import { RequestsInFlight } from '@coffer/core-pipeline';
 import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';

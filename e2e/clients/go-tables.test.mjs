@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { GoTemplate, TemplateError, fromBytesText } from '../../libs/formats/go-template/dist/index.js';
+import { GoTemplate, TemplateError, fromBytesText } from '../../libs/base/go-template/dist/index.js';
 import { FUNCTIONS, valueOf } from './go-values.mjs';
 
 const skip = spawnSync('go', ['version']).status !== 0 && '"go" is not installed';

@@ -12,7 +12,7 @@ import {
   printed,
   toBytesText,
   typeOf,
-} from '../../libs/formats/go-template/dist/index.js';
+} from '../../libs/base/go-template/dist/index.js';
 
 const of = (parameters, run) => ({ parameters, run });
 const sum = (...numbers) => numbers.reduce((a, b) => a + b, 0n);

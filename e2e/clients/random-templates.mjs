@@ -1,4 +1,4 @@
-/** Templates by chance, over the data of `vectors.json` in `libs/formats/go-template`: most are well formed, some are damaged. */
+/** Templates by chance, over the data of `vectors.json` in `libs/base/go-template`: most are well formed, some are damaged. */
 
 const FIELDS =
   '. $ .s .e .u .n .z .neg .f .big .small .t .no .nil .l .el .m .m.a .m.c.d .m.c.k .em .ll .lm .bin .missing $.s $.n $.l $.m $x $x.a';

@@ -48,8 +48,8 @@ describe('a plugin written in TypeScript', { skip: skipWithout(vault), timeout: 
     const bundling = /^npm run bundle.*/m;
     run(`${bundling.exec(commands('3. Test and bundle it'))[0]} -- ${toNode.join()}`);
     run(method.rest.replace(bundling, `$& -- --node=${node}`));
-    const sample = [join(root, 'libs/sdk/plugin/src/sample-main.fixture.ts'), join(directory, 'sample')];
-    execFileSync(node, [join(root, 'libs/sdk/plugin/bundle.mjs'), ...sample, ...toNode]);
+    const sample = [join(root, 'libs/plugins/shared/plugin/src/sample-main.fixture.ts'), join(directory, 'sample')];
+    execFileSync(node, [join(root, 'libs/plugins/shared/plugin/bundle.mjs'), ...sample, ...toNode]);
 
     // The page's server has a fixed port.
     assert.equal(

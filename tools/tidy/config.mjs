@@ -4,11 +4,19 @@
  * mending some, correct the list with `node_modules/node/bin/node tools/test/lint.mjs --prune-suppressions`.
  */
 import { engineName } from './engine-name.mjs';
+import { groupOrder } from './group-order.mjs';
 import { plainComment } from './plain-comment.mjs';
 import { unreadMember } from './unread-member.mjs';
 
 const plugins = {
-  tidy: { rules: { 'engine-name': engineName, 'plain-comment': plainComment, 'unread-member': unreadMember } },
+  tidy: {
+    rules: {
+      'engine-name': engineName,
+      'group-order': groupOrder,
+      'plain-comment': plainComment,
+      'unread-member': unreadMember,
+    },
+  },
 };
 const tests = ['**/*.{spec,fixture}.ts', 'libs/testing/**'];
 
@@ -56,6 +64,19 @@ export const tidy = [
       'no-restricted-imports': [
         'error',
         { name: 'jest-mock', message: 'Its spies outlive the file, and break later ones: take jest of @jest/globals.' },
+      ],
+    },
+  },
+  { files: ['{apps,libs}/**/src/**/*.{ts,tsx}'], ignores: tests, rules: { 'tidy/group-order': 'error' } },
+  {
+    files: ['libs/core/api/src/**/*.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: ':function, ClassDeclaration, ClassExpression',
+          message: 'core/api holds types and constants only: put code in a package named for its job.',
+        },
       ],
     },
   },

@@ -1,6 +1,6 @@
 import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { FIRST_DATA_FORMAT, encodeJson, parseFrozen } from '@coffer/core-api';
+import { FIRST_DATA_FORMAT, encodeJson, parseFrozen } from '@coffer/core-records';
 import { AssertionFailure, SerialQueue } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Backend, HaCoordinator } from '@coffer/storage';

@@ -1,4 +1,4 @@
-import { workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
 import type { Backend, WriteBatch, WriteResult } from '@coffer/storage';
 
 /**

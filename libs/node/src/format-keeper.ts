@@ -1,5 +1,5 @@
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, encodeDataFormat, readDataFormat } from '@coffer/core-api';
+import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, encodeDataFormat, readDataFormat } from '@coffer/core-records';
 import { SerialQueue, sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';

@@ -1,6 +1,6 @@
 import { ForwardError, servesProbes } from '@coffer/cluster';
 import type { ForwardChannel } from '@coffer/cluster';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { AssertionFailure, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';

@@ -1,4 +1,4 @@
-import { parseFrozen, encodeJson } from '@coffer/core-api';
+import { parseFrozen, encodeJson } from '@coffer/core-records';
 import type { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NodeServices } from './services.ts';

@@ -1,7 +1,8 @@
 import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { DEFAULT_SIZE_LIMITS, JudgedTransactor } from '@coffer/core-api';
+import { DEFAULT_SIZE_LIMITS } from '@coffer/core-api';
+import { JudgedTransactor } from '@coffer/core-authorizer';
 import type {
   ActiveNode,
   BuiltInMount,

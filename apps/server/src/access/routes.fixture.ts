@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Express } from 'express';
-import { effectOf, isServedWhileLocked } from '@coffer/core-api';
+import { effectOf, isServedWhileLocked } from '@coffer/core-authorizer';
 import type { LiveMount } from '@coffer/core-api';
 import { WELL_KNOWN } from '@coffer/gateway';
 import { assert, silentLog } from '@coffer/kernel';

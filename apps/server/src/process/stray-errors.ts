@@ -1,4 +1,4 @@
-import { leaveMount, mountAtWork } from '@coffer/core-api';
+import { leaveMount, mountAtWork } from '@coffer/core-engine-host';
 import { AssertionFailure } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { AnsweredRequest, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
 import { systemClock } from '@coffer/kernel';

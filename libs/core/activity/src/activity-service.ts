@@ -1,5 +1,5 @@
 import type { Activity, ActiveNode, Router, TokenBelongings, TokenEntry, TokenTaker } from '@coffer/core-api';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { SerialQueue } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';

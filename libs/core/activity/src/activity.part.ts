@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { ActivityService } from './activity-service.ts';
 import { activityPaths } from './clients/activity.path.ts';
 import { countingConfigPath } from './clients/counting-config.path.ts';

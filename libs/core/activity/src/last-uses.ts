@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-api';
+import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 

@@ -1,4 +1,4 @@
-import { clientIdOf } from '@coffer/core-api';
+import { clientIdOf } from '@coffer/core-authorizer';
 import type { Router, TokenEntry } from '@coffer/core-api';
 
 /** One of those who use the cluster. */

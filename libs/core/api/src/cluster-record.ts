@@ -26,10 +26,3 @@ export interface ClusterRecord {
     readonly devices: readonly AuditDeviceRecord[];
   };
 }
-
-export const CLUSTER_RECORD = 'core/cluster/info';
-
-const decoder = new TextDecoder();
-
-export const parseClusterRecord = (bytes: Uint8Array): ClusterRecord =>
-  Object.freeze(JSON.parse(decoder.decode(bytes)) as ClusterRecord);

@@ -1,5 +1,5 @@
 import type { AuditLogs } from './audit.ts';
-import type { Authorizer } from './authorizer.ts';
+import type { Authorizer } from './authorization.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
 import type { BatchTokenLeases, LeaseManager, LeasesByToken } from './leases.ts';

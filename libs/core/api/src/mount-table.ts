@@ -3,7 +3,22 @@ import type { FoldedPlaces, IsLegacy, MountContext, NamespaceRef, PathDeclaratio
 import type { BuiltInTraits } from './built-in-mount.ts';
 import type { Transaction } from '@coffer/storage';
 import type { ExternalPlugin, MountType } from './external-plugins.ts';
-import type { MountGate } from './mount-gate.ts';
+
+/** Tracks the requests within an instance of a mount, so that a change to the mount can wait for them. */
+export interface MountGate {
+  readonly inside: number;
+  close(): void;
+  open(): void;
+  /** @returns a pass for `confirm` @throws StorageError `not-active` while closed */
+  enter(): number;
+  /** Counts work that may outlast its request. It ends with `leave`, too. */
+  stay(): void;
+  leave(): void;
+  /** @throws StorageError `not-active` if the gate was closed since `enter` */
+  confirm(pass: number): void;
+  /** Resolves when no request is inside. */
+  empty(): Promise<void>;
+}
 
 /** Tunable settings; durations in seconds, 0 for the system's default. */
 export interface MountTuning {
@@ -259,11 +274,6 @@ export interface MoveEnd {
   readonly table: 'secret' | 'auth';
   readonly namespace: NamespaceRef;
   readonly path: string;
-}
-
-/** Full prefix of a mount within its namespace. */
-export function prefixOf(entry: Pick<MountEntry, 'table' | 'path'>): string {
-  return entry.table === 'auth' ? `auth/${entry.path}` : entry.path;
 }
 
 /** A background task whose last attempt failed. */

@@ -1,5 +1,5 @@
 import { BarrierError } from '@coffer/barrier';
-import { CLUSTER_RECORD, changedBelow, parseClusterRecord } from '@coffer/core-api';
+import { CLUSTER_RECORD, changedBelow, parseClusterRecord } from '@coffer/core-records';
 import type { AuditDeviceRecord, ClusterRecord } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 

@@ -1,4 +1,4 @@
-import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
+import { CLUSTER_RECORD, encodeJson } from '@coffer/core-records';
 import type { AuditDeviceRecord, AuditEvent } from '@coffer/core-api';
 import { CANARY, event, settled, started } from './audit-world.fixture.ts';
 import { Hasher } from './hasher.ts';

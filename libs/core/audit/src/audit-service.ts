@@ -2,7 +2,7 @@ import { Backoff, NO_JITTER, SerialQueue, asFolder, usingThenWipe, whenReady } f
 import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
-import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
+import { CLUSTER_RECORD, encodeJson } from '@coffer/core-records';
 import type {
   AuditBroker,
   AuditCoverage,

@@ -2,7 +2,7 @@ import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceType } from '@coffer/sdk';
-import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
+import { CLUSTER_RECORD, encodeJson } from '@coffer/core-records';
 import type { AuditEvent, Meter, MountEntry, TokenEntry } from '@coffer/core-api';
 import { InmemBackend, OptimisticTransactor } from '@coffer/storage';
 import type { ParsingBackend } from '@coffer/storage';

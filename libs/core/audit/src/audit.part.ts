@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { AuditService } from './audit-service.ts';
 import { auditPaths } from './audit.path.ts';
 

@@ -1,7 +1,7 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDeviceType } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { AuditService } from './audit-service.ts';
 import { LONE_NODE } from './audit-world.fixture.ts';

@@ -1,4 +1,4 @@
-import { clientIdOf } from '@coffer/core-api';
+import { clientIdOf } from '@coffer/core-authorizer';
 import type { AuditEvent, Decision, TokenEntry } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';

@@ -1,5 +1,5 @@
 import { BarrierError } from '@coffer/barrier';
-import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
+import { CLUSTER_RECORD, encodeJson } from '@coffer/core-records';
 import { event, settled, started, world } from './audit-world.fixture.ts';
 
 const ROW = 'core/audit/one/';

@@ -1,4 +1,5 @@
-import { prefixOf, runningVersion, shownType } from '@coffer/core-api';
+import { runningVersion, shownType } from '@coffer/core-engine-host';
+import { prefixOf } from '@coffer/core-router';
 import type { AuditEvent, MountEntry } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';

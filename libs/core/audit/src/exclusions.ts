@@ -1,5 +1,5 @@
-import { namesOfPointer, parseCondition } from '@coffer/core-api';
-import type { Condition, ConditionTerms } from '@coffer/core-api';
+import { namesOfPointer, parseCondition } from '@coffer/conditions';
+import type { Condition, ConditionTerms } from '@coffer/conditions';
 import { isRawJson } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { ENTRY_MEMBERS, VAULTS_MEMBERS } from './entry-members.ts';

@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { silentLog } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { TestStore } from '@coffer/testing';

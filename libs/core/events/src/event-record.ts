@@ -1,4 +1,5 @@
-import { parseFrozen, prefixOf } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import type { MountEvent, NamespaceRef } from '@coffer/sdk';
 

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { EventService } from './event-service.ts';
 import { subscribePath } from './subscribe.path.ts';
 import { webhookPaths } from './webhooks/webhooks.path.ts';

@@ -1,5 +1,5 @@
-import { parseCondition } from '@coffer/core-api';
-import type { Condition, ConditionTerms } from '@coffer/core-api';
+import { parseCondition } from '@coffer/conditions';
+import type { Condition, ConditionTerms } from '@coffer/conditions';
 import { badRequest } from '@coffer/sdk';
 
 /** What a filter can ask about an event, by the names that Vault has for it. */

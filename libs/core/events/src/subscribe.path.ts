@@ -1,4 +1,4 @@
-import { coreContext, reauthorize } from '@coffer/core-api';
+import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { EventService } from './event-service.ts';

@@ -1,6 +1,6 @@
 import { clientNetwork, loopShare } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
-import { tenantOf } from '@coffer/core-api';
+import { tenantOf } from '@coffer/core-records';
 import type { Authorized, Authorizer, TokenEntry, TokenStore } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import { countKeys, placeOf } from '@coffer/core-api';
+import { countKeys, placeOf } from '@coffer/core-records';
 import type { Page } from '@coffer/sdk';
 import type { Reader, Transaction } from '@coffer/storage';
 import { encodeId, encodeIds, parseId, parseIds, segment } from './records.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { placeOf } from '@coffer/core-api';
+import { placeOf } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { encodeId, entityKey, parseEntity, parseId } from './records.ts';

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { Router } from '@coffer/core-api';
 import type { RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

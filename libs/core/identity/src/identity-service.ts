@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { idIn } from '@coffer/core-api';
+import { idIn } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import type {

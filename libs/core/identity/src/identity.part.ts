@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { issuerProfilePaths } from './agents/issuer-profile.path.ts';
 import { createIdentityEngine } from './identity-engine.ts';
 import { IdentityService } from './identity-service.ts';

@@ -1,4 +1,4 @@
-import { idIn } from '@coffer/core-api';
+import { idIn } from '@coffer/core-records';
 import type { RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { entityById, entityByName, putEntity, putGroupIds } from './entities.ts';

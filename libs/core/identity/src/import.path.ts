@@ -1,4 +1,4 @@
-import { needRootToken } from '@coffer/core-api';
+import { needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { changedFolders } from '@coffer/core-api';
+import { changedFolders } from '@coffer/core-records';
 import type { AppliedBatch } from '@coffer/storage';
 import type { NamedRecords } from './named-records.ts';
 import type { IndexReader } from './reader.ts';

@@ -1,4 +1,4 @@
-import { encodeJson, isRecordOf, parseFrozen, placeOf } from '@coffer/core-api';
+import { encodeJson, isRecordOf, parseFrozen, placeOf } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
 import { pageOf } from '@coffer/sdk';
 import type { Page } from '@coffer/sdk';

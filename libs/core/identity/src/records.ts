@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-api';
+import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-records';
 import { foldName } from '@coffer/sdk';
 import type { WithPolicies } from './policy-spellings.ts';
 import type { ScimMark } from './scim/records.ts';

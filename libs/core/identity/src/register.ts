@@ -1,5 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
-import { EMPTY, placeOf } from '@coffer/core-api';
+import { placeOf } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import { badRequest } from '@coffer/sdk';
 import type { Page } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

@@ -1,4 +1,5 @@
-import { DueQueue, namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
+import { DueQueue } from '@coffer/core-scheduler';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { entitiesById, entityAliases, putEntity, putGroupIds } from './entities.ts';

@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type { Transaction } from '@coffer/storage';
 import type { IndexReader } from './reader.ts';
 

@@ -1,5 +1,6 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import { encodeJson, isAway, keyPages, parseFrozen, workForCore } from '@coffer/core-api';
+import { isAway, workForCore } from '@coffer/core-engine-host';
+import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AWAY_KEYS, awayKey, roleKeyOf } from './records.ts';
 import type { LeaseName } from './records.ts';

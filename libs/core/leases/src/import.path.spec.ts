@@ -1,4 +1,4 @@
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { askPaths, outcomeOf } from '@coffer/testing';
 import { forgetPath, importPath } from './import.path.ts';

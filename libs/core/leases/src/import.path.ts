@@ -1,4 +1,4 @@
-import { coreContext, needRootToken } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { Secret } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';

@@ -2,19 +2,10 @@ import { inParallel, loopShare, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import {
-  DueQueue,
-  decideLease,
-  heldError,
-  idIn,
-  isHeld,
-  keyPages,
-  mayWriteRows,
-  readDataFormat,
-  refuseUnlisted,
-  timed,
-  ttlBucket,
-} from '@coffer/core-api';
+import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
+import { heldError, idIn, isHeld, keyPages, mayWriteRows, readDataFormat } from '@coffer/core-records';
+import { DueQueue } from '@coffer/core-scheduler';
+import { timed, ttlBucket } from '@coffer/metrics';
 import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { LeaseRevoker } from './lease-revoker.ts';

@@ -1,5 +1,7 @@
 import type { NamespaceRef } from '@coffer/sdk';
-import { EMPTY, countKeys, isNowhere, keyPages } from '@coffer/core-api';
+import { countKeys, keyPages } from '@coffer/core-records';
+import { isNowhere } from '@coffer/core-router';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { LeaseEntry, LeaseManager, NamespaceTree } from '@coffer/core-api';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { DUE_INDEX, dueKey, endOf, idKey, irrevocableOf, leaseNameOf, leasesOf, parseLease } from './records.ts';

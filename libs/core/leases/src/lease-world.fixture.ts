@@ -1,7 +1,7 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, NamespaceRef } from '@coffer/sdk';
-import { nowhere } from '@coffer/core-api';
+import { nowhere } from '@coffer/core-router';
 import type { LiveMount, Router } from '@coffer/core-api';
 import { ManualClock, TestStore } from '@coffer/testing';
 import { LeaseService } from './lease-service.ts';

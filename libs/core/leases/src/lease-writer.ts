@@ -1,4 +1,4 @@
-import { EMPTY } from '@coffer/core-api';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import {

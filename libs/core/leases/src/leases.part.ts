@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { forgetPath, importPath } from './import.path.ts';
 import { LeaseService } from './lease-service.ts';
 import { leasePaths } from './leases.path.ts';

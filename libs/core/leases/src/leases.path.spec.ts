@@ -1,4 +1,4 @@
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import type { LeaseService } from './lease-service.ts';
 import { leasePaths } from './leases.path.ts';

@@ -1,5 +1,6 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { DueIndex, RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-api';
+import { RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-records';
+import { DueIndex } from '@coffer/core-scheduler';
 import type { LeaseEntry, TokenLease } from '@coffer/core-api';
 
 /*

@@ -1,8 +1,10 @@
 import type { Clock, Random } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LeaseTerms, RequestContext, SecretType } from '@coffer/sdk';
-import { MountView, callEngine, heldError, isHeld, leaseEnd, nothingOutside } from '@coffer/core-api';
-import type { CoreRequestContext, LeaseEntry, LeaseMoment, LiveMount, Router } from '@coffer/core-api';
+import { callEngine, leaseEnd, nothingOutside } from '@coffer/core-engine-host';
+import { MountView, heldError, isHeld } from '@coffer/core-records';
+import type { CoreRequestContext, LeaseEntry, LiveMount, Router } from '@coffer/core-api';
+import type { LeaseMoment } from '@coffer/core-engine-host';
 import type { Transaction } from '@coffer/storage';
 
 /** How long an engine may take for one revocation or renewal. */

@@ -1,5 +1,5 @@
 import type { MountEntry } from '@coffer/core-api';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { ManualClock, TestStore, askPaths } from '@coffer/testing';
 import { LockoutService } from './lockout-service.ts';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { lockedUserPaths } from './locked-users.path.ts';
 import { LockoutService } from './lockout-service.ts';
 

@@ -1,4 +1,4 @@
-import { TenantCache } from '@coffer/core-api';
+import { TenantCache } from '@coffer/core-records';
 import type { Clock } from '@coffer/kernel';
 import { FORGET_FAILURES_MS, pauseMsAfter } from '@coffer/totp';
 

@@ -1,4 +1,4 @@
-import { coreContext, needRootToken } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';

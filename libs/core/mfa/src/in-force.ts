@@ -1,4 +1,4 @@
-import { isNowhere } from '@coffer/core-api';
+import { isNowhere } from '@coffer/core-router';
 import type { Namespaces } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { coreContext, needRootToken } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { FieldValues, NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { askAgain } from '@coffer/core-api';
+import { askAgain } from '@coffer/core-engine-host';
 import type { LiveMount } from '@coffer/core-api';
 import { badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, RequestContext } from '@coffer/sdk';

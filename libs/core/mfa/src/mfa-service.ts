@@ -1,4 +1,5 @@
-import { tenantOf, coreContext, idIn, namespaceIdOf } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { tenantOf, idIn, namespaceIdOf } from '@coffer/core-records';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, RequestContext, TokenAuth } from '@coffer/sdk';

@@ -1,7 +1,7 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { NEVER_ABORTED, NO_TOKEN_PARAMETERS, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView, LoginRenewal, OffLoopWork, Response, TokenAuth } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import type { LiveMount, MountEntry, ProvenLogin, TokenStore } from '@coffer/core-api';
 import { ManualClock, TestStore, askPaths } from '@coffer/testing';
 import { decodeBase32, passcodeAt, stepAt } from '@coffer/totp';

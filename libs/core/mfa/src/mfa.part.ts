@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { importPaths } from './import.path.ts';
 import { loginEnforcementPaths } from './login-enforcement.path.ts';
 import { methodPaths } from './method.path.ts';

@@ -1,4 +1,4 @@
-import { encodeJson, namespaceIdOf, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import { encodeJson, namespaceIdOf, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { KeyRange, Transaction } from '@coffer/storage';
 import { OTPAUTH_TYPE } from '@coffer/totp';

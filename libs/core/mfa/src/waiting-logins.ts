@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { DueIndex, EMPTY, encodeJson, parseFrozen, tenantOf } from '@coffer/core-api';
+import { encodeJson, parseFrozen, tenantOf } from '@coffer/core-records';
+import { DueIndex, EMPTY } from '@coffer/core-scheduler';
 import type { ProvenLogin } from '@coffer/core-api';
 import { equalInConstantTime } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';

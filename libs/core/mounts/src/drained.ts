@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { callEngine, faultOf } from '@coffer/core-api';
+import { callEngine, faultOf } from '@coffer/core-engine-host';
 import type { LiveMount, MountGate } from '@coffer/core-api';
 
 /** As long as a request may take by default: one that is still within a mount then hangs. */

@@ -1,4 +1,5 @@
-import { checkSourceId, needRootToken } from '@coffer/core-api';
+import { needRootToken } from '@coffer/core-authorizer';
+import { checkSourceId } from '@coffer/core-records';
 import { definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { HeldMount } from './import-hold.ts';

@@ -5,10 +5,11 @@ import {
   encodeJson,
   importHeadOf,
   parseFrozen,
-  prefixOf,
   putImportPage,
-} from '@coffer/core-api';
-import type { ImportHead, MountEntry } from '@coffer/core-api';
+} from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
+import type { MountEntry } from '@coffer/core-api';
+import type { ImportHead } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { Clock, Log } from '@coffer/kernel';
 import type { Transaction, Transactor } from '@coffer/storage';

@@ -2,10 +2,13 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { EngineType, MountContext, StorageView, SystemView } from '@coffer/sdk';
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
-import { MountView, ReadOnlyMountView, meterByName, refuseUnlisted } from '@coffer/core-api';
+import { refuseUnlisted } from '@coffer/core-engine-host';
+import { MountView, ReadOnlyMountView } from '@coffer/core-records';
+import { meterByName } from '@coffer/metrics';
 import type { MountDuties } from './duties/mount-duties.ts';
 import { storagePrefixOf } from './mount-record.ts';
-import type { EventSender, Meter, MountEntry, OffLoop, ParsingReader } from '@coffer/core-api';
+import type { EventSender, Meter, MountEntry, OffLoop } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 
 export interface MountContextDeps {
   readonly barrier: ParsingReader & Pick<Barrier, 'derive'>;

@@ -1,8 +1,9 @@
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { BuiltInMount, ExternalPlugins, MountEntry, MoveEnd, ParsingReader } from '@coffer/core-api';
+import type { BuiltInMount, ExternalPlugins, MountEntry, MoveEnd } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import type { Transactor } from '@coffer/storage';
 import { MountMoves } from './mount-moves.ts';
 import type { MoveRecord } from './mount-moves.ts';

@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { ManualClock, TestStore } from '@coffer/testing';
 import { MountMoves } from './mount-moves.ts';
 import type { MoveRecord } from './mount-moves.ts';

@@ -1,8 +1,8 @@
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { encodeJson, parseFrozen, tenantOf } from '@coffer/core-api';
+import { encodeJson, parseFrozen, tenantOf } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Transactor } from '@coffer/storage';
-import type { ParsingReader } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import { MOVE_RECORDS } from './mount-record.ts';
 
 /** How a move of a mount stands. */

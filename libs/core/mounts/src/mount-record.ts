@@ -1,7 +1,7 @@
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { MOUNT_RECORDS, isRecordOf, parseFrozen, placeOf } from '@coffer/core-api';
+import { MOUNT_RECORDS, isRecordOf, parseFrozen, placeOf } from '@coffer/core-records';
 import type { MountEntry, MountTuning } from '@coffer/core-api';
 
 /** Where moves are remembered. */

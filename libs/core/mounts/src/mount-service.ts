@@ -2,7 +2,10 @@ import { SerialQueue, sleep } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { EMPTY, callEngine, encodeJson, isHeld, placeOf, prefixOf } from '@coffer/core-api';
+import { callEngine } from '@coffer/core-engine-host';
+import { encodeJson, isHeld, placeOf } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
+import { EMPTY } from '@coffer/core-scheduler';
 import type {
   FailingTask,
   ExternalPlugin,

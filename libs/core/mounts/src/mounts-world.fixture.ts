@@ -3,7 +3,7 @@ import type { CancelTimer, MaybePromise } from '@coffer/kernel';
 import type { Barrier } from '@coffer/barrier';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, MountContext, SystemView } from '@coffer/sdk';
-import { JudgedTransactor } from '@coffer/core-api';
+import { JudgedTransactor } from '@coffer/core-authorizer';
 import type { MountRequest, PluginSource } from '@coffer/core-api';
 import { MountRouter } from '@coffer/core-router';
 import { InmemBackend, OptimisticTransactor } from '@coffer/storage';

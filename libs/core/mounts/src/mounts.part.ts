@@ -1,15 +1,15 @@
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { SystemView } from '@coffer/sdk';
+import { definePart } from '@coffer/core-define-part';
 import {
   MountView,
   OPENED_ADDRESSES_PREFIX,
   ReadOnlyMountView,
-  definePart,
   heldError,
   openedAddresses,
   readDataFormat,
   tenantOf,
-} from '@coffer/core-api';
+} from '@coffer/core-records';
 import type { Identity, MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
 import { importHoldPaths } from './import-hold.path.ts';
 import { MountService } from './mount-service.ts';

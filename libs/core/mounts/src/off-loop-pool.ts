@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { WaitQueue, assert, systemClock } from '@coffer/kernel';
-import { workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
 import type { Client, OffLoop } from '@coffer/core-api';
 import type { Clock, QueueLimits } from '@coffer/kernel';
 import { RequestError, overloaded } from '@coffer/sdk';

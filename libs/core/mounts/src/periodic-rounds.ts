@@ -1,5 +1,6 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import { callEngine, faultOf, isHeld } from '@coffer/core-api';
+import { callEngine, faultOf } from '@coffer/core-engine-host';
+import { isHeld } from '@coffer/core-records';
 import type { LiveMount, Meter } from '@coffer/core-api';
 
 const ROUND_MS = 60_000;

@@ -2,7 +2,8 @@ import { NO_JITTER, SerialQueue, backoffMs, isPromise } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
-import { MountGate, callEngine, faultOf, prefixOf, workFor } from '@coffer/core-api';
+import { CountingMountGate, callEngine, faultOf, workFor } from '@coffer/core-engine-host';
+import { prefixOf } from '@coffer/core-router';
 import type { BuiltInTraits, LiveMount, MountEntry, RoutingTable } from '@coffer/core-api';
 import { drained } from './drained.ts';
 import type { MountDuties } from './duties/mount-duties.ts';
@@ -131,7 +132,7 @@ export class RunningMount {
       instance.signal,
     );
     const builtIn = this.#builtIn;
-    const made = { context, ...(builtIn ? { partOfCore: true as const, builtIn } : { gate: new MountGate() }) };
+    const made = { context, ...(builtIn ? { partOfCore: true as const, builtIn } : { gate: new CountingMountGate() }) };
     const { clock } = this.#deps;
     let more: Pick<LiveMount, 'engine' | 'unavailable'>;
     try {
@@ -209,7 +210,7 @@ export class RunningMount {
   }
 
   /** @param former of the instance before this one: requests may still be within it */
-  #begin(former: MountGate | undefined): void {
+  #begin(former: CountingMountGate | undefined): void {
     this.#lead.abort(new Error('the engine is restarting'));
     const lead = (this.#lead = new AbortController());
     const live = this.#live;
@@ -220,7 +221,7 @@ export class RunningMount {
     this.#show({ starting });
   }
 
-  async #start(live: LiveMount, lead: AbortController, former: MountGate | undefined): Promise<void> {
+  async #start(live: LiveMount, lead: AbortController, former: CountingMountGate | undefined): Promise<void> {
     const { type, engine } = live;
     const { clock } = this.#deps;
     const until = [lead.signal, this.#instance.signal];
@@ -236,7 +237,7 @@ export class RunningMount {
     }
   }
 
-  async #upgrade(live: LiveMount, until: readonly AbortSignal[], former: MountGate | undefined): Promise<void> {
+  async #upgrade(live: LiveMount, until: readonly AbortSignal[], former: CountingMountGate | undefined): Promise<void> {
     const { type, engine, entry, prefix } = live;
     const { clock, log, upgraded } = this.#deps;
     const { dataVersion = 1 } = type;

@@ -1,4 +1,4 @@
-import { changedBelow } from '@coffer/core-api';
+import { changedBelow } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EngineType, SystemView } from '@coffer/sdk';
 import type { Clock, Log, Random } from '@coffer/kernel';

@@ -1,4 +1,4 @@
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { mountRecordKey } from './mount-record.ts';

@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Log, MaybePromise, SerialQueue } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import type { Barrier } from '@coffer/barrier';
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

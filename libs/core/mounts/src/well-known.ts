@@ -1,5 +1,6 @@
-import { MountView, ReadOnlyMountView } from '@coffer/core-api';
-import type { LiveMount, MountEntry, ParsingReader, Router } from '@coffer/core-api';
+import { MountView, ReadOnlyMountView } from '@coffer/core-records';
+import type { LiveMount, MountEntry, Router } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, singleton } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { MountView, OPENED_ADDRESSES_PREFIX, openedAddresses } from '@coffer/core-api';
+import { MountView, OPENED_ADDRESSES_PREFIX, openedAddresses } from '@coffer/core-records';
 import { badRequest, definePath, field, parseCidr } from '@coffer/sdk';
 import type { Response, StorageView } from '@coffer/sdk';
 

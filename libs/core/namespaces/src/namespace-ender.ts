@@ -1,4 +1,4 @@
-import { DueQueue, EMPTY } from '@coffer/core-api';
+import { DueQueue, EMPTY } from '@coffer/core-scheduler';
 import type { Mounts } from '@coffer/core-api';
 import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';

@@ -1,5 +1,6 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
-import { isNowhere, placeOf } from '@coffer/core-api';
+import { placeOf } from '@coffer/core-records';
+import { isNowhere } from '@coffer/core-router';
 import type { Mounts } from '@coffer/core-api';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,15 +1,9 @@
 import { createHash } from 'node:crypto';
 import { equalInConstantTime, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
-import {
-  EMPTY,
-  NAMESPACE_ID_LENGTH,
-  isNowhere,
-  isWithin,
-  namespacePathOf,
-  nowhere,
-  readDataFormat,
-} from '@coffer/core-api';
+import { NAMESPACE_ID_LENGTH, readDataFormat } from '@coffer/core-records';
+import { isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-router';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { BuiltInMount, Located, Mounts, NamespaceTree, Router, TenantQuotas } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Page } from '@coffer/sdk';

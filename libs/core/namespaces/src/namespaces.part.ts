@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { internalAddressesPath } from './internal-addresses.path.ts';
 import { NamespaceService } from './namespace-service.ts';
 import { namespacePaths } from './namespaces.path.ts';

@@ -1,4 +1,4 @@
-import { coreContext, hasSudo } from '@coffer/core-api';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { namespaceListPath } from './namespace-list.path.ts';

@@ -1,4 +1,4 @@
-import { nowhere } from '@coffer/core-api';
+import { nowhere } from '@coffer/core-router';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 

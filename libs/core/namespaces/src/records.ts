@@ -1,4 +1,5 @@
-import { DueIndex, NAMESPACE_RECORDS, encodeJson, parseFrozen, placeOf } from '@coffer/core-api';
+import { NAMESPACE_RECORDS, encodeJson, parseFrozen, placeOf } from '@coffer/core-records';
+import { DueIndex } from '@coffer/core-scheduler';
 import type { QuotaNamespace } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,6 +1,6 @@
 import { isPromise } from '@coffer/kernel';
 import type { Log, MaybePromise } from '@coffer/kernel';
-import type { MadePart } from '@coffer/core-api';
+import type { MadePart } from '@coffer/core-define-part';
 
 export interface NamedPart extends Omit<MadePart<unknown>, 'service' | 'stages'> {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, listResponse, policyText } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { PasswordPolicyService } from './password-policy-service.ts';

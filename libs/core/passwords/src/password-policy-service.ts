@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOf } from '@coffer/core-api';
+import { encodeJson, parseFrozen, placeOf } from '@coffer/core-records';
 import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { passwordPolicyPaths } from './password-policies.path.ts';
 import { PasswordPolicyService } from './password-policy-service.ts';
 

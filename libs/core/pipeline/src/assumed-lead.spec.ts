@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { Secret } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, Request } from '@coffer/sdk';

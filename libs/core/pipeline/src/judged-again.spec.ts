@@ -1,4 +1,4 @@
-import { JudgedTransactor } from '@coffer/core-api';
+import { JudgedTransactor } from '@coffer/core-authorizer';
 import type { Response } from '@coffer/sdk';
 import { world } from './pipeline-world.fixture.ts';
 

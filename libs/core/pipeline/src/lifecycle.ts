@@ -1,5 +1,5 @@
 import { AssertionFailure, Secret, assert } from '@coffer/kernel';
-import { timed } from '@coffer/core-api';
+import { timed } from '@coffer/metrics';
 import type { HeldRequest, Subrequest } from '@coffer/core-api';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';

@@ -1,7 +1,9 @@
 import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, LeaseEnd } from '@coffer/sdk';
-import { OutsideWork, heldError, isHeld, leaseEnd } from '@coffer/core-api';
-import type { TokenEntry, WantedTerms } from '@coffer/core-api';
+import { OutsideWork, leaseEnd } from '@coffer/core-engine-host';
+import { heldError, isHeld } from '@coffer/core-records';
+import type { TokenEntry } from '@coffer/core-api';
+import type { WantedTerms } from '@coffer/core-engine-host';
 import type { AtLeast, RoutedRun, ServingRun } from './run.ts';
 import { permitted } from './stages/reauthorize.ts';
 import { refuseLeaseOfLastUse } from './stages/use.stage.ts';

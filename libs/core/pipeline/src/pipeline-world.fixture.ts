@@ -11,7 +11,7 @@ import type {
   SecondFactorDemand,
   TokenEntry,
 } from '@coffer/core-api';
-import { Authorizer, JudgedTransactor } from '@coffer/core-api';
+import { PolicyAuthorizer, JudgedTransactor } from '@coffer/core-authorizer';
 import { ReceiptService } from '@coffer/core-receipts';
 import { MountRouter } from '@coffer/core-router';
 import type { HaState } from '@coffer/storage';
@@ -167,7 +167,7 @@ export function world() {
   const judged = new JudgedTransactor(transactor);
   const services: CoreServices = {
     isLegacy: () => false,
-    authorizer: new Authorizer({
+    authorizer: new PolicyAuthorizer({
       tokens: () => services.tokens,
       policies: () => services.policies,
       namespaces: () => services.namespaces,

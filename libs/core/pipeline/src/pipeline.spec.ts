@@ -1,6 +1,6 @@
 import { AssertionFailure, Secret } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
-import { MountGate } from '@coffer/core-api';
+import { CountingMountGate } from '@coffer/core-engine-host';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { Request, Response } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -296,7 +296,7 @@ describe('Pipeline', () => {
     const { ask, order, router } = world();
     const mount = router.mount(ROOT_NAMESPACE, 'kv/');
     if (!mount) throw new Error('the mount is there');
-    const [old, gate] = [new MountGate(), new MountGate()];
+    const [old, gate] = [new CountingMountGate(), new CountingMountGate()];
     router.add({ ...mount, gate: old });
     old.enter();
     old.close();

@@ -1,4 +1,4 @@
-import { decodeNamespaceHeader, isNowhere, namespacePathOf } from '@coffer/core-api';
+import { decodeNamespaceHeader, isNowhere, namespacePathOf } from '@coffer/core-router';
 import type { Request } from '@coffer/sdk';
 import type { Rendered } from './outcome.ts';
 

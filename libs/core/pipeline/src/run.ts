@@ -4,13 +4,13 @@ import type {
   Decision,
   HeldRequest,
   LoginAttempt,
-  OutsideWork,
-  Permit,
   Receipt,
   Route,
   Subrequest,
   TokenEntry,
 } from '@coffer/core-api';
+import type { Permit } from '@coffer/core-authorizer';
+import type { OutsideWork } from '@coffer/core-engine-host';
 import type {
   FieldValues,
   Fields,

@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { BarrierError } from '@coffer/barrier';
-import { nowhere } from '@coffer/core-api';
+import { nowhere } from '@coffer/core-router';
 import { StorageError } from '@coffer/storage';
 import { ForwardFailure } from './forward-failure.ts';
 import { StateTokens } from './state-tokens.ts';

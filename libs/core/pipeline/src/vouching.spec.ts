@@ -1,5 +1,5 @@
 import { Secret, silentLog } from '@coffer/kernel';
-import { Authorizer } from '@coffer/core-api';
+import { PolicyAuthorizer } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
@@ -26,7 +26,7 @@ function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
   };
   const acl = { capabilities: (_: unknown, path: string) => (barred ? undefined : rights.get(path)) ?? ['deny'] };
   const services = {
-    authorizer: new Authorizer({ tokens: () => ({ lookup }), policies: () => ({ aclFor: () => acl }) } as never),
+    authorizer: new PolicyAuthorizer({ tokens: () => ({ lookup }), policies: () => ({ aclFor: () => acl }) } as never),
     namespaces: { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) },
     router: { route: () => undefined },
     barrier: {

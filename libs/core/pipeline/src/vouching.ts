@@ -1,7 +1,7 @@
 import { AssertionFailure, isPromise } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
-import { isNowhere } from '@coffer/core-api';
+import { isNowhere } from '@coffer/core-router';
 import type { Capability, Credentials, Located, TokenEntry } from '@coffer/core-api';
 import { classify, timeUnknown } from './classify-error.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';

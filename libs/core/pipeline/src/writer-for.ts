@@ -1,5 +1,5 @@
-import { effectOf } from '@coffer/core-api';
-import type { Writer } from '@coffer/core-api';
+import { effectOf } from '@coffer/core-authorizer';
+import type { Writer } from '@coffer/core-authorizer';
 import type { ServingRun } from './run.ts';
 
 /** Describes a request to the guards of the transaction that it runs next. */

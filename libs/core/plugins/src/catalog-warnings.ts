@@ -1,4 +1,4 @@
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { compareVersions, shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';

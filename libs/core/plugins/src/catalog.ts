@@ -1,5 +1,8 @@
-import { MountView, ReadOnlyMountView, coreContext, isBuiltInVersion } from '@coffer/core-api';
-import type { ParsingReader, PluginSource } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { isBuiltInVersion } from '@coffer/core-engine-host';
+import { MountView, ReadOnlyMountView } from '@coffer/core-records';
+import type { PluginSource } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import { compareVersions, isCatalogAlias } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, collection } from '@coffer/sdk';
 import type { NamespaceRef, ReadableView, RequestContext, StorageView } from '@coffer/sdk';

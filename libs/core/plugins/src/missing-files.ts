@@ -1,6 +1,6 @@
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ReadOnlyMountView } from '@coffer/core-api';
+import { ReadOnlyMountView } from '@coffer/core-records';
 import { CATALOG_PREFIX, PLUGIN_KINDS, readEntries } from './catalog.ts';
 import type { PluginService } from './plugin-service.ts';
 

@@ -1,4 +1,4 @@
-import { isBuiltInVersion, runningVersion } from '@coffer/core-api';
+import { isBuiltInVersion, runningVersion } from '@coffer/core-engine-host';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { deregistrationWarnings, withdrawalWarnings } from './catalog-warnings.ts';

@@ -1,4 +1,5 @@
-import { MountView, coreContext, isHeld, needRootToken } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { MountView, isHeld } from '@coffer/core-records';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PluginService } from './plugin-service.ts';
 

@@ -1,4 +1,4 @@
-import { isBuiltInVersion } from '@coffer/core-api';
+import { isBuiltInVersion } from '@coffer/core-engine-host';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { unpinWarnings } from './catalog-warnings.ts';

@@ -1,4 +1,4 @@
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { isBuiltInVersion } from '@coffer/core-api';
+import { isBuiltInVersion } from '@coffer/core-engine-host';
 import { isVersion } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { catalogPaths } from './plugin-catalog.path.ts';
 import { importPath } from './plugin-import.path.ts';
 import { pinPaths } from './plugin-pins.path.ts';

@@ -1,4 +1,4 @@
-import { isBuiltInVersion } from '@coffer/core-api';
+import { isBuiltInVersion } from '@coffer/core-engine-host';
 import { asFolder, reasonOf } from '@coffer/kernel';
 import { badRequest, failedWith, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';

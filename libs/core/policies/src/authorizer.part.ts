@@ -1,10 +1,11 @@
-import { Authorizer, definePart } from '@coffer/core-api';
+import { PolicyAuthorizer } from '@coffer/core-authorizer';
+import { definePart } from '@coffer/core-define-part';
 
 /** Decides whether a client may do something now. */
 export const authorizer = definePart({
   name: 'authorizer',
   needs: [],
   uses: ['namespaces', 'policies', 'router', 'tokens'],
-  create: (deps) => new Authorizer(deps),
+  create: (deps) => new PolicyAuthorizer(deps),
   stop: (service) => service.stop(),
 });

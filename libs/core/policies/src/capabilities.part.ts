@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { capabilityPaths } from './capabilities.path.ts';
 import type { Judges } from './capabilities.path.ts';
 

@@ -1,6 +1,6 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Acl, PolicyStore, TokenEntry, TokenStore } from '@coffer/core-api';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import type { PathAsker } from '@coffer/testing';
 import { CompiledAcl } from './compiled-acl.ts';

@@ -1,7 +1,8 @@
 import { Secret, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext, isWithin } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { isWithin } from '@coffer/core-router';
 import type { Acl, PolicyStore, TokenStore } from '@coffer/core-api';
 import { askedPaths } from './asked-paths.ts';
 

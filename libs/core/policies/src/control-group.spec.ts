@@ -1,5 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { isApproved } from '@coffer/core-api';
+import { isApproved } from '@coffer/core-authorizer';
 import type { ControlGroup } from '@coffer/core-api';
 import { CompiledAcl } from './compiled-acl.ts';
 import { writeRule } from './explain/write-rule.ts';

@@ -1,4 +1,5 @@
-import { coreContext, needRootToken, setSudoMovesCredentials, sudoMovesCredentials } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { setSudoMovesCredentials, sudoMovesCredentials } from '@coffer/core-records';
 import { definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 

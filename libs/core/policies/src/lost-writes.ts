@@ -1,4 +1,4 @@
-import { isRecordOf, keyPages, placeOf } from '@coffer/core-api';
+import { isRecordOf, keyPages, placeOf } from '@coffer/core-records';
 import { loopShare, withoutEndSlashes } from '@coffer/kernel';
 import { lostAccessRecord } from '@coffer/sdk';
 import type { LostRecordDescribers, NamespaceRef } from '@coffer/sdk';

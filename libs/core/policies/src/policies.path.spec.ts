@@ -1,5 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { DEFAULT_POLICY } from './built-in-policies.ts';
 import { ROOT_ACL } from './fixed-acls.ts';

@@ -1,7 +1,7 @@
 import { withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, foldName, listResponse, policyText } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';

@@ -2,7 +2,8 @@ import { BoundedCache } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { changedFolders, encodeJson, isRecordOf, placeOf, timed } from '@coffer/core-api';
+import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
+import { timed } from '@coffer/metrics';
 import { BarrierError } from '@coffer/barrier';
 import type {
   Acl,

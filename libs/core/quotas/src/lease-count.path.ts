@@ -1,4 +1,4 @@
-import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

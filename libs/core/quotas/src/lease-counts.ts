@@ -1,5 +1,5 @@
 import type { Random } from '@coffer/kernel';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type { NewLease } from '@coffer/core-api';
 import type { ParsingBackend, Transaction } from '@coffer/storage';
 import type { LeaseLimit } from './lease-limit.ts';

@@ -1,4 +1,4 @@
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import type { QuotaPlace } from './quota-place.ts';
 
 /** A lease count quota as stored. */

@@ -1,5 +1,5 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type {
   LeaseEntry,
   LeaseManager,

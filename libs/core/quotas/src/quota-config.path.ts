@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { definePath, field, unsetList } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { QuotaService } from './quota-service.ts';

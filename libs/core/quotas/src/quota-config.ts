@@ -1,4 +1,4 @@
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 
 /** Settings of all rate limit quotas, as stored and as the API shows them. */
 export interface QuotaConfig {

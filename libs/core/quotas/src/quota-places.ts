@@ -1,5 +1,5 @@
 import { withEndSlash, withoutEndSlashes } from '@coffer/kernel';
-import { isNowhere } from '@coffer/core-api';
+import { isNowhere } from '@coffer/core-router';
 import type { LiveMount, Mounts, Namespaces, Router } from '@coffer/core-api';
 import { badRequest, field } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

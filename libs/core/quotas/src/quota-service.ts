@@ -1,6 +1,7 @@
 import { LogGate, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { askEngine, encodeJson } from '@coffer/core-api';
+import { askEngine } from '@coffer/core-engine-host';
+import { encodeJson } from '@coffer/core-records';
 import type {
   LeaseManager,
   LeasePlace,

@@ -1,4 +1,4 @@
-import { tenantOf } from '@coffer/core-api';
+import { tenantOf } from '@coffer/core-records';
 import type { QuotaNamespace } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import type { QuotaPlace } from './quota-place.ts';

@@ -1,6 +1,6 @@
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import type { LiveMount, NewLease, PartVerdict, Route, Router, ShownBy, TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, field } from '@coffer/sdk';
 import type { EngineType, NamespaceRef, Request, Response } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { leaseCountPaths } from './lease-count.path.ts';
 import { quotaConfigPath } from './quota-config.path.ts';
 import { QuotaService } from './quota-service.ts';

@@ -1,4 +1,4 @@
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import type { QuotaPlace } from './quota-place.ts';
 
 /** How clients are told apart. As in Vault, `entity` stands for the entity of the token, where it has one. */

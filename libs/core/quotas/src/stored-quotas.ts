@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { isForSame } from './quota-place.ts';

@@ -1,4 +1,4 @@
-import { tenantOf } from '@coffer/core-api';
+import { tenantOf } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { BoundedCache } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';

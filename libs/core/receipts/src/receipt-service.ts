@@ -1,6 +1,7 @@
 import { jsonChunks } from '@coffer/kernel';
 import { openEnvelope, sealEnvelope } from '@coffer/barrier';
-import { DEFAULT_SIZE_LIMITS, DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
+import { DEFAULT_SIZE_LIMITS } from '@coffer/core-api';
+import { DueIndex, DueQueue, EMPTY } from '@coffer/core-scheduler';
 import type { Former, Receipt, Receipts, TokenEntry } from '@coffer/core-api';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { ReceiptService } from './receipt-service.ts';
 
 /** Remembers what became of writes, for those who send them again. */

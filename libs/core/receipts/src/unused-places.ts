@@ -1,4 +1,4 @@
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { SLOTS } from './place.ts';

@@ -1,2 +1,4 @@
 export * from './mount-router.ts';
 export * from './router.part.ts';
+export * from './mount-prefix.ts';
+export * from './namespace-paths.ts';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { MountRouter } from './mount-router.ts';
 
 /** Which mount serves a path. */

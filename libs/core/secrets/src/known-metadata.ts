@@ -1,6 +1,6 @@
 import { loopShare } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import type { LiveMount } from '@coffer/core-api';
 import type { SecretTree, WholeSecret } from '@coffer/sdk';
 import type { AppliedBatch } from '@coffer/storage';

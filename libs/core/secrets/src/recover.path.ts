@@ -1,6 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, ReadableView, Response } from '@coffer/sdk';
-import { ReadOnlyMountView, coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { ReadOnlyMountView } from '@coffer/core-records';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { InmemBackend } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';

@@ -1,6 +1,7 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext, isWithin } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { isWithin } from '@coffer/core-router';
 import { search } from './search.ts';
 import type { SecretsService } from './secrets-service.ts';
 

@@ -1,6 +1,6 @@
 import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
-import { MountView } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import type { CoreRequestContext } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import type { SecretsService } from './secrets-service.ts';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { searchPath } from './search.path.ts';
 import { SecretsService } from './secrets-service.ts';
 import { transferPaths } from './transfer.path.ts';

@@ -1,4 +1,4 @@
-import { permits } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
 import type { LiveMount, Principal } from '@coffer/core-api';
 import type { NamespaceRef, Operation, SecretTree } from '@coffer/sdk';
 

@@ -1,6 +1,6 @@
 import { definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { placeOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';

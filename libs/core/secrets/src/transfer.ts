@@ -1,5 +1,7 @@
-import { carryMark, exposureMarks, reauthorize } from '@coffer/core-api';
-import type { Authorized, CoreRequestContext, ExposureMark, IndirectAccess } from '@coffer/core-api';
+import { reauthorize } from '@coffer/core-authorizer';
+import { carryMark, exposureMarks } from '@coffer/core-records';
+import type { Authorized, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
+import type { ExposureMark } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Operation, ReadableView, WholeSecret } from '@coffer/sdk';

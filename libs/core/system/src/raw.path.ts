@@ -2,7 +2,7 @@ import { withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext, hasRootToken } from '@coffer/core-api';
+import { coreContext, hasRootToken } from '@coffer/core-authorizer';
 
 /** What not even this endpoint shows or changes: keys, and what guards them. */
 const PROTECTED: readonly string[] = [

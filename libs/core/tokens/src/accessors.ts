@@ -1,4 +1,4 @@
-import { countKeys, keyPages } from '@coffer/core-api';
+import { countKeys, keyPages } from '@coffer/core-records';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { accessorsOf, parseAccessor } from './records.ts';

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { definePath } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { TokenService } from './token-service.ts';

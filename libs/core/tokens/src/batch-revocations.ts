@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
 import type { BatchLeaseScope, BatchTokenFacts } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';

@@ -1,4 +1,4 @@
-import { ttlBucket } from '@coffer/core-api';
+import { ttlBucket } from '@coffer/metrics';
 import type { Meter, Router, TokenEntry } from '@coffer/core-api';
 
 /** Counts a new token by what made it. Those that wrap an answer are not counted, as in Vault. */

@@ -1,4 +1,5 @@
-import { EMPTY, encodeJson, keyPages, parseFrozen } from '@coffer/core-api';
+import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry, TokenSummary } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';

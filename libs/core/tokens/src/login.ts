@@ -1,6 +1,6 @@
 import { RequestError, badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, TokenAuth } from '@coffer/sdk';
-import { decideTtl } from '@coffer/core-api';
+import { decideTtl } from '@coffer/core-engine-host';
 import type {
   Identity,
   LoginEntity,

@@ -1,13 +1,5 @@
-import {
-  EMPTY,
-  RowForm,
-  TOKEN_KEYS,
-  encodeJson,
-  parseFrozen,
-  placeOf,
-  placeOfId,
-  readDataFormat,
-} from '@coffer/core-api';
+import { RowForm, TOKEN_KEYS, encodeJson, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 

@@ -1,5 +1,5 @@
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import type { LeaseManager, Router, TokenEntry } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { idIn, namespaceIdOf } from '@coffer/core-api';
+import { idIn, namespaceIdOf } from '@coffer/core-records';
 import { BoundedCache, byKeyLength, KeyedHash } from '@coffer/kernel';
 import { innerToken } from './inner-token.ts';
 

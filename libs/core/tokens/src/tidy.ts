@@ -1,4 +1,4 @@
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import type { Reader, Transactor } from '@coffer/storage';
 import { accessorsOf, encode, parentsOf, parseAccessor, parseToken, tokenKey } from './records.ts';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,6 +1,8 @@
 import { Secret, assert, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { EMPTY, changedBelow, idIn, mayWriteRows, timed } from '@coffer/core-api';
+import { changedBelow, idIn, mayWriteRows } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
+import { timed } from '@coffer/metrics';
 import type {
   BatchLeaseScope,
   BatchTokenFacts,

@@ -1,4 +1,4 @@
-import { DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
+import { DueIndex, DueQueue, EMPTY } from '@coffer/core-scheduler';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { batchKeyPaths } from './batch-key.path.ts';
 import { createTokenEngine } from './engine/token-engine.ts';
 import { TokenService } from './token-service.ts';

@@ -1,6 +1,6 @@
 import { hkdfSync } from 'node:crypto';
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
-import { DATA_FORMAT_RECORD, encodeDataFormat } from '@coffer/core-api';
+import { DATA_FORMAT_RECORD, encodeDataFormat } from '@coffer/core-records';
 import { NO_TOKEN_PARAMETERS, ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, LoginAuth, NamespaceRef } from '@coffer/sdk';
 import type {

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import type { PathDeclaration } from '@coffer/sdk';
 import { controlGroupPaths } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';

@@ -1,6 +1,6 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import type { CoreRequestContext, HeldRequest, TokenEntry } from '@coffer/core-api';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { controlGroupPaths } from './control-group.path.ts';

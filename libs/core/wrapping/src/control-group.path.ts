@@ -1,4 +1,6 @@
-import { countsFor, coreContext, encodeJson, isApproved, isWithin } from '@coffer/core-api';
+import { countsFor, coreContext, isApproved } from '@coffer/core-authorizer';
+import { encodeJson } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';

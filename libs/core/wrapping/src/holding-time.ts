@@ -1,4 +1,4 @@
-import { parseFrozen, placeOf } from '@coffer/core-api';
+import { parseFrozen, placeOf } from '@coffer/core-records';
 import type { ControlGroup } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,4 +1,5 @@
-import { coreContext, countsFor, hasSudo, isApproved, isNowhere } from '@coffer/core-api';
+import { coreContext, countsFor, hasSudo, isApproved } from '@coffer/core-authorizer';
+import { isNowhere } from '@coffer/core-router';
 import type { NamespaceTree, TokenEntry, TokenStore } from '@coffer/core-api';
 import { RequestError, definePath, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';

@@ -1,4 +1,5 @@
-import { countsFor, namespaceIdOf } from '@coffer/core-api';
+import { countsFor } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
 import type { Authorization, HeldRequest, Identity, PolicyStore } from '@coffer/core-api';
 import type { EntityView } from '@coffer/sdk';
 

@@ -1,4 +1,6 @@
-import { EMPTY, WRAPPED_BY_OWNER, placeOfId, readDataFormat, writerOf } from '@coffer/core-api';
+import { writerOf } from '@coffer/core-authorizer';
+import { WRAPPED_BY_OWNER, placeOfId, readDataFormat } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { Transaction } from '@coffer/storage';
 
 /** For the wrapping token, with its lease and indexes. */

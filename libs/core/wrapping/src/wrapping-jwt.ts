@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { signatureSemaphore } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { JWK } from 'jose';

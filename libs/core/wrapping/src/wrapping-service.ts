@@ -2,7 +2,9 @@ import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSl
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
-import { EMPTY, encodeJson, isApproved, keyPages, placeOf, placeOfId } from '@coffer/core-api';
+import { isApproved } from '@coffer/core-authorizer';
+import { encodeJson, keyPages, placeOf, placeOfId } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type {
   Authorizer,
   HeldRequest,

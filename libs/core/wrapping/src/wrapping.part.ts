@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { WrappingService } from './wrapping-service.ts';
 import { wrappingPaths } from './wrapping.path.ts';
 

@@ -1,7 +1,8 @@
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import { Authorizer, servedPaths } from '@coffer/core-api';
+import { PolicyAuthorizer } from '@coffer/core-authorizer';
+import { servedPaths } from '@coffer/core-define-part';
 import type { Acl, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
@@ -29,7 +30,7 @@ function world() {
     },
   };
   const policies = { aclFor: () => ({ decide: () => ({ allowed: state.allowed }) }) as unknown as Acl };
-  const authorizer = new Authorizer({
+  const authorizer = new PolicyAuthorizer({
     tokens: () => ({ ...tokens, stillGood: () => true }),
     policies: () => policies,
     namespaces: () => ({ byId: () => ROOT_NAMESPACE, refuseClosed: () => undefined }),

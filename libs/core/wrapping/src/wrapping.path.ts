@@ -1,7 +1,7 @@
 import { Secret, assert, equalInConstantTime } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { refuseEmptyToken } from './wrapping-service.ts';
 import type { WrappingService } from './wrapping-service.ts';
 

@@ -1,5 +1,5 @@
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { CLUSTER_RECORD, encodeJson, parseClusterRecord } from '@coffer/core-api';
+import { CLUSTER_RECORD, encodeJson, parseClusterRecord } from '@coffer/core-records';
 import type { ClusterRecord } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { writeRecord } from '../write-record.ts';

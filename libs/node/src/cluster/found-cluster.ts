@@ -1,6 +1,6 @@
 import { encryptFor } from '@coffer/barrier';
 import type { AesGcmBarrier, InitRequest, InitResult, SealManager } from '@coffer/barrier';
-import { setSudoMovesCredentials } from '@coffer/core-api';
+import { setSudoMovesCredentials } from '@coffer/core-records';
 import { isInDoubt } from '@coffer/storage';
 import { writeClusterInfo } from './cluster-info.ts';
 import type { NodeParts } from '../node-parts.ts';

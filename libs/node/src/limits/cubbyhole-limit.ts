@@ -1,5 +1,5 @@
 import type { Barrier } from '@coffer/barrier';
-import { writerOf } from '@coffer/core-api';
+import { writerOf } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { CommitGuard, PendingCommit } from '@coffer/storage';

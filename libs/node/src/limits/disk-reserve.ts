@@ -1,5 +1,7 @@
-import { TOKEN_KEYS, isRecordOf, pluginMountOf, tenantOf, writerOf } from '@coffer/core-api';
-import type { MountEntry, Writer } from '@coffer/core-api';
+import { pluginMountOf, writerOf } from '@coffer/core-authorizer';
+import { TOKEN_KEYS, isRecordOf, tenantOf } from '@coffer/core-records';
+import type { MountEntry } from '@coffer/core-api';
+import type { Writer } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import { RequestError } from '@coffer/sdk';

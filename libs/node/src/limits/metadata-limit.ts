@@ -1,5 +1,7 @@
-import { isRecordOf, isRow, writerOf } from '@coffer/core-api';
-import type { SizeLimits, Writer } from '@coffer/core-api';
+import { writerOf } from '@coffer/core-authorizer';
+import { isRecordOf, isRow } from '@coffer/core-records';
+import type { SizeLimits } from '@coffer/core-api';
+import type { Writer } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import type { CommitGuard, PendingCommit, Reader } from '@coffer/storage';
 

@@ -1,4 +1,4 @@
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import { BoundedCache, loopShare } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import type { CommitCheck, Reader, Transaction } from '@coffer/storage';

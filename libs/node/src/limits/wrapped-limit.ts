@@ -1,4 +1,5 @@
-import { WRAPPED_BY_OWNER, isRecordOf, writerOf } from '@coffer/core-api';
+import { writerOf } from '@coffer/core-authorizer';
+import { WRAPPED_BY_OWNER, isRecordOf } from '@coffer/core-records';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { CommitGuard, Reader } from '@coffer/storage';

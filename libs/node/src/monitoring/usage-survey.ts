@@ -1,4 +1,4 @@
-import { countKeys } from '@coffer/core-api';
+import { countKeys } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { gauge, ttlBucket } from '@coffer/metrics';

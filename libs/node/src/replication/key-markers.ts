@@ -1,5 +1,5 @@
 import type { RaftNode } from '@coffer/cluster';
-import { EMPTY } from '@coffer/core-api';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { Clock, Random } from '@coffer/kernel';
 import { Conditions, SITE_PREFIX } from '@coffer/replication';
 import type { AppliedBatch, WriteOp } from '@coffer/storage';

@@ -1,4 +1,5 @@
-import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson, workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
+import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
 import type { ReplicationGate } from '@coffer/core-pipeline';
 import { GenerateRoot } from '@coffer/core-system';
 import { AssertionFailure, isPromise } from '@coffer/kernel';

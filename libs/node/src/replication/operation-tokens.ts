@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { tokenLike } from '@coffer/core-api';
+import { tokenLike } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 import { equalInConstantTime } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';

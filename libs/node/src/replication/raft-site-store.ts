@@ -1,6 +1,6 @@
 import { DERIVATION_KEY, RESTORED_KEY } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
-import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-api';
+import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
 import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY, enabledSite } from '@coffer/replication';
 import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, StagedCopy } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';

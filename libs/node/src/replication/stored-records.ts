@@ -1,6 +1,6 @@
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { RaftNode } from '@coffer/cluster';
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { POSITION_KEY, SET_KEY, SITE_KEY } from '@coffer/replication';

@@ -1,4 +1,4 @@
-import { workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
 import type { ExternalEffects } from '@coffer/core-api';
 import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';

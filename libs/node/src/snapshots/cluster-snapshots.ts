@@ -5,7 +5,7 @@ import { makeFolders } from '@coffer/kernel';
 import { BarrierError, REQUIRED_BARRIER_KEYS } from '@coffer/barrier';
 import type { SealKey, StoredKeys } from '@coffer/barrier';
 import type { RaftNode } from '@coffer/cluster';
-import { FIRST_DATA_FORMAT } from '@coffer/core-api';
+import { FIRST_DATA_FORMAT } from '@coffer/core-records';
 import type { RestoreResult, SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';

@@ -1,7 +1,7 @@
 import { SEAL_KEY_COPY_KEY, WRAP_KEYS_KEY, decodeSealConfig } from '@coffer/barrier';
 import type { AesGcmBarrier, StoredKeys } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
-import { EMPTY } from '@coffer/core-api';
+import { EMPTY } from '@coffer/core-scheduler';
 import { SHARE_BACKUP_KEYS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
 import { equalInConstantTime, wipe } from '@coffer/kernel';

@@ -24,7 +24,7 @@ ${purpose}
 
 **Called by:** \`apps/server\`, which lists it in \`plugins.ts\`.
 
-**Limits:** Sees only \`kernel\`, \`sdk\`, \`sdk-nest\` and the packages in \`libs/plugins/shared\`: no storage, no core, no other engine.
+**Limits:** Sees only \`kernel\`, \`sdk\`, \`sdk-nest\` and shared libraries: no storage, no core, no other engine.
 
 **Begin with:**
 
@@ -78,12 +78,12 @@ function filesOfExternal({ name, kind, className, packageName }, purpose, [file,
       version: '0.1.0',
       private: true,
       type: 'module',
-      scripts: { bundle: `node ../../../sdk/plugin/bundle.mjs src/main.ts dist/plugins/${name}` },
+      scripts: { bundle: `node ../../shared/plugin/bundle.mjs src/main.ts dist/plugins/${name}` },
       dependencies: Object.fromEntries(dependencies),
       devDependencies: { '@coffer/testing': '0.1.0' },
       nx: { tags: ['scope:external-plugin'] },
     }),
-    'tsconfig.json': tsconfig(['base/kernel', 'sdk/plugin', 'sdk/sdk', 'testing']),
+    'tsconfig.json': tsconfig(['base/kernel', 'plugins/shared/plugin', 'sdk/sdk', 'testing']),
     'README.md': `# ${packageName}
 
 ${purpose}

@@ -1,7 +1,7 @@
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, defaultTextMapGetter } from '@opentelemetry/api';
 import type { Tracer } from '@opentelemetry/api';
 import { W3CTraceContextPropagator, millisToHrTime } from '@opentelemetry/core';
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { AnsweredRequest } from '@coffer/core-pipeline';
 
 const propagator = new W3CTraceContextPropagator();

@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { systemClock } from '@coffer/kernel';
 import type { KeyRange, ParsingBackend } from '@coffer/storage';
 import { Census } from './census.ts';

@@ -1,4 +1,4 @@
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import { SerialQueue, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { ParsingBackend } from '@coffer/storage';

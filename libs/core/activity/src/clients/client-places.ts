@@ -1,4 +1,4 @@
-import { isWithin } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import type { Mounts, NamespaceTree } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

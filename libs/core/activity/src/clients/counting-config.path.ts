@@ -1,6 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { ActivityService } from '../activity-service.ts';
 import { RETENTION_MONTHS_MAX, isCounting, putConfig, readConfig } from './counting-config.ts';
 import type { CountingConfig } from './counting-config.ts';

@@ -1,4 +1,4 @@
-import { csvCell } from '@coffer/core-api';
+import { csvCell } from '@coffer/kernel';
 import type { ClientExport, ExportedClient } from './client-export.ts';
 
 /** Yields the clients anew each time that it is asked. */

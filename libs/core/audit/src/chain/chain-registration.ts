@@ -1,4 +1,6 @@
-import { AUDIT_COVERAGE_RECORD, changedBelow, encodeJson, parseFrozen, workForCore } from '@coffer/core-api';
+import { AUDIT_COVERAGE_RECORD } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
+import { changedBelow, encodeJson, parseFrozen } from '@coffer/core-records';
 import type { PartContext } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { ParsingBackend } from '@coffer/storage';

@@ -1,5 +1,7 @@
 import { BarrierError } from '@coffer/barrier';
-import { AUDIT_COVERAGE_RECORD, encodeJson, parseFrozen, readDataFormat, workForCore } from '@coffer/core-api';
+import { AUDIT_COVERAGE_RECORD } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
+import { encodeJson, parseFrozen, readDataFormat } from '@coffer/core-records';
 import type { AuditCoverage, AuditDeviceRecord, PartContext, UnrecordedPeriod } from '@coffer/core-api';
 import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
-import { exposureMarks as marks } from '@coffer/core-api';
-import type { ExposureMark, Router } from '@coffer/core-api';
+import { exposureMarks as marks } from '@coffer/core-records';
+import type { Router } from '@coffer/core-api';
+import type { ExposureMark } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
 import type { NamespaceRef, ReadableView, SecretTree, SecretVersion, StorageView } from '@coffer/sdk';

@@ -1,4 +1,5 @@
-import { EXPENSIVE_WAITING, reauthorize } from '@coffer/core-api';
+import { EXPENSIVE_WAITING } from '@coffer/core-api';
+import { reauthorize } from '@coffer/core-authorizer';
 import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
 import { KeyedHash, Semaphore, usingThenWipe } from '@coffer/kernel';
 import { RequestError, overloaded } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { IncidentService } from './incident-service.ts';
 import { incidentPaths } from './incidents.path.ts';
 

@@ -1,5 +1,7 @@
-import { MountView, coreContext } from '@coffer/core-api';
-import type { ExposureMark, LiveMount, Router } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { MountView } from '@coffer/core-records';
+import type { LiveMount, Router } from '@coffer/core-api';
+import type { ExposureMark } from '@coffer/core-records';
 import { Secret, assert } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';

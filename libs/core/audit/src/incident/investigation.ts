@@ -1,4 +1,5 @@
-import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type { AuditLogs, LeasesByToken, NamespaceTree } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Callers } from '../search/callers.ts';

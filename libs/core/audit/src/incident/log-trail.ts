@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { isWithin } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';

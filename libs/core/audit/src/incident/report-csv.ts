@@ -1,4 +1,4 @@
-import { csvCell } from '@coffer/core-api';
+import { csvCell } from '@coffer/kernel';
 import type { IncidentReport } from './incident-report.ts';
 import { NEEDS_REVIEW } from './still-exposed.ts';
 

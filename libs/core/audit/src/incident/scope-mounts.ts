@@ -1,4 +1,4 @@
-import { isWithin, prefixOf } from '@coffer/core-api';
+import { isWithin, prefixOf } from '@coffer/core-router';
 import type { LiveMount, Mounts, PluginSource, Route, Router } from '@coffer/core-api';
 import type { NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { CredentialFields } from '../search/traced-request.ts';

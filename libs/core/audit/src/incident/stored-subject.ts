@@ -1,4 +1,5 @@
-import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type { Identity, LeasesByToken, NamespaceTree, TokenStore, TokenTaker } from '@coffer/core-api';
 import type { Secret } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';

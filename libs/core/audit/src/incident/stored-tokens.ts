@@ -1,4 +1,4 @@
-import { isWithin } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import type { NamespaceTree, TokenEntry, TokenLineage, TokenStore } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';

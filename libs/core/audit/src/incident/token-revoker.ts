@@ -1,4 +1,5 @@
-import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type { NamespaceTree, Subrequest, TokenEntry, TokenLineage, TokenStore } from '@coffer/core-api';
 import { inParallel } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';

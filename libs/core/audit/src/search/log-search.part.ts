@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { LogSearch } from './log-search.ts';
 import { logSearchPaths } from './log-search.path.ts';
 

@@ -1,5 +1,5 @@
 import { asFolder } from '@coffer/kernel';
-import { reauthorize } from '@coffer/core-api';
+import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { EntryFilter } from './entry-filter.ts';

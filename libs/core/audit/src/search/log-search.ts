@@ -1,4 +1,5 @@
-import { EXPENSIVE_WAITING, isWithin } from '@coffer/core-api';
+import { EXPENSIVE_WAITING } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import type { AuditDeviceRecord, Client, NamespaceTree } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { ROOT_NAMESPACE, overloaded } from '@coffer/sdk';

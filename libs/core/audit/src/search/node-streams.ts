@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import type { ChainHead } from '@coffer/core-api';
 import { SerialQueue, wipe, within } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';

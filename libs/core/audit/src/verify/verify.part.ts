@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { LogVerifier } from './log-verifier.ts';
 import { verifyPaths } from './verify.path.ts';
 

@@ -1,4 +1,4 @@
-import { reauthorize } from '@coffer/core-api';
+import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { FilePart } from './check-lines.work.ts';

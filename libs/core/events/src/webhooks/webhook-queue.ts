@@ -1,4 +1,4 @@
-import { encodeJson, keyPages } from '@coffer/core-api';
+import { encodeJson, keyPages } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';

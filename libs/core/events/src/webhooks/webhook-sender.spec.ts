@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { jest } from '@jest/globals';
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { ManualClock, TestStore } from '@coffer/testing';

@@ -1,4 +1,4 @@
-import { tenantOf } from '@coffer/core-api';
+import { tenantOf } from '@coffer/core-records';
 import type { ExternalEffects } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';

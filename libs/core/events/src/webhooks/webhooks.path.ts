@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
 import { parseUrl } from '@coffer/kernel';
 import { badRequest, definePath, field, isOpenAddress, parseCidr } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';

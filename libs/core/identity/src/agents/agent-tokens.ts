@@ -1,4 +1,4 @@
-import { TenantCache, tenantOf } from '@coffer/core-api';
+import { TenantCache, tenantOf } from '@coffer/core-records';
 import type { ShownBy, TokenEntry, TokenLimit } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';

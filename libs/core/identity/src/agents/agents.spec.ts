@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { SignJWT } from 'jose';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Asker } from '@coffer/sdk';
 import { askPaths, outcomeOf } from '@coffer/testing';

@@ -1,4 +1,4 @@
-import { placeOf } from '@coffer/core-api';
+import { placeOf } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

@@ -1,4 +1,4 @@
-import { changedFolders, isRecordOf } from '@coffer/core-api';
+import { changedFolders, isRecordOf } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch } from '@coffer/storage';
 import type { ParsedReader } from '../reader.ts';

@@ -1,4 +1,5 @@
-import { EMPTY, placeOfId } from '@coffer/core-api';
+import { placeOfId } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { addToTally, readTally } from '../tally.ts';

@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-api';
+import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-records';
 import type { WithPolicies } from '../policy-spellings.ts';
 import type { ScimMark } from '../scim/records.ts';
 

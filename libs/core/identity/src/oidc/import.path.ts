@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import type { JWK } from 'jose';
 import { isSoundKey, parseIsoTime } from '@coffer/kernel';
-import { needRootToken } from '@coffer/core-api';
+import { needRootToken } from '@coffer/core-authorizer';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { namedPair, publicKeys, signClaims } from '@coffer/signed-claims';

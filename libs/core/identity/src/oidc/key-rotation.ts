@@ -1,4 +1,4 @@
-import { DueQueue } from '@coffer/core-api';
+import { DueQueue } from '@coffer/core-scheduler';
 import type { OffLoop } from '@coffer/core-api';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transactor } from '@coffer/storage';

@@ -1,4 +1,4 @@
-import { DueIndex, EMPTY } from '@coffer/core-api';
+import { DueIndex, EMPTY } from '@coffer/core-scheduler';
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

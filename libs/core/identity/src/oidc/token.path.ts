@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { saidTo, viewOf } from '../entity-view.ts';
 import { entityOfToken } from '../entities.ts';
 import { membershipOf } from '../group/membership.ts';

@@ -1,6 +1,6 @@
 import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { idIn } from '@coffer/core-api';
+import { idIn } from '@coffer/core-records';
 import { entityById } from '../entities.ts';
 import { isMountGone, refuseMount } from '../entity-alias.path.ts';
 import { markGone } from '../gone.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { EMPTY, placeOfId } from '@coffer/core-api';
+import { placeOfId } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, field } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

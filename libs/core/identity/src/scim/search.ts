@@ -1,4 +1,4 @@
-import { namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
 import { field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import type { MaybePromise } from '@coffer/kernel';

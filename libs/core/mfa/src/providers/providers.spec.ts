@@ -2,7 +2,7 @@ import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { MustWait } from '@coffer/core-api';
+import { MustWait } from '@coffer/core-authorizer';
 import { silentLog } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { MustWait, TenantCache, namespaceIdOf } from '@coffer/core-api';
+import { MustWait } from '@coffer/core-authorizer';
+import { TenantCache, namespaceIdOf } from '@coffer/core-records';
 import type { FactorRequest, ShownFactors } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import { Semaphore, within } from '@coffer/kernel';

@@ -1,4 +1,4 @@
-import { DUTIES } from '@coffer/core-api';
+import { DUTIES } from '@coffer/core-records';
 
 export { DUTIES };
 

@@ -1,5 +1,8 @@
-import { DueQueue, faultOf, isHeld } from '@coffer/core-api';
-import type { DueQueueDeps, LiveMount } from '@coffer/core-api';
+import { faultOf } from '@coffer/core-engine-host';
+import { isHeld } from '@coffer/core-records';
+import { DueQueue } from '@coffer/core-scheduler';
+import type { LiveMount } from '@coffer/core-api';
+import type { DueQueueDeps } from '@coffer/core-scheduler';
 import type { AppliedBatch } from '@coffer/storage';
 import { MountIntents } from './mount-intents.ts';
 import type { DutyDeps } from './mount-intents.ts';

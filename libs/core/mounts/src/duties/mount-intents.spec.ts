@@ -1,4 +1,5 @@
-import { Permit, encodeJson, withPermit } from '@coffer/core-api';
+import { Permit, withPermit } from '@coffer/core-authorizer';
+import { encodeJson } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { active, kv } from '../mounts-world.fixture.ts';
 

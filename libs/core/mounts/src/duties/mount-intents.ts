@@ -1,21 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import {
-  DueIndex,
-  EMPTY,
-  MountView,
-  callEngine,
-  dueTime,
-  encodeJson,
-  faultOf,
-  isAway,
-  keyPages,
-  parseFrozen,
-  currentIntents,
-  workForCore,
-} from '@coffer/core-api';
-import type { ExternalEffects, LiveMount, ParsingReader } from '@coffer/core-api';
+import { callEngine, faultOf, isAway, currentIntents, workForCore } from '@coffer/core-engine-host';
+import { MountView, encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import { DueIndex, EMPTY, dueTime } from '@coffer/core-scheduler';
+import type { ExternalEffects, LiveMount } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import type { IntentType, Intents, StorageView } from '@coffer/sdk';
 import type { Transactor } from '@coffer/storage';
 import { dutiesPrefixOf } from './duty-keys.ts';

@@ -1,18 +1,8 @@
 import { NO_JITTER, assert, backoffMs, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import {
-  BegunIntents,
-  DueIndex,
-  EMPTY,
-  dueMsFor,
-  MountView,
-  callEngine,
-  dueTime,
-  encodeJson,
-  faultOf,
-  notingIntents,
-  parseFrozen,
-} from '@coffer/core-api';
+import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
+import { MountView, encodeJson, parseFrozen } from '@coffer/core-records';
+import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
 import type { StorageView, Tasks } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

@@ -1,4 +1,4 @@
-import { prefixOf } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { lostIdentityRecords } from '@coffer/core-identity';
 import { storagePrefixOf } from '@coffer/core-mounts';

@@ -1,4 +1,5 @@
-import { keyPages, prefixOf } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, PartContext, TokenEntry, TokenLineage } from '@coffer/core-api';
 import { tokenRecords } from '@coffer/core-tokens';
 import { loopShare } from '@coffer/kernel';

@@ -1,4 +1,4 @@
-import { isRecordOf } from '@coffer/core-api';
+import { isRecordOf } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';

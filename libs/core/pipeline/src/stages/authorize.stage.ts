@@ -1,6 +1,6 @@
 import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
-import { decide } from '@coffer/core-api';
+import { decide } from '@coffer/core-authorizer';
 import type { Acl, Decision } from '@coffer/core-api';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';

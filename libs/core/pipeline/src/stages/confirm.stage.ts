@@ -1,4 +1,4 @@
-import { effectOf } from '@coffer/core-api';
+import { effectOf } from '@coffer/core-authorizer';
 import { RequestError } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';

@@ -1,5 +1,6 @@
 import { Secret } from '@coffer/kernel';
-import { ReadOnlyMountView, askEngine, headersFor } from '@coffer/core-api';
+import { askEngine, headersFor } from '@coffer/core-engine-host';
+import { ReadOnlyMountView } from '@coffer/core-records';
 import type { LiveMount } from '@coffer/core-api';
 import { NOT_IN_PATHS, RequestError } from '@coffer/sdk';
 import type { DelegatedLogin, Request } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { isWithin } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import type { CallerRun } from '../run.ts';
 
 /** Where a caller can ask for the reason of a refusal, if its rules let it. */

@@ -1,5 +1,5 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import { setWriter } from '@coffer/core-api';
+import { setWriter } from '@coffer/core-authorizer';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';

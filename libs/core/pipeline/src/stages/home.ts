@@ -1,4 +1,5 @@
-import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type { TokenEntry } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';

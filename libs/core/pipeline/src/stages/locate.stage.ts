@@ -1,5 +1,5 @@
 import { assert } from '@coffer/kernel';
-import { isNowhere } from '@coffer/core-api';
+import { isNowhere } from '@coffer/core-router';
 import type { Router } from '@coffer/core-api';
 import { ERRORS, ROOT_NAMESPACE, RequestError, badRequest, coerceFields, errorsInAList } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { askEngine } from '@coffer/core-api';
+import { askEngine } from '@coffer/core-engine-host';
 import { RequestError } from '@coffer/sdk';
 import type { ErrorCode } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';

@@ -1,4 +1,5 @@
-import { IMPORT_RUN_HEADER, Permit, fenceImportRun, withPermit } from '@coffer/core-api';
+import { Permit, withPermit } from '@coffer/core-authorizer';
+import { IMPORT_RUN_HEADER, fenceImportRun } from '@coffer/core-records';
 import type { Access, Authorized, Decision } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { BodyStream, Operation, Response } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { effectOf } from '@coffer/core-api';
+import { effectOf } from '@coffer/core-authorizer';
 import type { Former, Route } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';

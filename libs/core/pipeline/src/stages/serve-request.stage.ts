@@ -1,4 +1,5 @@
-import { askEngine, isApproved } from '@coffer/core-api';
+import { isApproved } from '@coffer/core-authorizer';
+import { askEngine } from '@coffer/core-engine-host';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
 import type { Request } from '@coffer/sdk';

@@ -2,16 +2,9 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import {
-  MountView,
-  MustWait,
-  askEngine,
-  headersFor,
-  isRestricted,
-  setWriter,
-  sudoMovesCredentials,
-  withAllowedHeaders,
-} from '@coffer/core-api';
+import { MustWait, isRestricted, setWriter } from '@coffer/core-authorizer';
+import { askEngine, headersFor, withAllowedHeaders } from '@coffer/core-engine-host';
+import { MountView, sudoMovesCredentials } from '@coffer/core-records';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
 import { MountVisit } from '../mount-visit.ts';

@@ -1,4 +1,4 @@
-import { setWriter } from '@coffer/core-api';
+import { setWriter } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

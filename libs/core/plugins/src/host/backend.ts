@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { MountView, setPluginMount } from '@coffer/core-api';
+import { setPluginMount } from '@coffer/core-authorizer';
+import { MountView } from '@coffer/core-records';
 import type { ExternalPlugin } from '@coffer/core-api';
 import { sleep, within } from '@coffer/kernel';
 import { BACKEND, BACKEND_TYPES, EVENTS, OBSERVATIONS, RpcServer, STORAGE, SYSTEM_VIEW } from '@coffer/plugin-protocol';

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { within } from '@coffer/kernel';
 import { BACKEND, TOKEN_TYPES } from '@coffer/plugin-protocol';
 import type { Received, auth } from '@coffer/plugin-protocol';

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { EngineOverdue, callEngine, heldError, isHeld, workFor } from '@coffer/core-api';
+import { EngineOverdue, callEngine, workFor } from '@coffer/core-engine-host';
+import { heldError, isHeld } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
 import { KeyedLock, backoffMs } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { LockMode } from '@coffer/kernel';
 import { BACKEND, ERROR_TYPES } from '@coffer/plugin-protocol';
 import { RequestError, definePath } from '@coffer/sdk';

@@ -1,6 +1,6 @@
 import { createHmac, createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { Sent, request } from '@coffer/plugin-protocol';
 import type { Connection, Headers, JsonObject, MountContext, RequestContext } from '@coffer/sdk';
 

@@ -1,4 +1,5 @@
-import { isWithin, workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
+import { isWithin } from '@coffer/core-router';
 import type { PluginProcessCount } from '@coffer/core-api';
 import { MULTIPLEX_KEY } from '@coffer/plugin-protocol';
 import type { Method, Received, Sent } from '@coffer/plugin-protocol';

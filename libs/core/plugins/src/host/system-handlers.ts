@@ -1,4 +1,4 @@
-import { MountView } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
 import { jsonObjectIn } from '@coffer/kernel';
 import { VAULT_VERSION } from '@coffer/plugin-protocol';

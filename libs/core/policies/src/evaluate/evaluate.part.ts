@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { evaluatePaths } from './evaluate.path.ts';
 import { Evaluator } from './evaluator.ts';
 

@@ -1,4 +1,5 @@
-import { decide, isNowhere, tokenLike } from '@coffer/core-api';
+import { decide, tokenLike } from '@coffer/core-authorizer';
+import { isNowhere } from '@coffer/core-router';
 import type {
   Acl,
   Identity,

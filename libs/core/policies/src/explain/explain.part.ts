@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { explainPaths } from './explain.path.ts';
 import { Explainer } from './explainer.ts';
 

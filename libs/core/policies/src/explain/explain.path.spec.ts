@@ -1,6 +1,6 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, PathDeclaration } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import type { Route, TokenEntry } from '@coffer/core-api';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { PolicyService } from '../policy-service.ts';

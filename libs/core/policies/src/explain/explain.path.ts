@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { addressOf } from '../client-address.ts';
 import type { Asked } from './explain.ts';

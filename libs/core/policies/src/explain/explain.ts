@@ -1,4 +1,4 @@
-import { needsSudo, ordinaryAccessDenial } from '@coffer/core-api';
+import { needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import { NEEDED, capabilityFault, fieldsAt, permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl, Deciding, NameRouter } from '../compiled-acl.ts';

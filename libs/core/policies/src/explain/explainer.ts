@@ -1,6 +1,8 @@
 import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isServedWhileLocked, isWithin, namespaceIdOf, permits, tokenLike } from '@coffer/core-api';
+import { decide, isServedWhileLocked, permits, tokenLike } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type {
   Authorizer,
   NamespaceTree,
@@ -9,8 +11,8 @@ import type {
   SilentRule,
   TokenEntry,
   TokenStore,
-  TokenLikeness,
 } from '@coffer/core-api';
+import type { TokenLikeness } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
 import { CompiledAcl } from '../compiled-acl.ts';
 import type { NameRouter } from '../compiled-acl.ts';

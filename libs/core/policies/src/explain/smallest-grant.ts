@@ -1,4 +1,4 @@
-import { needsSudo, ordinaryAccessDenial } from '@coffer/core-api';
+import { needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
 import type { Capability } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { policyTrialPaths } from './policy-trial.path.ts';
 import { PolicyTrial } from './policy-trial.ts';
 

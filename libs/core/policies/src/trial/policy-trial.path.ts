@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';

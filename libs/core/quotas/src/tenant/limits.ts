@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type { Meter, QuotaNamespace, TenantQuota, TenantResource } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

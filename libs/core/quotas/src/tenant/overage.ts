@@ -1,4 +1,4 @@
-import type { Writer } from '@coffer/core-api';
+import type { Writer } from '@coffer/core-authorizer';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Account } from './account.ts';
 import type { Usage } from './usage.ts';

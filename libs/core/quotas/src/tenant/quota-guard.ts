@@ -1,4 +1,4 @@
-import { writerOf } from '@coffer/core-api';
+import { writerOf } from '@coffer/core-authorizer';
 import type { GraceLogin, Mounts, NamespaceTree, PartContext, QuotaNamespace } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';

@@ -1,4 +1,5 @@
-import { encodeJson, isWithin, readDataFormat } from '@coffer/core-api';
+import { encodeJson, readDataFormat } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import type {
   ExternalPlugins,
   GraceLogin,

@@ -1,4 +1,4 @@
-import { definePart } from '@coffer/core-api';
+import { definePart } from '@coffer/core-define-part';
 import { TenantQuotaService } from './tenant-quota-service.ts';
 import { tenantQuotaPaths } from './tenant-quotas.path.ts';
 

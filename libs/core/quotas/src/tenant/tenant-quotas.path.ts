@@ -1,4 +1,6 @@
-import { TENANT_RESOURCES, coreContext, detailedList, detailedListFields, isNowhere } from '@coffer/core-api';
+import { TENANT_RESOURCES } from '@coffer/core-api';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
+import { isNowhere } from '@coffer/core-router';
 import type { QuotaNamespace, TenantQuota } from '@coffer/core-api';
 import { loopShare, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';

@@ -1,4 +1,5 @@
-import { keyPages, workForCore } from '@coffer/core-api';
+import { workForCore } from '@coffer/core-engine-host';
+import { keyPages } from '@coffer/core-records';
 import type { BuiltInMount, PartContext } from '@coffer/core-api';
 import { SerialQueue, loopShare, sleep } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';

@@ -7,7 +7,7 @@ import {
   namespaceIdOfKey,
   parseFrozen,
   placeOf,
-} from '@coffer/core-api';
+} from '@coffer/core-records';
 import type { BuiltInMount, MountEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,4 +1,4 @@
-import { JudgedTurns } from '@coffer/core-api';
+import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { operationTokenField } from './operation-token-field.ts';

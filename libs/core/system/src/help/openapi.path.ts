@@ -1,6 +1,6 @@
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
 import { BoundedCache, asFolder, mapSharing } from '@coffer/kernel';
 import { tagOf } from './describe-help.ts';

@@ -1,4 +1,4 @@
-import { hasRootToken } from '@coffer/core-api';
+import { hasRootToken } from '@coffer/core-authorizer';
 import { Secret, parseUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';

@@ -1,14 +1,13 @@
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import {
   IMPORT_HEADS,
   IMPORT_PAGES,
   SOURCE_ID,
-  coreContext,
   importHeadOf,
-  needRootToken,
   putImportPage,
   supersededError,
-} from '@coffer/core-api';
-import type { ImportHead } from '@coffer/core-api';
+} from '@coffer/core-records';
+import type { ImportHead } from '@coffer/core-records';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 

@@ -1,4 +1,5 @@
-import { IMPORT_PENDING, coreContext, encodeJson, parseFrozen } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { IMPORT_PENDING, encodeJson, parseFrozen } from '@coffer/core-records';
 import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkSource, importLogPaths, logStatus } from './import-log.path.ts';

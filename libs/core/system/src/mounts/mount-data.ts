@@ -1,5 +1,5 @@
 import { badRequest, coerce, field, isRawJson, unknownMembers } from '@coffer/sdk';
-import { isOfNamespace, runningVersion, shownType } from '@coffer/core-api';
+import { isOfNamespace, runningVersion, shownType } from '@coffer/core-engine-host';
 import type { MountEntry, MountTuning, TuningChange, UserLockoutTuning } from '@coffer/core-api';
 import { DURATION_SECONDS_MAX, parseDurationSeconds } from '@coffer/kernel';
 import { shownVersion } from './plugin-version.ts';

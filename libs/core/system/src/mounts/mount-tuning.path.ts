@@ -1,7 +1,9 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, sameTokenTypes } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
-import { coreContext, hasSudo, prefixOf, runningVersion } from '@coffer/core-api';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { runningVersion } from '@coffer/core-engine-host';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';

@@ -1,7 +1,9 @@
 import { UUID, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PluginInfo, RequestContext, Response } from '@coffer/sdk';
-import { checkSourceId, hasRootToken, hasSudo, runningVersion } from '@coffer/core-api';
+import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
+import { runningVersion } from '@coffer/core-engine-host';
+import { checkSourceId } from '@coffer/core-records';
 import type { MountEntry, PluginSource } from '@coffer/core-api';
 import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';

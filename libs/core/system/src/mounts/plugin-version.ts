@@ -1,4 +1,4 @@
-import { isBuiltInVersion } from '@coffer/core-api';
+import { isBuiltInVersion } from '@coffer/core-engine-host';
 import type { MountEntry } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
 

@@ -1,6 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { isNowhere } from '@coffer/core-api';
+import { isNowhere } from '@coffer/core-router';
 import type { MoveEnd, Mounts, NamespaceTree } from '@coffer/core-api';
 
 export interface RemountDeps {

@@ -1,5 +1,5 @@
 import { equalInConstantTime } from '@coffer/kernel';
-import { coreContext, hasSudo } from '@coffer/core-api';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 

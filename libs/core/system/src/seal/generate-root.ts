@@ -1,6 +1,6 @@
 import type { Clock, Random, Secret } from '@coffer/kernel';
 import { ShareCollector, encryptFor } from '@coffer/barrier';
-import { JudgedTurns } from '@coffer/core-api';
+import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import type { IsLegacy } from '@coffer/sdk';
 import { AttemptOwner } from './attempt-owner.ts';

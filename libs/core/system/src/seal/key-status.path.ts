@@ -1,4 +1,4 @@
-import { JudgedTurns } from '@coffer/core-api';
+import { JudgedTurns } from '@coffer/core-authorizer';
 import { definePath, field, badRequest } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';

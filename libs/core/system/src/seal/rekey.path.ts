@@ -1,5 +1,5 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { MaybePromise } from '@coffer/kernel';
 import type { PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';

@@ -2,7 +2,7 @@ import { equalInConstantTime, wipe } from '@coffer/kernel';
 import type { Clock, Random, Secret } from '@coffer/kernel';
 import { ShareCollector, checkSealConfig } from '@coffer/barrier';
 import type { InitResult, PreparedShares, SealConfig } from '@coffer/barrier';
-import { JudgedTurns } from '@coffer/core-api';
+import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import { isInDoubt } from '@coffer/storage';
 import { AttemptOwner } from './attempt-owner.ts';

@@ -1,7 +1,8 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
 import type { IsLegacy, PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext, isNowhere, prefixOf } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
 import type { SystemTtl } from '../mounts/mount-data.ts';

@@ -1,6 +1,6 @@
 import { RequestError } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 
 /** @throws RequestError `permission-denied` where a path let nobody in */

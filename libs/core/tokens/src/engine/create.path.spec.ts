@@ -1,7 +1,7 @@
 import { Secret, silentLog } from '@coffer/kernel';
 import { PathTable, coerceFields, inCidrs } from '@coffer/sdk';
 import type { Operation, Response } from '@coffer/sdk';
-import { MountView } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import type { Acl, CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
 import { createTokenEngine } from './token-engine.ts';
 import { world } from '../world.fixture.ts';

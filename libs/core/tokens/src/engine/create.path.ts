@@ -12,7 +12,8 @@ import {
   sameTokenTypes,
 } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext, decideTtl, hasSudo } from '@coffer/core-api';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
 import { TOKEN_LENGTH_MAX } from '../salts.ts';
 import { authOf } from '../token-auth.ts';

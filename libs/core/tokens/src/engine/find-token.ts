@@ -1,7 +1,7 @@
 import { Secret } from '@coffer/kernel';
 import type { RequestContext } from '@coffer/sdk';
 import { badRequest } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 import type { TokenService } from '../token-service.ts';
 

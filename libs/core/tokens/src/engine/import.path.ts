@@ -1,4 +1,6 @@
-import { MountView, askEngine, coreContext, needRootToken } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { askEngine } from '@coffer/core-engine-host';
+import { MountView } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field, policyNames } from '@coffer/sdk';

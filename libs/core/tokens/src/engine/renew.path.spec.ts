@@ -2,7 +2,7 @@ import { silentLog } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import { NO_TOKEN_PARAMETERS, PathTable, coerceFields } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
-import { MountView } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import type { CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
 import { createTokenEngine } from './token-engine.ts';
 import { world } from '../world.fixture.ts';

@@ -1,6 +1,7 @@
 import { RequestError, badRequest, definePath, field, policyNames } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { askAgain, coreContext, decideTtl } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { askAgain, decideTtl } from '@coffer/core-engine-host';
 import type { LiveMount, TokenEntry } from '@coffer/core-api';
 import { authOf } from '../token-auth.ts';
 import type { TokenEngineDeps } from './deps.ts';

@@ -1,4 +1,5 @@
-import { coreContext, namespaceIdOf } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { TokenService } from '../token-service.ts';

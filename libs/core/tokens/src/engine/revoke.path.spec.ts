@@ -2,7 +2,7 @@ import { silentLog } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
-import { servedPaths } from '@coffer/core-api';
+import { servedPaths } from '@coffer/core-define-part';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { askPaths, outcomeOf } from '@coffer/testing';
 import { revokePaths } from './revoke.path.ts';

@@ -1,5 +1,6 @@
 import { Secret } from '@coffer/kernel';
-import { coreContext, hasSudo, namespaceIdOf } from '@coffer/core-api';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';

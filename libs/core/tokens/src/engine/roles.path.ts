@@ -10,7 +10,7 @@ import {
   shortCidr,
   tokenFields,
 } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { FieldValues, PathDeclaration, RequestContext, Response, TokenParameters } from '@coffer/sdk';
 import { roles } from './role.ts';
 import type { TokenRole } from './role.ts';

@@ -1,4 +1,4 @@
-import { decodeNamespaceHeader, namespacePathOf } from '@coffer/core-api';
+import { decodeNamespaceHeader, namespacePathOf } from '@coffer/core-router';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { Exchange } from '../exchange.ts';

@@ -1,4 +1,4 @@
-import { namespacePathOf, nowhere } from '@coffer/core-api';
+import { namespacePathOf, nowhere } from '@coffer/core-router';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';

@@ -2,7 +2,7 @@ import { BarrierError } from '@coffer/barrier';
 import type { OtherKeyring } from '@coffer/barrier';
 import { decodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import { leaseIdOfKey } from '@coffer/core-leases';
 import { SET_KEY } from '@coffer/replication';
 import type { Fork, ReplicationSet, SavedState } from '@coffer/replication';

@@ -1,5 +1,5 @@
 import type { Barrier } from '@coffer/barrier';
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
 import type { ComparedView, LostRecord } from '@coffer/sdk';
 import type { Difference } from './differences.ts';

@@ -1,4 +1,4 @@
-import { keyPages } from '@coffer/core-api';
+import { keyPages } from '@coffer/core-records';
 import { operationTokenField } from '@coffer/core-system';
 import { LOST_WRITES_KEY, enabledSite } from '@coffer/replication';
 import type { Site, SiteRecord } from '@coffer/replication';

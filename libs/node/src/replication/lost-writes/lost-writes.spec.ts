@@ -1,4 +1,4 @@
-import { encodeJson } from '@coffer/core-api';
+import { encodeJson } from '@coffer/core-records';
 import { LOST_WRITES_KEY } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
 import { lostAccessRecord } from '@coffer/sdk';

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { termOf } from '@coffer/barrier';
-import { keyPages, parseFrozen, prefixOf } from '@coffer/core-api';
+import { keyPages, parseFrozen } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
 import { DerivedTokens, policyDeletionCheck } from '@coffer/core-parts';

@@ -1,4 +1,5 @@
-import { isRecordOf, namespaceIdOfKey, placeOf, prefixOf } from '@coffer/core-api';
+import { isRecordOf, namespaceIdOfKey, placeOf } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
 import { lostNamespaceRecords, namespacePathIn } from '@coffer/core-namespaces';

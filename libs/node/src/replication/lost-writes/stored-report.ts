@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { Barrier } from '@coffer/barrier';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { LOST_WRITES_KEY } from '@coffer/replication';
 import type { LostWrites } from '@coffer/replication';
 import type { LostObject } from '@coffer/sdk';

@@ -1,5 +1,7 @@
 import { AesGcmBarrier } from '@coffer/barrier';
-import { MountGate, encodeJson, parseFrozen, prefixOf } from '@coffer/core-api';
+import { CountingMountGate } from '@coffer/core-engine-host';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import type { LiveMount, MountEntry, MountTuning } from '@coffer/core-api';
 import { MountDuties, NO_TUNING, mountContext, storagePrefixOf } from '@coffer/core-mounts';
 import { PasswordPolicyService } from '@coffer/core-passwords';
@@ -120,7 +122,7 @@ export class EngineNode {
   readonly #passwords: PasswordPolicyService;
   /** Under which this node leads; undefined for a standby. */
   readonly #epoch: number | undefined;
-  readonly #gate = new MountGate();
+  readonly #gate = new CountingMountGate();
   #writes = 0;
 
   private constructor(home: EngineHome, epoch: number | undefined) {

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
-import { headersFor, leaseEnd, parseFrozen, withAllowedHeaders } from '@coffer/core-api';
+import { headersFor, leaseEnd, withAllowedHeaders } from '@coffer/core-engine-host';
+import { parseFrozen } from '@coffer/core-records';
 import type { LiveMount } from '@coffer/core-api';
 import { visitMount } from '@coffer/core-mounts';
 import { systemRandom } from '@coffer/kernel';

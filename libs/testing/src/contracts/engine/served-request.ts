@@ -1,4 +1,5 @@
-import { MountView, OutsideWork, leaseEnd, refuseUnlisted } from '@coffer/core-api';
+import { OutsideWork, leaseEnd, refuseUnlisted } from '@coffer/core-engine-host';
+import { MountView } from '@coffer/core-records';
 import type { LiveMount } from '@coffer/core-api';
 import type { Request, RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { definePath, field } from '@coffer/sdk';
 import type { EntityView, FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
 import type { TokenIdentity } from '@coffer/core-api';
 import { saidTo, viewOf } from '../../entity-view.ts';
 import { entityOfToken } from '../../entities.ts';

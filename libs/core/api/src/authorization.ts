@@ -1,0 +1,70 @@
+import type { Connection, JsonObject, NamespaceRef, Operation, Request } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { Authorization } from './approvals.ts';
+import type { Located } from './namespaces.ts';
+import type { Acl, Decision } from './policies.ts';
+import type { TokenEntry } from './tokens.ts';
+
+/** The client of a request. A `CoreRequestContext` is one. */
+export interface Credentials {
+  readonly request: Pick<Request, 'token' | 'namespace' | 'path' | 'connection' | 'signal'>;
+  /** The token as it was found earlier; it is validated again. Left out: `request.token` is looked up. */
+  readonly token?: TokenEntry | undefined;
+}
+
+/** What is asked for. A `Request` is one. */
+export interface Access extends Located {
+  /** `create` or `update`, whichever applies. */
+  readonly operation: Operation;
+  /** The request's parameters: policies may require or restrict them. */
+  readonly data?: JsonObject | undefined;
+  readonly wrapTtlSeconds?: number | undefined;
+  /** Approvals for a control group. Without enough of them, what needs approval is denied. */
+  readonly authorizations?: readonly Authorization[] | undefined;
+}
+
+/** An authenticated client with its policies of one moment. Do not keep it across a wait: authorize again. */
+export interface Principal {
+  readonly token: TokenEntry;
+  readonly acl: Acl;
+  readonly connection: Pick<Connection, 'chrootNamespace'>;
+}
+
+/** The result of a successful authorization. */
+export interface Authorized extends Principal {
+  readonly decision: Decision;
+}
+
+/**
+ * Decides whether a client may do something now. `authorize` is the whole check. A plain request runs its four steps
+ * (`requireOpenTo`, `authenticate`, `principalOf`, `decide`) as pipeline stages; whatever acts later or on another path
+ * (streams, unwrap, copy, move, search, explain) calls `authorize` at the time of use.
+ */
+export interface Authorizer {
+  /** The node was sealed: nothing is authorized from now on. */
+  stop(): void;
+  /**
+   * Checks the seal, the namespace (exists, not locked), the token (not expired or revoked, a batch token's parent, an
+   * agent's registration, bound CIDRs), its entity, the listener's chroot, the policies with an agent's ceiling, `sudo`
+   * and control groups. Spends no use of the token and writes no audit entry.
+   *
+   * @param tx a transaction that must not commit if the token is revoked meanwhile
+   * @throws RequestError `sealed`, `no-route`, `locked`, `missing-token`, `invalid-token`, `permission-denied`
+   */
+  authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized>;
+  /** As `requireOpen`, but a valid token from above a lock passes it on the paths that declare so. */
+  requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void>;
+  /**
+   * @param ignoreLocksBelow see `NamespaceTree.refuseClosed`
+   * @throws RequestError `sealed`; `no-route` for a namespace that is gone; `locked`
+   */
+  requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): Promise<void>;
+  /** @throws RequestError `missing-token`, `invalid-token`; `permission-denied` outside of the bound CIDRs */
+  authenticate(credentials: Credentials, tx?: Transaction): Promise<TokenEntry>;
+  /**
+   * The policies of an authenticated token. Those of a disabled or deleted entity deny everything.
+   *
+   * @throws RequestError `invalid-token`, or as `requireOpen`, where the token's own namespace is gone or locked
+   */
+  principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal>;
+}

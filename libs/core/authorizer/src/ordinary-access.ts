@@ -1,0 +1,46 @@
+import { RequestError, coerceFields } from '@coffer/sdk';
+import type { IsLegacy, OrdinaryAccess } from '@coffer/sdk';
+import type { Access, Acl, Route, Router } from '@coffer/core-api';
+
+/**
+ * Authorizes the ordinary requests that a route stands for (`PathSpec.actsAs`), with the request's own parameters.
+ *
+ * @returns why one of them is denied; undefined if all are allowed
+ */
+export function ordinaryAccessDenial(
+  acl: Acl,
+  access: Access,
+  route: Route,
+  router: Pick<Router, 'route' | 'isLegacy'>,
+): string | undefined {
+  const { namespace, data = {}, wrapTtlSeconds } = access;
+  for (const [wanted, relativePath, parameters] of ordinaryAccesses(access, route, router.isLegacy)) {
+    const path = route.mount.prefix + relativePath;
+    const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
+    const { allowed, controlGroup } = acl.decide(
+      namespace,
+      path,
+      operation,
+      { ...data, ...parameters },
+      wrapTtlSeconds,
+    );
+    if (!allowed) return `the request also needs ${operation} on "${path}"`;
+    if (controlGroup) return `the request would bypass the control group of "${path}"`;
+  }
+  return undefined;
+}
+
+function ordinaryAccesses(
+  { operation, data = {} }: Access,
+  { path, captures }: Route,
+  isLegacy: IsLegacy | undefined,
+): readonly OrdinaryAccess[] {
+  if (!path?.actsAs || operation === 'help') return [];
+  try {
+    return path.actsAs(coerceFields(path.fields, captures, data, true, isLegacy).values, operation);
+  } catch (error) {
+    // The pipeline rejects the same invalid field before any handler runs.
+    if (error instanceof RequestError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,2 @@
+export * from './core-part.ts';
+export * from './served-paths.ts';

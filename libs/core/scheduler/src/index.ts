@@ -1,0 +1,2 @@
+export * from './due-index.ts';
+export * from './due-queue.ts';
