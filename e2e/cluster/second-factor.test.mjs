@@ -36,6 +36,23 @@ describe('a second factor', () => {
   });
   after(() => cluster?.stop());
 
+  it('is required by a policy on all nodes, and one passcode allows one request', async () => {
+    const policy = 'path "sys/mounts" { capabilities = ["read"] mfa_methods = ["app"] }';
+    await ok('sys/policies/acl/guarded', { policy });
+    await ok('auth/userpass/users/sue', { password: 'p', token_policies: ['guarded'] });
+    const { client_token: token, entity_id } = (await logIn(await cluster.active(), 'sue')).body.auth;
+    await ok('sys/mfa/method/totp/app', { issuer: 'e2e' });
+    const { url } = (await ok('sys/mfa/method/totp/app/admin-generate', { entity_id })).data;
+    const statuses = async (nodes, headers) =>
+      (await Promise.all(nodes.map((node) => call(node.url, 'GET', 'sys/mounts', { token, headers }))))
+        .map(({ status }) => status)
+        .sort();
+    assert.deepEqual(await statuses(cluster.nodes, {}), [403, 403, 403]);
+    const active = await cluster.active();
+    const standbys = cluster.nodes.filter((node) => node !== active);
+    assert.deepEqual(await statuses(standbys, { 'X-Vault-MFA': `app:${codeOf(url)}` }), [200, 403]);
+  });
+
   it('is asked for on all nodes, and its code is good once', async () => {
     const entity = await entityOf('ann');
     const made = await ok('identity/mfa/method/totp', {

@@ -134,6 +134,10 @@ export const ACCESS = {
   },
   'delete-policy': token(policyToken, deleting('sys/policies/acl')),
   'narrow-policy': token(policyToken, updating('sys/policies/acl', { policy: READER.replace('"read"', '"deny"') })),
+  'require-mfa': token(
+    policyToken,
+    updating('sys/policies/acl', { policy: READER.replace(']', '] mfa_methods = ["phone"]') }),
+  ),
   'disable-entity': token(readerEntity, updating('identity/entity/name', { disabled: true })),
   'delete-entity': token(readerEntity, deleting('identity/entity/name')),
   'leave-group': token(groupToken, updating('identity/group/name', { member_entity_ids: [] })),

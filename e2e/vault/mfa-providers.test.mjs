@@ -132,6 +132,33 @@ describe('login MFA by Duo, Okta and PingID', { skip: skipWithout(vault) }, () =
       }
     });
 
+  it("steps up for Vault's CLI, and denies a token that is revoked during the push", async () => {
+    const { accessor } = (await must(subject, 'GET', 'sys/auth/duo')).data;
+    const { client_token: token, entity_id: entity } = (await logIn(subject, 'duo', 'ann', 'duo')).body.auth;
+    const names = { mount_accessor: accessor, username_format: '{{alias.name}}@acme.example' };
+    await put(subject, 'sys/mfa/method/duo/push', { ...DUO, ...names });
+    await put(subject, 'sys/mfa/method/totp/app', { issuer: 'Coffer' });
+    const { url } = (await put(subject, 'sys/mfa/method/totp/app/admin-generate', { entity_id: entity })).data;
+    const policy = 'path "guarded/data/*" { capabilities = ["read"] mfa_methods = ["push", "app"] }';
+    await put(subject, 'sys/policies/acl/guarded', { policy });
+    await put(subject, `identity/entity/id/${entity}`, { policies: ['guarded'] });
+    await put(subject, 'sys/mounts/guarded', { type: 'kv-v2' });
+    await put(subject, 'guarded/data/a', { data: { key: 'value' } });
+    const get = (code) =>
+      promisify(execFile)(vault, ['kv', 'get', '-field=key', '-mfa=push', `-mfa=app:${code}`, 'guarded/a'], {
+        env: environment({ HOME: folder, VAULT_ADDR: subject.url, VAULT_TOKEN: token }),
+      });
+    const code = codeOf(url);
+    assert.equal((await get(code)).stdout, 'value');
+    requests();
+    await assert.rejects(get(code), /MFA failed: "app"/);
+    assert.deepEqual(requests(), []);
+    const { result } = await held(() => get(codeOf(url, 30)));
+    await put(subject, 'auth/token/revoke', { token });
+    providers.isHeld = false;
+    await assert.rejects(result, /invalid token/);
+  });
+
   it('sends one push for a single-phase login, also for the first of a user', async () => {
     assertToken(await logIn(subject, 'duo', 'bob', 'duo'));
     const user = { username: 'bob@acme.example', ipaddr: '127.0.0.1' };

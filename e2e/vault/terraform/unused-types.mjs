@@ -29,7 +29,6 @@ export const UNUSED_TYPES = [
   { reason: 'they need a plugin binary: plugins.test.mjs applies them', types: /^plugin(_pinned_version)?$/ },
   { reason: 'Coffer runs no plugin in a container', types: /^(plugin_runtime|data\.plugin_runtimes)$/ },
   { reason: 'it needs a Nomad server; nomad.test.mjs reads the same path', types: /^data\.nomad_access_token$/ },
-  { reason: "Coffer has login MFA, not Vault Enterprise's step-up MFA", types: /^mfa_/ },
   {
     reason: 'Coffer does not have the feature of Vault Enterprise',
     types:

@@ -28,7 +28,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'leader',
   'leases',
   'locked-users',
-  'mfa/validate',
+  'mfa',
   'mounts',
   'namespaces',
   'plugins',

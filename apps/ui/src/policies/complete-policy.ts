@@ -19,6 +19,7 @@ const SETTINGS = [
   'expiration',
   'allowed_client_cidrs',
   'control_group',
+  'mfa_methods',
   'subscribe_event_types',
 ];
 

@@ -93,6 +93,38 @@ resource "vault_identity_mfa_pingid" "swipe" {
   settings_file_base64 = base64encode("use_base64_key=a2V5\nuse_signature=true\ntoken=t\nidp_url=https://127.0.0.1:1\norg_alias=bank\n")
 }
 
+resource "vault_mfa_totp" "phone" {
+  name   = "phone"
+  issuer = "Example Bank"
+  period = 60
+}
+
+resource "vault_mfa_duo" "step_up" {
+  name            = "step-up-duo"
+  mount_accessor  = vault_okta_auth_backend.branches.accessor
+  api_hostname    = "127.0.0.1:1"
+  integration_key = "DIEXAMPLE"
+  secret_key      = "duo-secret-key"
+  push_info       = "from=Coffer"
+  username_format = "{{alias.name}}@example.com"
+}
+
+resource "vault_mfa_okta" "step_up" {
+  name           = "step-up-okta"
+  mount_accessor = vault_okta_auth_backend.branches.accessor
+  org_name       = "127"
+  base_url       = "0.0.1:1"
+  api_token      = "okta-api-token"
+  primary_email  = true
+}
+
+resource "vault_mfa_pingid" "step_up" {
+  name                 = "step-up-pingid"
+  mount_accessor       = vault_okta_auth_backend.branches.accessor
+  username_format      = "{{entity.name}}"
+  settings_file_base64 = vault_identity_mfa_pingid.swipe.settings_file_base64
+}
+
 resource "vault_identity_mfa_login_enforcement" "staff" {
   name                  = "staff"
   mfa_method_ids        = [vault_identity_mfa_totp.authenticator.method_id, vault_identity_mfa_duo.push.method_id]

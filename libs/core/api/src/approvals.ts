@@ -1,4 +1,5 @@
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
+import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Capability } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
@@ -40,6 +41,8 @@ export interface HeldRequest {
   readonly operation: Operation;
   readonly data: JsonObject;
   readonly wrapTtlSeconds?: number;
+  /** The MFA methods that it passed when it was sent. */
+  readonly verifiedMfa?: readonly RequiredMfa[];
   /** Of the token that sent it. */
   readonly saltedTokenId: string;
   readonly entityId: string;

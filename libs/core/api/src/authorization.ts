@@ -3,6 +3,7 @@ import type { Transaction } from '@coffer/storage';
 import type { Authorization } from './approvals.ts';
 import type { Located } from './namespaces.ts';
 import type { Acl, Decision } from './policies.ts';
+import type { RequiredMfa } from './step-up-mfa.ts';
 import type { TokenEntry } from './tokens.ts';
 
 /** The client of a request. A `CoreRequestContext` is one. */
@@ -21,6 +22,8 @@ export interface Access extends Located {
   readonly wrapTtlSeconds?: number | undefined;
   /** Approvals for a control group. Without enough of them, what needs approval is denied. */
   readonly authorizations?: readonly Authorization[] | undefined;
+  /** The MFA methods that the request has passed. What needs others is denied. */
+  readonly verifiedMfa?: readonly RequiredMfa[] | undefined;
 }
 
 /** An authenticated client with its policies of one moment. Do not keep it across a wait: authorize again. */

@@ -10,6 +10,7 @@ export * from './plugin-source.ts';
 export * from './external-plugins.ts';
 export * from './policies.ts';
 export * from './approvals.ts';
+export * from './step-up-mfa.ts';
 export * from './audit.ts';
 export * from './audit-coverage.ts';
 export type * from './sites.ts';

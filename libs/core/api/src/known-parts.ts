@@ -7,6 +7,7 @@ import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
+import type { StepUpMfa } from './step-up-mfa.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
 import type { TenantQuotas } from './tenant-quotas.ts';
 import type { TokenBelongings, TokenLineage, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
@@ -20,7 +21,7 @@ export interface KnownParts {
   readonly events: EventSender;
   readonly externalPlugins: ExternalPlugins;
   readonly identity: Identity;
-  readonly mfa: SecondFactor;
+  readonly mfa: SecondFactor & StepUpMfa;
   readonly namespaces: NamespaceTree;
   readonly passwords: Passwords;
   readonly policies: PolicyStore;

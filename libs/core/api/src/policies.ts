@@ -1,6 +1,7 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import type { ControlGroup } from './approvals.ts';
+import type { RequiredMfa } from './step-up-mfa.ts';
 import type { TokenEntry } from './tokens.ts';
 
 export type Capability =
@@ -36,6 +37,8 @@ export interface Decision {
   readonly onlyAs?: 'create' | 'update';
   /** The request is allowed once others have approved it. */
   readonly controlGroup?: ControlGroup;
+  /** The request is allowed once it has passed all of these. Never empty. */
+  readonly mfaMethods?: readonly RequiredMfa[];
 }
 
 /** The compiled rules of one caller. */
@@ -88,6 +91,8 @@ export interface StoredPolicy {
   readonly casRequired: boolean;
   /** Whether a write has named a `cas`: without it, older nodes omit `version` from reads. */
   readonly usesCas?: boolean;
+  /** Without it, a rule with `mfa_methods` denies its path, as it did in the release that stored the policy. */
+  readonly supportsMfa?: boolean;
   /** Whether values of templates may hold `/`, or `*` and `+`; off unless the operator says so. */
   readonly allowSlashes?: boolean;
   readonly allowWildcards?: boolean;

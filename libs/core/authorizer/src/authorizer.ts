@@ -16,6 +16,7 @@ import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
 import type { JsonObject, NamespaceRef } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
 import { isApproved } from './approvals.ts';
+import { missingMfa } from './conditions.ts';
 import { isServedWhileLocked } from './declared-effect.ts';
 import { isWithin } from '@coffer/core-router';
 import { needsSudo } from './needs-sudo.ts';
@@ -110,7 +111,7 @@ export class PolicyAuthorizer implements Authorizer {
 }
 
 /**
- * What the listener's chroot and the policies say. An allowed decision may still name a control group.
+ * What the listener's chroot and the policies say. An allowed decision may still name a control group or MFA methods.
  *
  * @param router for what the path requires besides: `sudo`, and `actsAs`
  * @param route the request's route, if it is known already
@@ -134,13 +135,15 @@ export function decide(
 }
 
 /**
- * `decide` with control groups, for many paths without `sudo` in a namespace for which the principal has just been
+ * `decide` with control groups and MFA, for many paths without `sudo` in a namespace for which the principal has just been
  * authorized, such as the secrets of a search.
  */
 export const permits = (principal: Principal, access: Access): boolean => isGranted(decide(principal, access), access);
 
-const isGranted = ({ allowed, controlGroup }: Decision, { authorizations = [] }: Access): boolean =>
-  allowed && (!controlGroup || isApproved(controlGroup, authorizations));
+const isGranted = (decision: Decision, { authorizations = [], verifiedMfa }: Access): boolean =>
+  decision.allowed &&
+  (!decision.controlGroup || isApproved(decision.controlGroup, authorizations)) &&
+  missingMfa(decision, verifiedMfa).length === 0;
 
 const denied = (decision: Decision, reason: string): Decision => ({
   ...decision,

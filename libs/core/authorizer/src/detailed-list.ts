@@ -1,5 +1,6 @@
 import { field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { isUnconditional } from './conditions.ts';
 import { coreContext } from './core-context.ts';
 
 /** Fields of a list that can return its entries along with their names. */
@@ -33,7 +34,7 @@ export async function detailedList<T extends { readonly name: string }>(
   if (!fields.detailed) return listResponse(names);
   const mayRead = ({ name }: T): boolean => {
     const decision = coreContext(context).acl?.decide(context.request.namespace, folder + name, 'read', {}, undefined);
-    return decision?.allowed === true && !decision.controlGroup && (!sudo || decision.sudo || decision.root);
+    return decision !== undefined && isUnconditional(decision) && (!sudo || decision.sudo || decision.root);
   };
   const details: [string, unknown][] = [];
   for (const entry of page.filter(mayRead)) details.push([entry.name, await describe(entry)]);

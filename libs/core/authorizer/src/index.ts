@@ -1,6 +1,7 @@
 export * from './approvals.ts';
 export * from './authorizer.ts';
 export * from './client-id.ts';
+export * from './conditions.ts';
 export * from './core-context.ts';
 export * from './declared-effect.ts';
 export * from './detailed-list.ts';

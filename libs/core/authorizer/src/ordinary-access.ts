@@ -17,7 +17,7 @@ export function ordinaryAccessDenial(
   for (const [wanted, relativePath, parameters] of ordinaryAccesses(access, route, router.isLegacy)) {
     const path = route.mount.prefix + relativePath;
     const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
-    const { allowed, controlGroup } = acl.decide(
+    const { allowed, controlGroup, mfaMethods } = acl.decide(
       namespace,
       path,
       operation,
@@ -26,6 +26,7 @@ export function ordinaryAccessDenial(
     );
     if (!allowed) return `the request also needs ${operation} on "${path}"`;
     if (controlGroup) return `the request would bypass the control group of "${path}"`;
+    if (mfaMethods) return `the request would bypass the MFA of "${path}"`;
   }
   return undefined;
 }

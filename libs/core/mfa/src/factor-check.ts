@@ -6,10 +6,10 @@ import type { Guesses } from './guesses.ts';
 import type { User, Verifier } from './providers/verifier.ts';
 import { isTotp, methodsOf, readKey, writeKey } from './records.ts';
 import type { EnrolledKey, LoginRule, Method, MfaConfig, ProviderMethod, TotpMethod } from './records.ts';
+import { labelOf, mfaFailed, mfaRequired } from './step-up.ts';
 
 export interface FactorCheckDeps {
   readonly tx: Transaction;
-  readonly config: MfaConfig;
   readonly guesses: Guesses;
   readonly verifier: Verifier;
   /** Asked for only where a provider needs the user's name. */
@@ -49,8 +49,23 @@ export class FactorCheck {
   }
 
   /** @throws RequestError `permission-denied` where a rule is not satisfied; nothing is used then. MustWait */
-  async pass(rules: readonly LoginRule[]): Promise<void> {
-    for (const rule of rules) await this.#satisfy(rule);
+  async pass(config: MfaConfig, rules: readonly LoginRule[]): Promise<void> {
+    for (const rule of rules) await this.#satisfy(config, rule);
+    this.#consume();
+  }
+
+  /** As `pass`, for step-up MFA: every method must pass. */
+  async passAll(methods: readonly Method[]): Promise<void> {
+    if (methods.some((method) => this.#codesOf(method) === undefined)) throw mfaRequired(methods);
+    // Passcodes first: a request with a wrong one sends no push notification.
+    for (const method of methods.toSorted((a, b) => Number(isTotp(b)) - Number(isTotp(a)))) {
+      const reason = await (isTotp(method) ? this.#check(method, false) : this.#ask(method));
+      if (reason !== undefined) throw mfaFailed(`${labelOf(method)}: ${reason}`);
+    }
+    this.#consume();
+  }
+
+  #consume(): void {
     const { tx, guesses } = this.#deps;
     for (const [methodId, key] of this.#accepted) {
       writeKey(tx, methodId, this.#entityId, key);
@@ -58,8 +73,8 @@ export class FactorCheck {
     }
   }
 
-  async #satisfy(rule: LoginRule): Promise<void> {
-    const { tx, entityIds, config } = this.#deps;
+  async #satisfy(config: MfaConfig, rule: LoginRule): Promise<void> {
+    const { tx, entityIds } = this.#deps;
     const methods = methodsOf(config, rule);
     const shown = methods.filter((method) => this.#codesOf(method) !== undefined);
     if (shown.length === 0) {

@@ -1,19 +1,13 @@
-import { coreContext } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
+import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
-import { describeProviderMethod, fieldsOf, providerMethodOf } from './provider-method.ts';
+import { fieldsOf, providerMethodOf } from './provider-method.ts';
 import { PROVIDERS } from './providers/providers.ts';
-import { allMethods, isTotp, readConfig, typeOf, withMethods, writeConfig } from './records.ts';
-import type { Method, MfaConfig } from './records.ts';
-import { describeMethod, totpFields, totpMethodOf } from './totp-method.ts';
-
-const configOf = async (context: RequestContext): Promise<MfaConfig> =>
-  readConfig(coreContext(context).transaction, context.request.namespace);
-
-const described = (method: Method, { request: { namespace } }: RequestContext): Record<string, unknown> =>
-  isTotp(method) ? describeMethod(method, namespace) : describeProviderMethod(method, namespace);
+import { allMethods, typeOf } from './records.ts';
+import type { Method } from './records.ts';
+import { totpFields, totpMethodOf } from './totp-method.ts';
 
 /** @param type undefined for all */
 async function list(type: string | undefined, context: RequestContext): Promise<Response | undefined> {
@@ -23,12 +17,6 @@ async function list(type: string | undefined, context: RequestContext): Promise<
     methods.map(({ id }) => id),
     Object.fromEntries(info),
   );
-}
-
-/** A policy for the paths of one type gives no access to methods of another. @throws RequestError `bad-request` */
-function requireType(method: Method | undefined, type: string): void {
-  if (method && typeOf(method) !== type)
-    throw badRequest(`the MFA method ${method.id} is of type ${typeOf(method)}, not ${type}`);
 }
 
 async function read(type: string | undefined, id: string, context: RequestContext): Promise<Response | undefined> {
@@ -70,22 +58,8 @@ async function save<F extends Named>(
     ? { ...before, name: name || before.name }
     : { id: service.newId(context.request.namespace), name };
   const method = methodOf(sent as FieldValues<F>, base, context);
-  const methods = before ? all.map((known) => (known === before ? method : known)) : [...all, method];
-  writeConfig(coreContext(context).transaction, context.request.namespace, withMethods(config, methods));
+  putMethod(config, before, method, context);
   return id === undefined ? { data: { method_id: method.id } } : undefined;
-}
-
-async function remove(service: MfaService, type: string, id: string, context: RequestContext): Promise<undefined> {
-  const config = await configOf(context);
-  const method = allMethods(config).find((known) => known.id === id);
-  requireType(method, type);
-  const rule = config.rules.find(({ methodIds }) => methodIds.includes(id));
-  if (rule) throw badRequest(`methodID is still used by an enforcement configuration with ID: ${rule.id}`);
-  if (!method) return;
-  const { transaction } = coreContext(context);
-  const methods = allMethods(config).filter((known) => known !== method);
-  writeConfig(transaction, context.request.namespace, withMethods(config, methods));
-  if (isTotp(method)) service.forgetKeys(transaction, id);
 }
 
 const idField = field.name('ID of the MFA method.');
@@ -117,7 +91,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
       },
       delete: {
         summary: `Delete ${one} method`,
-        handler: (service: MfaService, { method_id: id }, context) => remove(service, type, id, context),
+        handler: (service: MfaService, { method_id: id }, context) => removeMethod(service, type, id, context),
       },
     }),
   ];

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-authorizer';
+import { MustWait, coreContext } from '@coffer/core-authorizer';
 import { tenantOf, idIn, namespaceIdOf } from '@coffer/core-records';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -14,12 +14,15 @@ import type {
   SecondFactor,
   SecondFactorDemand,
   ShownFactors,
+  StepUpMfa,
+  StepUpRequest,
   TokenStore,
 } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { newKey } from './enrolment.ts';
 import { FactorCheck, hasKey } from './factor-check.ts';
+import type { FactorCheckDeps } from './factor-check.ts';
 import { Guesses } from './guesses.ts';
 import { configInForce, parentOf } from './in-force.ts';
 import { loginNow } from './login-now.ts';
@@ -28,6 +31,7 @@ import { Verifier } from './providers/verifier.ts';
 import type { User } from './providers/verifier.ts';
 import { deleteKey, folderOf, isTotp, methodsOf, readKey, writeKey } from './records.ts';
 import type { EnrolledKey, LoginRule, Method, MfaConfig, TotpMethod } from './records.ts';
+import { mfaFailed, requiredMethods } from './step-up.ts';
 import { Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
 import { addWaiting, endWaiting, findWaiting, putWaiting } from './waiting-logins.ts';
@@ -45,8 +49,8 @@ export interface MfaServiceDeps extends SweeperDeps {
 /** Told to who shows a code where none is needed. */
 const IN_VAIN = 'Found MFA header but failed to find MFA Enforcement Config';
 
-/** Second factors of logins: which are needed, and whether they were shown. */
-export class MfaService implements SecondFactor {
+/** Second factors of logins and of single requests: which are needed, and whether they were shown. */
+export class MfaService implements SecondFactor, StepUpMfa {
   readonly #deps: MfaServiceDeps;
   readonly #guesses: Guesses;
   readonly #sweeper: Sweeper;
@@ -108,20 +112,44 @@ export class MfaService implements SecondFactor {
     if (!shown) return this.#demand(tx, config, rules, proven, ids);
     const nowMs = this.#deps.clock.nowMs();
     const waiting = shown.waitingId === undefined ? undefined : await findWaiting(tx, shown.waitingId, nowMs);
-    const check = new FactorCheck({
+    const enrolling = waiting?.enrolling ?? {};
+    await this.#factorCheck(tx, proven.mount.namespace, ids, { requestId, shown, enrolling }).pass(config, rules);
+    return undefined;
+  }
+
+  async stepUp(shown: StepUpRequest): Promise<void> {
+    const { entityId, namespace, required, requestId } = shown;
+    const attempt = async (tx: Transaction): Promise<void> => {
+      const ids = await this.#deps.identity().idsOf(tx, entityId);
+      if (ids.own.length === 0) throw mfaFailed('the token has no entity: log in with an auth method');
+      const methods = await requiredMethods(tx, this.#deps.namespaces(), required);
+      await this.#factorCheck(tx, namespace, ids, { requestId, shown, enrolling: {} }).passAll(methods);
+    };
+    for (;;) {
+      try {
+        return await this.#deps.transactor.run(attempt);
+      } catch (error) {
+        if (!(error instanceof MustWait)) throw error;
+        await error.wait();
+      }
+    }
+  }
+
+  #factorCheck(
+    tx: Transaction,
+    namespace: NamespaceRef,
+    { own }: EntityIds,
+    sent: Pick<FactorCheckDeps, 'requestId' | 'shown' | 'enrolling'>,
+  ): FactorCheck {
+    return new FactorCheck({
+      ...sent,
       tx,
-      config,
       guesses: this.#guesses,
       verifier: this.#verifier,
-      user: () => this.#user(tx, proven.entityId),
-      tenant: tenantOf(proven.mount.namespace),
-      entityIds: ids.own,
-      requestId,
-      shown,
-      enrolling: waiting?.enrolling ?? {},
+      user: () => this.#user(tx, own[0] ?? ''),
+      tenant: tenantOf(namespace),
+      entityIds: own,
     });
-    await check.pass(rules);
-    return undefined;
   }
 
   async #user(tx: Transaction, entityId: string): Promise<User> {
@@ -258,7 +286,7 @@ export class MfaService implements SecondFactor {
   /** @throws RequestError `bad-request` for a rule about a mount, type, group or entity that is not there */
   async refuseUnknownSubjects(tx: Transaction, namespace: NamespaceRef, rule: LoginRule): Promise<void> {
     const mounts = this.#deps.mounts().list('auth', namespace);
-    if (!rule.accessors.every((wanted) => mounts.some(({ accessor }) => accessor === wanted)))
+    if (!rule.accessors.every((accessor) => this.hasAuthMount(namespace, accessor)))
       throw badRequest('one of the auth method accessors provided is invalid');
     if (!rule.mountTypes.every((wanted) => mounts.some(({ type }) => type === wanted)))
       throw badRequest('one of the auth method types provided is invalid');
@@ -269,6 +297,11 @@ export class MfaService implements SecondFactor {
     const entities = await Promise.all(rule.entityIds.map((id) => this.#deps.identity().entity(id)));
     if (entities.includes(undefined) || rule.entityIds.some(isOther))
       throw badRequest("one of the provided entity ids doesn't exist");
+  }
+
+  hasAuthMount(namespace: NamespaceRef, wanted: string): boolean {
+    const mounts = this.#deps.mounts().list('auth', namespace);
+    return mounts.some(({ accessor }) => accessor === wanted);
   }
 
   async enrolledMethods(tx: Transaction, namespace: NamespaceRef, ids: readonly string[]): Promise<readonly string[]> {

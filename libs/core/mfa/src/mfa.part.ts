@@ -3,10 +3,11 @@ import { importPaths } from './import.path.ts';
 import { loginEnforcementPaths } from './login-enforcement.path.ts';
 import { methodPaths } from './method.path.ts';
 import { MfaService } from './mfa-service.ts';
+import { namedMethodPaths } from './named-method.path.ts';
 import { totpKeyPaths } from './totp-key.path.ts';
 import { validatePath } from './validate.path.ts';
 
-/** Second factors of logins. */
+/** Login MFA and step-up MFA. */
 export const mfa = definePart({
   name: 'mfa',
   needs: [],
@@ -27,6 +28,6 @@ export const mfa = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
-  paths: [validatePath],
+  paths: [validatePath, ...namedMethodPaths],
   pathsIn: { mount: 'identity/', paths: [...methodPaths, ...totpKeyPaths, ...loginEnforcementPaths, ...importPaths] },
 });

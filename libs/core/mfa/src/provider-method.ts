@@ -2,7 +2,7 @@ import { field } from '@coffer/sdk';
 import type { FieldValues, Fields, NamespaceRef } from '@coffer/sdk';
 import type { Provider } from './providers/provider.ts';
 import { providerOf } from './providers/providers.ts';
-import { isUsableFormat } from './providers/username.ts';
+import { isUsableFormat, usernameFormatOf } from './providers/username.ts';
 import type { ProviderMethod } from './records.ts';
 import { totpFields } from './totp-method.ts';
 
@@ -26,20 +26,22 @@ export const fieldsOf = ({ fields }: Provider): ProviderFields => ({ ...fields, 
 export function providerMethodOf(
   provider: Provider,
   sent: FieldValues<ProviderFields>,
-  { id, name, usernameFormat: before = '' }: { readonly id: string; readonly name: string; usernameFormat?: string },
+  { id, name, usernameFormat: before = '', mountAccessor }: Pick<ProviderMethod, 'id' | 'name'> & Partial<ProviderMethod>,
   warn: (text: string) => void,
 ): ProviderMethod {
   const settings = provider.settingsOf(sent as FieldValues<Fields>);
   const usernameFormat = sent.username_format ?? before;
-  if (!isUsableFormat(usernameFormat))
+  const method = { type: provider.type, id, name, usernameFormat, settings, ...(mountAccessor ? { mountAccessor } : {}) };
+  if (!isUsableFormat(usernameFormatOf(method)))
     warn(
       'username_format has an unknown or unclosed placeholder, so this method rejects every login: use one such as {{identity.entity.name}}',
     );
-  return { type: provider.type, id, name, usernameFormat, settings };
+  return method;
 }
 
 export function describeProviderMethod(method: ProviderMethod, namespace: NamespaceRef): Record<string, unknown> {
   const { id, name, type, settings, usernameFormat } = method;
   const own = providerOf(method).describe(settings, usernameFormat);
-  return { ...own, id, name, namespace_id: namespace.id, namespace_path: namespace.path, type };
+  const mount = method.mountAccessor ? { mount_accessor: method.mountAccessor } : {};
+  return { ...own, ...mount, id, name, namespace_id: namespace.id, namespace_path: namespace.path, type };
 }

@@ -11,6 +11,8 @@ export interface TotpMethod extends PasscodeSettings {
   readonly name: string;
   /** Of its namespace, unless that is the root. Not stored: `configInForce` adds it. */
   readonly namespacePath?: string;
+  /** Created at `sys/mfa/method`: policies for that path alone give access to it. */
+  readonly isStepUp?: boolean;
   readonly issuer: string;
   readonly keyBytes: number;
   /** Codes of so many steps before and after the present one are good, too. */
@@ -24,9 +26,11 @@ export interface TotpMethod extends PasscodeSettings {
 }
 
 /** A method whose users an external service verifies. */
-export interface ProviderMethod extends Pick<TotpMethod, 'id' | 'name' | 'namespacePath'> {
+export interface ProviderMethod extends Pick<TotpMethod, 'id' | 'name' | 'namespacePath' | 'isStepUp'> {
   readonly type: string;
-  /** '' for the entity's name. */
+  /** The auth method whose alias `{{alias.…}}` means in `usernameFormat`. */
+  readonly mountAccessor?: string;
+  /** '' for the name of that alias, or else of the entity. */
   readonly usernameFormat: string;
   /** Of its `Provider`; holds credentials. */
   readonly settings: object;

@@ -7,7 +7,7 @@ import { allMethods, isTotp } from './records.ts';
 import type { TotpMethod } from './records.ts';
 
 const methodField = field.string('ID of the MFA method.', { required: true });
-const entityField = field.string('ID of the entity.', { required: true });
+export const entityField = field.string('ID of the entity.', { required: true });
 
 /** A method of the request's namespace, or of one above. @throws RequestError `bad-request` */
 export async function methodOf(
@@ -23,7 +23,7 @@ export async function methodOf(
   return method;
 }
 
-async function generate(
+export async function generate(
   service: MfaService,
   methodId: string | undefined,
   entityId: string | undefined,

@@ -9,8 +9,7 @@ import type { TotpMethod } from './records.ts';
 const KEY_BYTES_MAX = 128;
 const ATTEMPTS_MAX = 5;
 
-export const totpFields = {
-  method_name: field.string('Unique name that clients can use instead of the method ID.'),
+export const totpSettingFields = {
   issuer: field.string('Issuer name shown in authenticator apps.', { required: true }),
   period: field.duration('Validity period of a passcode, in seconds.', { default: 30 }),
   key_size: field.int('Length of keys in bytes.', { default: 20, secret: false }),
@@ -30,12 +29,17 @@ export const totpFields = {
   enable_self_enrollment: field.bool('Let users without a TOTP secret enroll during login.', { default: false }),
 };
 
+export const totpFields = {
+  method_name: field.string('Unique name that clients can use instead of the method ID.'),
+  ...totpSettingFields,
+};
+
 /**
  * A method as it was sent: what is left out has its default again.
  *
  * @throws RequestError `bad-request` that names the field
  */
-export function totpMethodOf(sent: FieldValues<typeof totpFields>, id: string, name: string): TotpMethod {
+export function totpMethodOf(sent: FieldValues<typeof totpSettingFields>, id: string, name: string): TotpMethod {
   const algorithm = ALGORITHMS.find((known) => known === sent.algorithm);
   if (!algorithm) throw badRequest('unrecognized algorithm: expected SHA1, SHA256 or SHA512');
   if (sent.digits !== 6 && sent.digits !== 8) throw badRequest('digits can only be 6 or 8');

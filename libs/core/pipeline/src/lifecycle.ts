@@ -27,6 +27,7 @@ import { restrictSecondary } from './stages/replication.stage.ts';
 import { checkNodePath, serveSealed } from './stages/sealed.stage.ts';
 import { serveRequest } from './stages/serve-request.stage.ts';
 import { awaitState } from './stages/state.stage.ts';
+import { stepUp } from './stages/step-up.stage.ts';
 
 /**
  * Takes a request through all stages, from its path to its outcome. docs/internals/lifecycle.md draws them under the
@@ -117,6 +118,8 @@ async function serveCaller(
     tryTypeFields(run);
     // 11 authorize
     await timed(context, 'core.check_token', () => authorizeCaller(run));
+    const forMfa = run.decision?.mfaMethods && (await stepUp(run, run.decision, context));
+    if (forMfa) return forMfa;
   } catch (error) {
     throw await auditRejection(run, await confirmedFailure(run, error), context);
   }
@@ -169,7 +172,7 @@ export async function settle(run: AtLeast<Run>, stages: Promise<Outcome | Forwar
 function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext): Promise<Passage> {
   const { namespace, path, operation, data, wrapTtlSeconds, authorizations, saltedTokenId } = held;
   const request = { ...unwrapping.request, namespace, path, operation, data, wrapTtlSeconds, token: undefined };
-  const released = newRun(request, unwrapping.nowMs, { authorizations });
+  const released = newRun(request, unwrapping.nowMs, { authorizations, verifiedMfa: [...(held.verifiedMfa ?? [])] });
   return settle(
     released,
     serveAdmitted(released, context, (caller) => identifyHolder(caller, saltedTokenId)),
@@ -177,10 +180,10 @@ function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext
 }
 
 /** See `Subrequest`. The request that makes it was rate limited and brought to this node. */
-function subrequestOf({ request }: CallerRun, context: StageContext): Subrequest {
+function subrequestOf({ request, verifiedMfa }: CallerRun, context: StageContext): Subrequest {
   return async ({ namespace, path }, data) => {
     const own = { namespace, path, data, operation: 'update', wrapTtlSeconds: undefined, slot: undefined } as const;
-    const run = newRun({ ...request, ...own }, context.clock.nowMs());
+    const run = newRun({ ...request, ...own }, context.clock.nowMs(), { verifiedMfa });
     const passage = await settle(run, serveAdmitted(run, context, identifyCaller));
     if (passage.kind === 'failure' || passage.kind === 'failed')
       throw passage.error instanceof AssertionFailure ? passage.error : classify(passage.error);

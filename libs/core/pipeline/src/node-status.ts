@@ -15,6 +15,7 @@ import type {
   Receipts,
   Router,
   TokenEntry,
+  StepUpMfa,
   TokenStore,
   Wrapping,
 } from '@coffer/core-api';
@@ -40,6 +41,7 @@ export interface CoreServices {
   readonly wrapping: Wrapping;
   readonly audit: AuditBroker;
   readonly lockout: Lockout;
+  readonly mfa: StepUpMfa;
   readonly receipts: Receipts;
   readonly quotas: Pick<Quotas, 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
   readonly stateTokens: StateTokens;

@@ -5,6 +5,7 @@ import type {
   HeldRequest,
   LoginAttempt,
   Receipt,
+  RequiredMfa,
   Route,
   Subrequest,
   TokenEntry,
@@ -47,6 +48,8 @@ export interface Run {
   readonly isRepeated: boolean;
   /** The approvals of a request that a control group held. */
   readonly authorizations: readonly Authorization[] | undefined;
+  /** The MFA methods that it has passed. Shared with its subrequests, since a passcode is accepted once. */
+  readonly verifiedMfa: RequiredMfa[];
 }
 
 /** After `locate`. A mount, path or operation that does not exist is reported only to an authorized caller. */
@@ -140,7 +143,7 @@ export type AtLeast<R extends Run> = R & { [K in Exclude<keyof ServingRun, keyof
 export function newRun(
   request: Request,
   nowMs: number,
-  more?: Partial<Pick<Run, 'isRepeated' | 'authorizations'>>,
+  more?: Partial<Pick<Run, 'isRepeated' | 'authorizations' | 'verifiedMfa'>>,
 ): Run {
   return {
     request,
@@ -150,6 +153,7 @@ export function newRun(
     headers: undefined,
     isRepeated: more?.isRepeated ?? false,
     authorizations: more?.authorizations,
+    verifiedMfa: more?.verifiedMfa ?? [],
   };
 }
 

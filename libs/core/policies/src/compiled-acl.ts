@@ -265,12 +265,14 @@ export class CompiledAcl implements Acl {
         : undefined);
     const fault = firstOf(permissionsOf(deciding), faultOf);
     const allowed = fault === undefined;
+    const mfaMethods = allowed && requiredMfaOf(permission, bare);
     const decision: Decision = {
       allowed,
       sudo: permission.capabilities.has('sudo') && (bare === undefined || bare.capabilities.has('sudo')),
       root: false,
       grantingPolicies: allowed ? permission.policies : [],
       reason: fault ?? `granted by the rule for "${permission.path}"`,
+      ...(mfaMethods ? { mfaMethods } : {}),
     };
     const onlyAs = allowed && isOneWrite(operation, permission, bare) ? operation : undefined;
     const groups = [permission, bare].flatMap((own) => controlGroupOf(own) ?? []);
@@ -385,8 +387,11 @@ export function capabilityFault(
 }
 
 /** Whether a rule lets hear of events of a type: it has to name it, too. */
-const letsHear = ({ denied, capabilities, subscribeEventTypes = [] }: Permission, eventType: string): boolean =>
-  !denied && capabilities.has('subscribe') && matchesAny(subscribeEventTypes, eventType);
+const letsHear = ({ denied, requiredMfa, capabilities, subscribeEventTypes = [] }: Permission, eventType: string): boolean =>
+  !denied && !requiredMfa && capabilities.has('subscribe') && matchesAny(subscribeEventTypes, eventType);
+
+const requiredMfaOf = ({ requiredMfa }: Permission, bare: Permission | undefined): Decision['mfaMethods'] =>
+  bare?.requiredMfa ? [...(requiredMfa ?? []), ...bare.requiredMfa] : requiredMfa;
 
 /** The approval that a permission asks for, wherever the client is. */
 const controlGroupOf = (permission: Permission | undefined): Permission['controlGroup'] =>

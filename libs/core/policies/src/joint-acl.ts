@@ -26,6 +26,7 @@ export class JointAcl implements Acl {
     const [onlyAs] = kinds;
     if (kinds.size > 1) return refusal('one policy allows only create on this path, and another only update');
     const controlGroup = allControlGroups(decisions.flatMap((decision) => decision.controlGroup ?? []));
+    const mfaMethods = decisions.flatMap((decision) => decision.mfaMethods ?? []);
     return {
       allowed: true,
       sudo: decisions.every(({ sudo }) => sudo),
@@ -34,6 +35,7 @@ export class JointAcl implements Acl {
       reason: decisions.map(({ reason }) => reason).join('; '),
       ...(onlyAs === undefined ? {} : { onlyAs }),
       ...(controlGroup === undefined ? {} : { controlGroup }),
+      ...(mfaMethods.length === 0 ? {} : { mfaMethods }),
     };
   }
 

@@ -3,6 +3,7 @@ import type { StoredPolicy } from '@coffer/core-api';
 import { DEFAULT_POLICY, RESPONSE_WRAPPING_POLICY } from './built-in-policies.ts';
 import { parseStoredPolicy } from './parse-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
+import { DENY } from './rule.ts';
 import type { PathRule } from './rule.ts';
 import { isTemplated } from './templates.ts';
 
@@ -25,10 +26,23 @@ export function newPolicy(namespaceId: string, name: string): StoredPolicy {
   return { name, namespaceId, text: '', version: 0, casRequired: false, expiresMs: 0, modifiedMs: 0 };
 }
 
+/** An upgrade must not widen a stored policy: see `StoredPolicy.supportsMfa`. */
+function denyIfMfa(rule: PathRule): PathRule {
+  if (!rule.mfaMethods) return rule;
+  const { path, line, expiresMs } = rule;
+  return {
+    path,
+    capabilities: DENY,
+    ...(line === undefined ? {} : { line }),
+    ...(expiresMs === undefined ? {} : { expiresMs }),
+  };
+}
+
 let readings = 0;
 
 export function load(stored: StoredPolicy): LoadedPolicy {
-  const parsed = parseStoredPolicy(stored.name, stored.text);
+  const written = parseStoredPolicy(stored.name, stored.text);
+  const parsed = stored.supportsMfa ? written : { ...written, rules: written.rules.map(denyIfMfa) };
   return Object.freeze({
     reading: ++readings,
     stored: Object.freeze(stored),

@@ -77,14 +77,14 @@ describe('parsePolicy', () => {
     expect(() => parsePolicy('p', rules(50_001))).toThrow('at most 50000 rules');
   });
 
-  it('denies the path of a rule with mfa_methods, and keeps recover, each with a warning', () => {
+  it('keeps mfa_methods, and recover with a warning', () => {
     const [guarded, open, recovering] = parsePolicy(
       'p',
       `path "a" { capabilities = ["read"] mfa_methods = ["totp"] }
        path "b" { capabilities = ["read"] mfa_methods = [] }
        path "c" { capabilities = ["read", "recover"] }`,
     ).rules;
-    expect(guarded).toMatchObject({ capabilities: new Set(['deny']), warnings: [expect.stringContaining('denies')] });
+    expect(guarded).toEqual({ path: 'a', capabilities: new Set(['read']), mfaMethods: ['totp'], line: 1 });
     expect(open).toEqual({ path: 'b', capabilities: new Set(['read']), line: 2 });
     expect(recovering).toMatchObject({
       capabilities: new Set(['read', 'recover']),

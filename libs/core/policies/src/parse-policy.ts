@@ -46,7 +46,6 @@ const KNOWN = new Set([
 /** Blocks that may be repeated: they add up. */
 const PARAMETER_BLOCKS = new Set(['allowed_parameters', 'denied_parameters']);
 
-const MFA_WARNING = 'mfa_methods is not enforced, so the rule denies its path; use login MFA instead';
 const RECOVER_WARNING = 'the capability "recover" grants nothing: sys/secrets/recover checks the other capabilities';
 
 /** More than fit into the 1 MiB that Vault stores of a policy. A request may be compared with all of them. */
@@ -167,14 +166,14 @@ function ruleOf(written: string, path: string, body: HclObject): PathRule {
   const controlGroup = group && parseControlGroup(group, capabilities, (warning) => warnings.push(warning));
   const cidrs = cidrsOf(values.get('allowed_client_cidrs'), written, capabilities);
   const ending = expires === undefined ? {} : { expiresMs: expires };
-  if (textsOf(values.get('mfa_methods'), 'mfa_methods').length > 0 && !capabilities.has('deny'))
-    return { path, capabilities: DENY, warnings: [MFA_WARNING], ...ending };
+  const mfaMethods = textsOf(values.get('mfa_methods'), 'mfa_methods');
   return {
     path,
     capabilities,
     ...(warnings.length > 0 ? { warnings } : {}),
     ...(cidrs ? { clientCidrs: cidrs } : {}),
     ...(controlGroup ? { controlGroup } : {}),
+    ...(mfaMethods.length > 0 ? { mfaMethods } : {}),
     ...(allowed ? { allowedParameters: allowed } : {}),
     ...(denied ? { deniedParameters: denied } : {}),
     ...(required.length > 0 ? { requiredParameters: required.map(parameterName) } : {}),

@@ -60,8 +60,8 @@ describe('sys/policies/acl', () => {
 
   it('warns of rules that are not enforced as written', async () => {
     const { ask, asker } = await world();
-    await ask('update', 'policies/acl/p', { policy: 'path "a" { policy = "read" mfa_methods = ["m"] }\n'.repeat(22) });
-    expect(asker.warnings[0]).toMatch(/^path "a": mfa_methods is not enforced/);
+    await ask('update', 'policies/acl/p', { policy: 'path "a" { capabilities = ["recover"] }\n'.repeat(22) });
+    expect(asker.warnings[0]).toMatch(/^path "a": the capability "recover" grants nothing/);
     expect(asker.warnings.slice(20)).toEqual(['2 more warnings omitted']);
   });
 

@@ -167,6 +167,7 @@ export class PolicyService implements PolicyStore {
       version: (before?.version ?? 0) + 1,
       casRequired: write.casRequired ?? false,
       ...(write.cas !== undefined || before?.usesCas ? { usesCas: true } : {}),
+      ...(rules.some(({ mfaMethods }) => mfaMethods) ? { supportsMfa: true } : {}),
       allowSlashes: write.allowSlashes ?? false,
       allowWildcards: write.allowWildcards ?? false,
       expiresMs: write.expiresMs ?? 0,
@@ -288,7 +289,7 @@ export class PolicyService implements PolicyStore {
   ): Promise<(entry: TokenEntry, address: string) => Promise<Acl>> {
     const name = foldName(as);
     const before = (await this.get(namespace, name)) ?? newPolicy(namespace.id, name);
-    const changed = text === undefined ? undefined : load({ ...before, text });
+    const changed = text === undefined ? undefined : load({ ...before, text, supportsMfa: true });
     return async (entry, address) => {
       const now = await this.aclFor(entry, address);
       if (!(now instanceof CompiledAcl)) return now;

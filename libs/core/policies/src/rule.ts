@@ -1,4 +1,4 @@
-import type { Capability, ControlGroup, Decision } from '@coffer/core-api';
+import type { Capability, ControlGroup, Decision, RequiredMfa } from '@coffer/core-api';
 import { allControlGroups } from './control-group.ts';
 
 /** What a policy says of one path. Parameter names are in lower case; an empty list of values stands for all. */
@@ -26,6 +26,8 @@ export interface PathRule {
   readonly elsewhere?: true;
   /** Others who have to approve what is done. */
   readonly controlGroup?: ControlGroup;
+  /** Names or IDs of MFA methods that each request must pass. Never empty. */
+  readonly mfaMethods?: readonly string[];
   /** What the rule says that is not enforced as written, and what happens instead. */
   readonly warnings?: readonly string[];
   /** Where the policy says it. */
@@ -62,9 +64,11 @@ export interface PlacedRule {
 }
 
 /** Rules for one path, of all policies of a caller added up. */
-export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clientCidrs' | 'elsewhere' | 'line'> {
+export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clientCidrs' | 'elsewhere' | 'line' | 'mfaMethods'> {
   readonly denied: boolean;
   readonly policies: readonly RuleSource[];
+  /** Of all its rules, also those for clients elsewhere: no rule lifts the MFA of another. */
+  readonly requiredMfa?: readonly RequiredMfa[];
   /**
    * The same with the rules for clients elsewhere, where there are any: its restrictions hold, too. So these rules
    * neither allow more by what they list, nor is anything lifted for who comes from elsewhere.
@@ -75,8 +79,18 @@ export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clie
 /** What rules for one path say together, of which there is one at least. */
 export function permissionOf(rules: readonly PlacedRule[]): Permission {
   const here = rules.filter(({ rule }) => !rule.elsewhere);
-  if (here.length === 0 || here.length === rules.length) return addedUp(rules);
-  return { ...addedUp(here), everywhere: addedUp(rules) };
+  const all = addedUp(rules);
+  const permission = here.length === 0 || here.length === rules.length ? all : { ...addedUp(here), everywhere: all };
+  return rules.some(({ rule }) => rule.mfaMethods) ? { ...permission, requiredMfa: requiredMfaOf(rules) } : permission;
+}
+
+function requiredMfaOf(rules: readonly PlacedRule[]): readonly RequiredMfa[] {
+  const required = new Map<string, RequiredMfa>();
+  for (const { policy, rule } of rules) {
+    const namespace = { id: policy.namespaceId, path: policy.namespacePath ?? '' };
+    for (const name of rule.mfaMethods ?? []) required.set(`${namespace.id}/${name}`, { namespace, name });
+  }
+  return [...required.values()];
 }
 
 /** Deny beats all, capabilities and parameters add up. Takes linear time: a policy may name one path very often. */

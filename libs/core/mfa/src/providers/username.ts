@@ -1,5 +1,14 @@
 import { IdentityTexts, PLACEHOLDER, isIdentityExpression } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
+import type { ProviderMethod } from '../records.ts';
+
+/** The method's `username_format`, with the short placeholders of `sys/mfa/method` written out. */
+export function usernameFormatOf({ usernameFormat, mountAccessor }: ProviderMethod): string {
+  if (mountAccessor === undefined) return usernameFormat;
+  return (usernameFormat || '{{alias.name}}')
+    .replaceAll(/\{\{\s*entity\./g, '{{identity.entity.')
+    .replaceAll(/\{\{\s*alias\./g, () => `{{identity.entity.aliases.${mountAccessor}.`);
+}
 
 /** Whether each placeholder of a `username_format` is closed, and can have a value. */
 export const isUsableFormat = (format: string): boolean =>

@@ -10,7 +10,7 @@ import type { EntityView } from '@coffer/sdk';
 import { Guesses } from '../guesses.ts';
 import type { ProviderMethod } from '../records.ts';
 import { providerOf } from './providers.ts';
-import { usernameOf } from './username.ts';
+import { usernameFormatOf, usernameOf } from './username.ts';
 
 /** The user of a login. */
 export interface User {
@@ -70,7 +70,7 @@ export class Verifier {
     { entity, isNew }: User,
     passcode: string,
   ): string | undefined {
-    const username = usernameOf(method.usernameFormat, entity);
+    const username = usernameOf(usernameFormatOf(method), entity);
     if (username === undefined) return 'username_format: no value could be found for one of the template directives';
     const verdicts = this.#verdicts.get(request) ?? new Map<string, Verdict>();
     this.#verdicts.set(request, verdicts);

@@ -30,6 +30,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     operation: operation === 'create' ? 'update' : operation,
     data,
     ...(wrapTtlSeconds === undefined ? {} : { wrapTtlSeconds }),
+    ...(run.verifiedMfa.length === 0 ? {} : { verifiedMfa: run.verifiedMfa }),
     saltedTokenId: token.saltedId,
     entityId: entity.id,
     entityName: entity.name,

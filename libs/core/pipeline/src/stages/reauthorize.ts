@@ -9,9 +9,9 @@ import { isRead } from '../runs-where.ts';
 import { writerFor } from '../writer-for.ts';
 
 /** What a request asks for, with its own parameters and approvals. */
-export function accessOf({ request, authorizations }: Run, operation: Operation): Access {
+export function accessOf({ request, authorizations, verifiedMfa }: Run, operation: Operation): Access {
   const { namespace, path, data, wrapTtlSeconds } = request;
-  return { namespace, path, operation, data, wrapTtlSeconds, authorizations };
+  return { namespace, path, operation, data, wrapTtlSeconds, authorizations, verifiedMfa };
 }
 
 /**

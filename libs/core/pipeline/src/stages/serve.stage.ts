@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { MustWait, isRestricted, setWriter } from '@coffer/core-authorizer';
+import { MustWait, isRestricted, setWriter, isDenied } from '@coffer/core-authorizer';
 import { askEngine, headersFor, withAllowedHeaders } from '@coffer/core-engine-host';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
 import { codesOfHeader } from '@coffer/core-mfa';
@@ -103,15 +103,15 @@ function requestFor(run: AtLeast<RoutedRun>, mount: LiveMount): Request {
   return seen;
 }
 
-function callerOf({ services, acl, request }: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
+function callerOf({ services, acl, request, verifiedMfa }: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     entityId: token.entityId,
     entity: () => services.identity.entityOf(token),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
-    isDenied: (path, operation) => acl?.denies(request.namespace, mount.prefix + path, operation) ?? true,
-    isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation),
+    isDenied: (path, operation) => !acl || isDenied(acl, request, mount.prefix + path, operation, verifiedMfa),
+    isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation, verifiedMfa),
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,

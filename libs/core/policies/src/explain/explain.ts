@@ -55,7 +55,7 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
   const rules = matching
     .map((rule) => fateOf(rule, deciding, asked.address, nowMs))
     .sort((a, b) => Number(b.decides) - Number(a.decides));
-  const { allowed, sudo, reason: text, controlGroup } = decide(acl, asked);
+  const { allowed, sudo, reason: text, controlGroup, mfaMethods } = decide(acl, asked);
   const route = router.route(asked.namespace, asked.path);
   const declared = route?.path;
   const places = rules.filter(({ decides }) => decides).map(placeOf);
@@ -71,7 +71,8 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
   const denial = allowed && route && ordinaryAccessDenial(acl, asked, route, router);
   if (denial) return verdict('missing-capability', `${text}, but ${denial}`);
   const factors = controlGroup?.factors.map(({ name }) => `"${name}"`).join(', ');
-  if (allowed) return verdict('granted', factors ? `${text}, after control group approval: ${factors}` : text);
+  const granted = mfaMethods ? `${text}, with MFA: ${mfaMethods.map(({ name }) => `"${name}"`).join(', ')}` : text;
+  if (allowed) return verdict('granted', factors ? `${granted}, after control group approval: ${factors}` : granted);
   const without = (change: (rule: PathRule) => PathRule): boolean =>
     decide(acl.withPolicies(policiesOf(matching, change), asked.address), asked).allowed;
   if (without(({ expiresMs, ...rule }) => (void expiresMs, rule)))

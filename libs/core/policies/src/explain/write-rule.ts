@@ -15,6 +15,7 @@ export function writeRule(rule: PathRule): string {
     ...duration('min_wrapping_ttl', rule.minWrappingTtlSeconds),
     ...duration('max_wrapping_ttl', rule.maxWrappingTtlSeconds),
     ...(clientCidrs ? [`allowed_client_cidrs = ${list(clientCidrs)}`] : []),
+    ...(rule.mfaMethods ? [`mfa_methods = ${list(rule.mfaMethods)}`] : []),
     ...(rule.controlGroup ? controlGroup(rule.controlGroup) : []),
     ...(expiresMs === undefined ? [] : [`expiration = ${hclText(new Date(expiresMs).toISOString())}`]),
   ];

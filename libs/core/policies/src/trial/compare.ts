@@ -76,6 +76,8 @@ function textOf(own: Permission | undefined): string {
     requiredParameters,
     own?.minWrappingTtlSeconds,
     own?.maxWrappingTtlSeconds,
+    own?.controlGroup,
+    own?.requiredMfa,
     everywhere,
   ]);
 }

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, isUnconditional } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
@@ -35,7 +35,7 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
         if (IMMUTABLE.has(name)) throw badRequest(`cannot update "${name}" policy`);
         const written = `sys/policies/acl/${name}`;
         const decision = acl?.decide(request.namespace, written, 'update', { policy }, undefined);
-        if (!acl || !decision?.allowed || decision.controlGroup)
+        if (!acl || !decision || !isUnconditional(decision))
           throw new RequestError('permission-denied', `previewing a change requires permission to write ${written}`);
         const proposal = {
           namespace: request.namespace,

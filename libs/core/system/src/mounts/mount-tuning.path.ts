@@ -1,7 +1,7 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, sameTokenTypes } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
-import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { coreContext, hasSudo, isUnconditional } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
@@ -85,7 +85,7 @@ export function servingMount(mounts: Mounts, { request }: RequestContext, path: 
 function authorizeAt(ownPath: string, context: RequestContext): void {
   const { namespace, data, wrapTtlSeconds } = context.request;
   const own = coreContext(context).acl?.decide(namespace, ownPath, context.operation, data, wrapTtlSeconds);
-  if (!own?.allowed || own.controlGroup || (hasSudo(context) && !own.sudo && !own.root))
+  if (!own || !isUnconditional(own) || (hasSudo(context) && !own.sudo && !own.root))
     throw new RequestError('permission-denied', `permission denied: the request also needs access to ${ownPath}`);
 }
 

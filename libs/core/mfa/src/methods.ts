@@ -1,0 +1,41 @@
+import { coreContext } from '@coffer/core-authorizer';
+import { badRequest } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
+import type { MfaService } from './mfa-service.ts';
+import { describeProviderMethod } from './provider-method.ts';
+import { allMethods, isTotp, readConfig, typeOf, withMethods, writeConfig } from './records.ts';
+import type { Method, MfaConfig } from './records.ts';
+import { describeMethod } from './totp-method.ts';
+
+export const configOf = async (context: RequestContext): Promise<MfaConfig> =>
+  readConfig(coreContext(context).transaction, context.request.namespace);
+
+export const described = (method: Method, { request: { namespace } }: RequestContext): Record<string, unknown> =>
+  isTotp(method) ? describeMethod(method, namespace) : describeProviderMethod(method, namespace);
+
+/** A policy for the paths of one type gives no access to methods of another. @throws RequestError `bad-request` */
+export function requireType(method: Method | undefined, type: string): void {
+  if (method && typeOf(method) !== type)
+    throw badRequest(`the MFA method ${method.id} is of type ${typeOf(method)}, not ${type}`);
+}
+
+/** Stores a method of the request's namespace. @param before the one of `config` that it replaces */
+export function putMethod(config: MfaConfig, before: Method | undefined, sent: Method, context: RequestContext): void {
+  const method = before?.isStepUp ? { ...sent, isStepUp: true } : sent;
+  const all = allMethods(config);
+  const methods = before ? all.map((known) => (known.id === before.id ? method : known)) : [...all, method];
+  writeConfig(coreContext(context).transaction, context.request.namespace, withMethods(config, methods));
+}
+
+export async function removeMethod(service: MfaService, type: string, id: string, context: RequestContext): Promise<undefined> {
+  const config = await configOf(context);
+  const method = allMethods(config).find((known) => known.id === id);
+  requireType(method, type);
+  const rule = config.rules.find(({ methodIds }) => methodIds.includes(id));
+  if (rule) throw badRequest(`methodID is still used by an enforcement configuration with ID: ${rule.id}`);
+  if (!method) return;
+  const { transaction } = coreContext(context);
+  const methods = allMethods(config).filter((known) => known !== method);
+  writeConfig(transaction, context.request.namespace, withMethods(config, methods));
+  if (isTotp(method)) service.forgetKeys(transaction, id);
+}

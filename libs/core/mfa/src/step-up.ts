@@ -1,0 +1,52 @@
+import type { Namespaces, RequiredMfa } from '@coffer/core-api';
+import { RequestError } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { configInForce } from './in-force.ts';
+import { allMethods, typeOf } from './records.ts';
+import type { Method, MfaConfig } from './records.ts';
+
+/** What `X-Vault-MFA` can carry as a name. */
+export const HEADER_NAME = /^[\w./@-]+$/;
+
+/** What a client sends for a method, and the method's type. The web UI parses it. */
+export function labelOf(method: Method): string {
+  const { id, name, namespacePath = '' } = method;
+  const isUsable = name !== '' && HEADER_NAME.test(namespacePath + name);
+  return `"${isUsable ? namespacePath + name : id}" (${typeOf(method)})`;
+}
+
+export const mfaRequired = (methods: readonly Method[]): RequestError =>
+  new RequestError(
+    'permission-denied',
+    `permission denied: MFA required: X-Vault-MFA must name ${methods.map(labelOf).join(', ')}`,
+  );
+
+export const mfaFailed = (reason: string): RequestError =>
+  new RequestError('permission-denied', `permission denied: MFA failed: ${reason}`);
+
+/** By ID or name. Of several methods with one name, that of the nearest namespace counts. */
+export function nearestMethod(inForce: MfaConfig, wanted: string): Method | undefined {
+  const isWanted = ({ id, name, namespacePath = '' }: Method): boolean =>
+    id === wanted || (name !== '' && [name, namespacePath + name].includes(wanted));
+  const depthOf = ({ namespacePath = '' }: Method): number => namespacePath.length;
+  return allMethods(inForce).filter(isWanted).sort((a, b) => depthOf(b) - depthOf(a))[0];
+}
+
+/**
+ * The methods that policies name, each once.
+ *
+ * @throws RequestError `permission-denied` for one that does not exist
+ */
+export async function requiredMethods(
+  tx: Transaction,
+  namespaces: Namespaces,
+  required: readonly RequiredMfa[],
+): Promise<readonly Method[]> {
+  const methods = new Map<string, Method>();
+  for (const { namespace, name: wanted } of required) {
+    const method = nearestMethod(await configInForce(tx, namespaces, namespace), wanted);
+    if (!method) throw mfaFailed(`mfa_methods: the method "${wanted}" does not exist`);
+    methods.set(method.id, method);
+  }
+  return [...methods.values()];
+}
