@@ -4,7 +4,7 @@ import { RequestError } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { CountingMountGate, callEngine, faultOf, workFor } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
-import type { BuiltInTraits, LiveMount, MountEntry, RoutingTable } from '@coffer/core-api';
+import type { BuiltInTraits, LiveMount, MountEntry, RoutingTable, MountGate } from '@coffer/core-api';
 import { drained } from './drained.ts';
 import type { MountDuties } from './duties/mount-duties.ts';
 import { storagePrefixOf } from './mount-record.ts';
@@ -210,7 +210,7 @@ export class RunningMount {
   }
 
   /** @param former of the instance before this one: requests may still be within it */
-  #begin(former: CountingMountGate | undefined): void {
+  #begin(former: MountGate | undefined): void {
     this.#lead.abort(new Error('the engine is restarting'));
     const lead = (this.#lead = new AbortController());
     const live = this.#live;
@@ -221,7 +221,7 @@ export class RunningMount {
     this.#show({ starting });
   }
 
-  async #start(live: LiveMount, lead: AbortController, former: CountingMountGate | undefined): Promise<void> {
+  async #start(live: LiveMount, lead: AbortController, former: MountGate | undefined): Promise<void> {
     const { type, engine } = live;
     const { clock } = this.#deps;
     const until = [lead.signal, this.#instance.signal];
@@ -237,7 +237,7 @@ export class RunningMount {
     }
   }
 
-  async #upgrade(live: LiveMount, until: readonly AbortSignal[], former: CountingMountGate | undefined): Promise<void> {
+  async #upgrade(live: LiveMount, until: readonly AbortSignal[], former: MountGate | undefined): Promise<void> {
     const { type, engine, entry, prefix } = live;
     const { clock, log, upgraded } = this.#deps;
     const { dataVersion = 1 } = type;

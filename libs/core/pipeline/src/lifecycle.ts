@@ -3,11 +3,10 @@ import { timed } from '@coffer/metrics';
 import type { HeldRequest, Subrequest } from '@coffer/core-api';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
-import { confirmedFailure } from './assumed-lead.ts';
 import { isRetryable } from './retryable.ts';
 import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
-import { isUnsealed, newRun, withCaller } from './run.ts';
+import { isServing, isUnsealed, newRun, withCaller } from './run.ts';
 import type { AtLeast, CallerRun, LocatedRun, Run, UnsealedRun } from './run.ts';
 import { isOutcome } from './stage.ts';
 import type { Forward, Passage, StageContext } from './stage.ts';
@@ -33,7 +32,7 @@ import { stepUp } from './stages/step-up.stage.ts';
  * Takes a request through all stages, from its path to its outcome. docs/internals/lifecycle.md draws them under the
  * same numbers. A stage lets the request go on, throws, responds, or hands it to the active node. Never rejects.
  */
-export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Promise<Passage> {
+export async function runLifecycle(run: Run, context: StageContext): Promise<Passage> {
   const { node } = context;
   const services = node.services();
   const passage = await settle(run, admit(run, context));
@@ -96,7 +95,7 @@ async function locateOrReject(run: Run, context: StageContext): Promise<LocatedR
 
 /** @returns the error that the client gets */
 async function rejectEarly(run: LocatedRun, thrown: unknown, context: StageContext): Promise<unknown> {
-  const error = await confirmedFailure(run, thrown);
+  const error = await run.leadership.confirmFailure(thrown);
   if (isUnsealed(run)) await auditEarlyRejection(run, error, context);
   return error;
 }
@@ -121,7 +120,7 @@ async function serveCaller(
     const forMfa = run.decision?.mfaMethods && (await stepUp(run, run.decision, context));
     if (forMfa) return forMfa;
   } catch (error) {
-    throw await auditRejection(run, await confirmedFailure(run, error), context);
+    throw await auditRejection(run, await run.leadership.confirmFailure(error), context);
   }
   const forwarded = forwardCreate(run, context);
   if (forwarded) return forwarded;
@@ -138,7 +137,7 @@ async function serveCaller(
     const gate = context.node.replicationGate?.();
     outcome = await (gate ? serveReplicated(run, gate, () => serveRequest(run, context)) : serveRequest(run, context));
   } catch (error) {
-    throw await auditFailure(run, await confirmedFailure(run, error), context);
+    throw await auditFailure(run, await run.leadership.confirmFailure(error), context);
   }
   // 15 audit-answer
   if (isAudited) await auditOutcome(run, outcome, context);
@@ -155,13 +154,13 @@ async function identify(run: CallerRun, context: StageContext): Promise<Forward 
 export async function settle(run: AtLeast<Run>, stages: Promise<Outcome | Forward>): Promise<Passage> {
   try {
     const passage = await stages;
-    if (!run.assumedLead || passage.kind === 'forward') return passage;
+    if (!run.leadership.isPending || passage.kind === 'forward') return passage;
     return { kind: 'failure', error: new Error('a stage answered by a state that was not confirmed') };
   } catch (error) {
-    const failure = notRepeated(run, await confirmedFailure(run, error));
+    const failure = notRepeated(run, await run.leadership.confirmFailure(error));
     return { kind: 'failure', error: failure, isUnauthenticated: !run.token };
   } finally {
-    run.receipt?.end();
+    run.idempotency.end();
   }
 }
 
@@ -223,7 +222,7 @@ async function endTrial({ services }: AtLeast<Run>, answered: Answered): Promise
 }
 
 /** A request that an external plugin has had does not begin anew on the next active node. */
-function notRepeated({ outside, route }: AtLeast<Run>, error: unknown): unknown {
-  const isInDoubt = outside !== undefined && route?.mount.entry.external !== undefined && isRetryable(error);
+function notRepeated(run: Run, error: unknown): unknown {
+  const isInDoubt = isServing(run) && run.effects.hasStarted && run.route.mount.entry.external && isRetryable(error);
   return isInDoubt ? new RequestError('in-doubt', undefined, { cause: error }) : error;
 }

@@ -1,17 +1,4 @@
-import type {
-  Acl,
-  Authorization,
-  Decision,
-  HeldRequest,
-  LoginAttempt,
-  Receipt,
-  RequiredMfa,
-  Route,
-  Subrequest,
-  TokenEntry,
-} from '@coffer/core-api';
-import type { Permit } from '@coffer/core-authorizer';
-import type { OutsideWork } from '@coffer/core-engine-host';
+import type { Acl, Authorization, Decision, HeldRequest, LoginAttempt, RequiredMfa, Route, Subrequest, TokenEntry } from '@coffer/core-api';
 import type {
   FieldValues,
   Fields,
@@ -23,8 +10,11 @@ import type {
   RequestError,
   TokenAuth,
 } from '@coffer/sdk';
-import type { AssumedLead } from './assumed-lead.ts';
 import type { CoreServices, ReplicationGate } from './node-status.ts';
+import type { ExternalEffects } from './serve/external-effects.ts';
+import { Idempotency } from './serve/idempotency.ts';
+import { LeadershipCheck } from './serve/leadership-check.ts';
+import type { Reauthorization } from './serve/reauthorization.ts';
 import type { WorkDone } from './work-done.ts';
 
 /*
@@ -48,6 +38,12 @@ export interface Run {
   readonly isRepeated: boolean;
   /** The approvals of a request that a control group held. */
   readonly authorizations: readonly Authorization[] | undefined;
+  readonly leadership: LeadershipCheck;
+  readonly idempotency: Idempotency;
+  /** The approved request that this one has unwrapped: it is served next, and gives the response. */
+  released?: HeldRequest;
+  /** The handler's transaction has committed: the request must not run again. */
+  isCommitted?: true;
   /** The MFA methods that it has passed. Shared with its subrequests, since a passcode is accepted once. */
   readonly verifiedMfa: RequiredMfa[];
 }
@@ -72,10 +68,6 @@ export interface LocatedRun extends Run {
 /** On an unsealed node. */
 export interface UnsealedRun extends LocatedRun {
   readonly services: CoreServices;
-  /** Set while the request goes without a read barrier, and nothing has made up for that. */
-  assumedLead?: AssumedLead | undefined;
-  /** The idempotency record of a request that can be sent again. */
-  receipt?: Receipt | undefined;
   /** Set once a replication secondary has found the path to be one of its own. */
   onSecondary?: ReplicationGate | undefined;
   /** See `AuditEvent.notes`. */
@@ -95,6 +87,8 @@ export interface CallerRun extends UnsealedRun {
   fieldError: RequestError | undefined;
   /** A use of the token was spent on this request, or cannot be. */
   isUseSettled: boolean;
+  /** The token expires with this request, and its leases with it. */
+  isLastUse?: true;
   /** See `CoreRequestContext.subrequest`. */
   subrequest?: Subrequest;
   /** Set while the cluster is replicated. */
@@ -106,39 +100,32 @@ export interface RoutedRun extends CallerRun {
   route: Route;
   readonly path: PathDeclaration<unknown>;
   fields: FieldValues<Fields>;
-}
-
-/** Authorized and audited: the handler may run. Each optional member is set when the handler first needs it. */
-export interface ServingRun extends RoutedRun {
-  readonly declared: OperationDeclaration<unknown, Fields>;
-  readonly isServing: true;
-  /** The token expires with this request, and its leases with it. */
-  isLastUse?: true;
-  /** A login that counts for lockout. */
-  loginAttempt?: LoginAttempt;
-  /** The rate limit of a login's role counts it once, however often its transaction runs. */
-  roleLimited?: Promise<void>;
   /** The token that its login has created. */
   auth?: TokenAuth | undefined;
   workDone?: WorkDone;
   /** The same object in each run of the handler: auth methods know by it that they have asked their server. */
   engineRequest?: { readonly of: Request; readonly seen: Request };
-  /** Its effects on external systems. */
-  outside?: OutsideWork;
-  /** Authorizes what the handler writes in transactions of its own. */
-  permit?: Permit;
   /** When a lease of the response begins: the engine was told its end. */
   leaseFromMs?: number;
-  /** The approved request that this one has unwrapped: it is served next, and gives the response. */
-  released?: HeldRequest;
-  /** The handler's transaction has committed: the request must not run again. */
-  isCommitted?: true;
+}
+
+/** Authorized and audited: the handler may run. Each optional member is set when the handler first needs it. */
+export interface ServingRun extends RoutedRun {
+  readonly declared: OperationDeclaration<unknown, Fields>;
+  readonly reauthorization: Reauthorization;
+  readonly effects: ExternalEffects;
+  /** A login that counts for lockout. */
+  loginAttempt?: LoginAttempt;
+  /** The rate limit of a login's role counts it once, however often its transaction runs. */
+  roleLimited?: Promise<void>;
   /** Work after the commit has begun: the node may have other services, or be sealed, when it is done. */
   afterCommit?: true;
 }
 
-/** A run that is at least in phase `R`, and may be further: for what handles its end, wherever that came. */
-export type AtLeast<R extends Run> = R & { [K in Exclude<keyof ServingRun, keyof R>]?: ServingRun[K] | undefined };
+/** A run that is at least in phase `R`, and may be further: for what reports its end, wherever that came. */
+export type AtLeast<R extends Run> = R & {
+  readonly [K in Exclude<keyof ServingRun, keyof R>]?: ServingRun[K] | undefined;
+};
 
 export function newRun(
   request: Request,
@@ -153,6 +140,8 @@ export function newRun(
     headers: undefined,
     isRepeated: more?.isRepeated ?? false,
     authorizations: more?.authorizations,
+    leadership: new LeadershipCheck(),
+    idempotency: new Idempotency(),
     verifiedMfa: more?.verifiedMfa ?? [],
   };
 }
@@ -173,4 +162,4 @@ export const withCaller = (run: UnsealedRun): CallerRun =>
 export const isRouted = (run: CallerRun): run is RoutedRun =>
   run.route !== undefined && run.path !== undefined && run.fields !== undefined;
 
-export const isServing = (run: AtLeast<RoutedRun>): run is ServingRun => run.isServing === true;
+export const isServing = (run: Run): run is ServingRun => 'effects' in run;

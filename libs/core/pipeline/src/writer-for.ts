@@ -1,16 +1,20 @@
 import { effectOf } from '@coffer/core-authorizer';
 import type { Writer } from '@coffer/core-authorizer';
-import type { ServingRun } from './run.ts';
+import { isServing } from './run.ts';
+import type { RoutedRun } from './run.ts';
 
 /** Describes a request to the guards of the transaction that it runs next. */
-export const writerFor = ({ operation, path, request, token, permit, route, auth }: ServingRun): Writer => ({
-  operation,
-  effect: effectOf(path, operation),
-  path,
-  namespace: request.namespace,
-  token,
-  request,
-  mount: route.mount,
-  loginEntityId: auth?.entityId,
-  isFollowUp: permit?.used ?? false,
-});
+export function writerFor(run: RoutedRun): Writer {
+  const { operation, path, request, token, route } = run;
+  return {
+    operation,
+    effect: effectOf(path, operation),
+    path,
+    namespace: request.namespace,
+    token,
+    request,
+    mount: route.mount,
+    loginEntityId: run.auth?.entityId,
+    isFollowUp: isServing(run) && run.reauthorization.hasWritten,
+  };
+}

@@ -7,7 +7,7 @@ import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { accessOf } from './reauthorize.ts';
-import { contextFor } from './serve.stage.ts';
+import { contextFor } from '../serve/request-context.ts';
 import { DENIED, whichWrite } from './which-write.ts';
 
 /**

@@ -4,7 +4,8 @@ import type { WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import { isEmpty } from '../render.ts';
-import type { AtLeast, CallerRun, LocatedRun } from '../run.ts';
+import { isServing } from '../run.ts';
+import type { CallerRun, LocatedRun } from '../run.ts';
 import { payingToken } from './use.stage.ts';
 
 const declaredEffect = ({ path, request }: LocatedRun): WriteEffect | undefined =>
@@ -18,7 +19,7 @@ const isOrdinary = (effect: WriteEffect | undefined): boolean => effect === unde
  * @throws RequestError as `serve`, and as the gate in strict mode
  */
 export async function serveReplicated(
-  run: AtLeast<CallerRun>,
+  run: CallerRun,
   gate: ReplicationGate,
   serve: () => Promise<Outcome>,
 ): Promise<Outcome> {
@@ -40,7 +41,7 @@ export async function serveReplicated(
     throw error;
   }
   // A promoted site that has the intent of a dynamic credential, but not its lease, would remove the credential.
-  const mustWait = isOrdinary(declared) && (isWithdrawal || run.outside?.hasIntents);
+  const mustWait = isOrdinary(declared) && (isWithdrawal || (isServing(run) && run.effects.hasIntents));
   return confirmed(run, gate, mustWait ? 'withdrawal' : declared, outcome);
 }
 

@@ -38,7 +38,7 @@ async function audit(
 ): Promise<void> {
   const { services } = run;
   // A request with an idempotency record was audited by the stage that found the record.
-  if (!(error instanceof RequestError) || !isRecorded(run, services) || run.receipt) return;
+  if (!(error instanceof RequestError) || !isRecorded(run, services) || run.idempotency.hasRecord) return;
   try {
     if (!(await isWithinQuota())) return;
     await noteClient(withCaller(run));

@@ -8,6 +8,8 @@ import { isRouted } from '../run.ts';
 import type { CallerRun, LocatedRun, Run, ServingRun } from '../run.ts';
 import { StorageError } from '@coffer/storage';
 import type { StageContext } from '../stage.ts';
+import { ExternalEffects } from '../serve/external-effects.ts';
+import { Reauthorization } from '../serve/reauthorization.ts';
 import { refuseLargeForAnybody } from './guest-body.ts';
 import { homeOfNamed } from './home.ts';
 import { isOpened } from './opened-path.stage.ts';
@@ -143,7 +145,7 @@ export function requireHandler(run: CallerRun): ServingRun {
   if (!run.path) throw new RequestError('unsupported-path', UNSUPPORTED_PATH);
   if (!declared) throw new RequestError('unsupported-operation', UNSUPPORTED_OPERATION);
   assert(isRouted(run), 'invalid fields were rejected');
-  return Object.assign(run, { declared, isServing: true as const });
+  return Object.assign(run, { declared, reauthorization: new Reauthorization(run), effects: new ExternalEffects() });
 }
 
 /** As Vault words what a mount does not have. */

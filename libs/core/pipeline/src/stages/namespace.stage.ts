@@ -12,7 +12,7 @@ export async function refuseClosedNamespace({ request, aboutNode, services }: Un
  *
  * @throws RequestError `no-route`
  */
-export async function refuseGone(
+export async function requireNamespaceExists(
   { request: { namespace }, services }: UnsealedRun,
   transaction: Transaction,
 ): Promise<void> {

@@ -1,11 +1,9 @@
-import { effectOf } from '@coffer/core-authorizer';
 import type { Former, Route } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
 import type { Answered, Outcome } from '../outcome.ts';
 import { withCaller } from '../run.ts';
-import type { ServingRun, UnsealedRun } from '../run.ts';
+import type { UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { auditOutcome, auditRequest, auditResponse } from './audit.stage.ts';
@@ -29,8 +27,8 @@ export async function recall(run: UnsealedRun, context: StageContext): Promise<O
     return undefined;
   }
   if (!isKnownAgain(request, route) || context.node.ha().role !== 'active') return undefined;
-  run.receipt = await run.services.receipts.open(request, key);
-  const former = run.receipt?.former;
+  await run.idempotency.open(run, key);
+  const former = run.idempotency.previous;
   // Behind a key the answer may be that of an earlier try, when the token was still good.
   const isOwnTry = slot?.again && key === undefined;
   return former && isOwnTry ? replay(run, former, context) : undefined;
@@ -77,25 +75,4 @@ async function replay(recalled: UnsealedRun, former: Former, context: StageConte
 export function asBefore(former: Former): Answered {
   if (former.kind === 'unknown') throw new RequestError('in-doubt');
   return former.answer as Answered;
-}
-
-/** Revocations, and requests that change nothing, are never rejected. @throws as `Receipt.admit` */
-export function admitReceipt({ receipt, token, path, operation }: ServingRun): void {
-  if (!receipt || !token) return;
-  const effect = effectOf(path, operation);
-  receipt.admit(token, effect === undefined || effect === 'revocation');
-}
-
-/** Before an external plugin gets a request that its client may send again with the same key. */
-export async function noteBegun({ receipt, services }: UnsealedRun): Promise<void> {
-  if (receipt) await services.transactor.run((transaction) => receipt.keep(transaction));
-}
-
-/** Notes what a request is answered, in the transaction by which it takes effect. */
-export function keepAnswer({ receipt, route }: UnsealedRun, transaction: Transaction, outcome: Answered): void {
-  if (!receipt || !(transaction.dirty || route?.mount.entry.external)) return;
-  const { response } = outcome;
-  const body = response?.raw?.body;
-  const isText = body === undefined || typeof body === 'string';
-  receipt.keep(transaction, isText && !response?.afterCommit ? outcome : undefined);
 }

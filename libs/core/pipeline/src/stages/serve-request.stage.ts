@@ -3,7 +3,6 @@ import { askEngine } from '@coffer/core-engine-host';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
 import type { Request } from '@coffer/sdk';
-import { confirmLead } from '../assumed-lead.ts';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
@@ -13,7 +12,7 @@ import { requireHandler } from './locate.stage.ts';
 import { serveLogin } from './lockout.stage.ts';
 import { guardLongResponse } from './long-response.ts';
 import { reauthorizedAtEnd } from './reauthorize.ts';
-import { admitReceipt, asBefore } from './recall.stage.ts';
+import { asBefore } from './recall.stage.ts';
 import { serve } from './serve.stage.ts';
 import { forOneUse } from './use.stage.ts';
 
@@ -21,9 +20,9 @@ import { forOneUse } from './use.stage.ts';
 export async function serveRequest(authorized: CallerRun, context: StageContext): Promise<Outcome> {
   if (authorized.request.operation === 'help' && authorized.route) return help(authorized.route, authorized.request);
   const run = requireHandler(authorized);
-  if (run.assumedLead && !isOneTransaction(run)) await confirmLead(run);
-  if (run.receipt?.former) return asBefore(run.receipt.former);
-  admitReceipt(run);
+  if (run.leadership.isPending && !isOneTransaction(run)) await run.leadership.confirm();
+  if (run.idempotency.previous) return asBefore(run.idempotency.previous);
+  run.idempotency.checkQuota(run);
   if (run.path.login) return serveLogin(run);
   const { controlGroup } = run.decision ?? {};
   if (controlGroup && !isApproved(controlGroup, run.authorizations ?? []))
@@ -36,8 +35,8 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
 }
 
 /** Whether the handler's transaction is all that the request does. */
-function isOneTransaction({ receipt, decision, token }: ServingRun): boolean {
-  return !receipt?.former && !decision?.controlGroup && !token?.numUses;
+function isOneTransaction({ idempotency, decision, token }: ServingRun): boolean {
+  return !idempotency.previous && !decision?.controlGroup && !token?.numUses;
 }
 
 /** Comes from the declarations, or from an external plugin; no handler runs. */

@@ -1,7 +1,6 @@
 import type { Clock } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
-import { assumeLead } from '../assumed-lead.ts';
 import type { CoreServices, NodeStatus } from '../node-status.ts';
 import type { UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
@@ -23,7 +22,7 @@ const CONFIRM_MS_MAX = 250;
 export async function awaitState(run: UnsealedRun, { node, clock }: StageContext): Promise<Forward | undefined> {
   const { request, services } = run;
   const { requiredState, whenBehind } = request;
-  if (run.aboutNode || (requiredState === undefined && assumeLead(run, node))) return undefined;
+  if (run.aboutNode || (requiredState === undefined && run.leadership.defer(run, node))) return undefined;
   const isBehind =
     requiredState !== undefined && services.stateTokens.indexOf(requiredState) > services.barrier.appliedIndex();
   if (isBehind && whenBehind !== undefined && node.ha().role !== 'active') {

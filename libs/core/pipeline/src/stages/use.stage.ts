@@ -4,7 +4,7 @@ import { StorageError } from '@coffer/storage';
 import type { TokenEntry } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import { isRetryable } from '../retryable.ts';
-import type { AtLeast, CallerRun, ServingRun } from '../run.ts';
+import type { CallerRun, ServingRun } from '../run.ts';
 
 /** The token of a request that costs it a use. */
 export const payingToken = ({ token, path }: CallerRun): TokenEntry | undefined =>
@@ -44,7 +44,7 @@ export async function forOneUse<T>(run: ServingRun, serve: () => Promise<T>): Pr
  *
  * @throws RequestError `bad-request` with Vault's text
  */
-export function refuseLeaseOfLastUse({ isLastUse }: AtLeast<CallerRun>): void {
+export function refuseLeaseOfLastUse({ isLastUse }: CallerRun): void {
   if (isLastUse)
     throw badRequest(
       'Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.',

@@ -1,7 +1,7 @@
 import type { RequestContext } from '@coffer/sdk';
 import type { Decision } from '@coffer/core-api';
 import type { RoutedRun } from '../run.ts';
-import { refuseOtherWrite } from './which-write.ts';
+import { recheckCreateOrUpdate } from './which-write.ts';
 
 const CONTEXT = {} as RequestContext;
 
@@ -23,13 +23,13 @@ function runOf(onlyAs: Decision['onlyAs'], isThere: boolean | undefined) {
   return { run, asked };
 }
 
-describe('refuseOtherWrite', () => {
+describe('recheckCreateOrUpdate', () => {
   it.each([
     ['create', true, 'update'],
     ['update', false, 'create'],
   ] as const)('refuses who may %s where that is no longer what it does', async (onlyAs, isThere, became) => {
     const { run } = runOf(onlyAs, isThere);
-    await expect(async () => refuseOtherWrite(run, CONTEXT)).rejects.toMatchObject({ code: 'permission-denied' });
+    await expect(async () => recheckCreateOrUpdate(run, CONTEXT)).rejects.toMatchObject({ code: 'permission-denied' });
     expect(run.operation).toBe(became);
     // Audit devices write that it was refused, and by whose rules it would have been granted no more.
     expect(run.decision).toMatchObject({ allowed: false, grantingPolicies: [] });
@@ -41,14 +41,14 @@ describe('refuseOtherWrite', () => {
       ['update', true],
     ] as const) {
       const { run, asked } = runOf(onlyAs, isThere);
-      await refuseOtherWrite(run, CONTEXT);
+      await recheckCreateOrUpdate(run, CONTEXT);
       expect([asked.times, run.decision?.allowed]).toEqual([1, true]);
     }
   });
 
   it('asks nothing where the rules do not tell the two apart, or the path does not', async () => {
     for (const { run, asked } of [runOf(undefined, true), runOf('create', undefined)]) {
-      await refuseOtherWrite(run, CONTEXT);
+      await recheckCreateOrUpdate(run, CONTEXT);
       expect(asked.times).toBe(0);
     }
   });

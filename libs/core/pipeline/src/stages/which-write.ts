@@ -23,7 +23,7 @@ export async function whichWrite(
  *
  * @throws RequestError `permission-denied`
  */
-export async function refuseOtherWrite(run: RoutedRun, context: RequestContext): Promise<void> {
+export async function recheckCreateOrUpdate(run: RoutedRun, context: RequestContext): Promise<void> {
   const { decision } = run;
   if (decision?.onlyAs === undefined || !run.path.exists) return;
   const operation = await whichWrite(run, context);

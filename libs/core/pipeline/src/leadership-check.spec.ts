@@ -5,7 +5,8 @@ import type { DefinedIntent, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { world } from './pipeline-world.fixture.ts';
 import { settle } from './lifecycle.ts';
-import type { AtLeast, Run } from './run.ts';
+import type { Run } from './run.ts';
+import { Idempotency } from './serve/idempotency.ts';
 
 const WRITE: Partial<Request> = { operation: 'patch' };
 const LOGIN: Partial<Request> = { operation: 'update', path: 'kv/login/ann', token: undefined };
@@ -229,6 +230,6 @@ function refusing(code: 'bad-request' | 'invalid-credentials'): () => never {
 
 it('no stage can answer by a state that was not confirmed', async () => {
   const answered = { kind: 'answered', response: undefined, warnings: [], mountType: 'kv' } as const;
-  const run = { assumedLead: {} } as AtLeast<Run>;
+  const run = { leadership: { isPending: true }, idempotency: new Idempotency() } as Run;
   expect(await settle(run, Promise.resolve(answered))).toMatchObject({ kind: 'failure' });
 });

@@ -2,7 +2,7 @@ import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { LiveMount } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { contextFor } from './serve.stage.ts';
+import { contextFor } from './request-context.ts';
 import type { RoutedRun } from '../run.ts';
 
 /** What a handler of a mount of this type is shown of the headers and the token. */

@@ -1,0 +1,53 @@
+import { OutsideWork } from '@coffer/core-engine-host';
+import { heldError, isHeld } from '@coffer/core-records';
+import { RequestError } from '@coffer/sdk';
+import type { DefinedIntent, StorageView } from '@coffer/sdk';
+import type { ServingRun } from '../run.ts';
+
+/** A handler's changes to external systems. Each happens once, and is rolled back unless the request commits. */
+export class ExternalEffects {
+  #work: OutsideWork | undefined;
+
+  /** The handler has called an external system. */
+  get hasStarted(): boolean {
+    return this.#work !== undefined;
+  }
+
+  /** It has recorded the intent to change one. */
+  get hasIntents(): boolean {
+    return this.#work?.hasIntents ?? false;
+  }
+
+  /** A repeated handler gets the results of its earlier attempts. */
+  beforeHandler(): void {
+    this.#work?.beginRun();
+  }
+
+  /** See `RequestContext.outside`. */
+  perform<D extends object, T>(
+    { route, request, declared, reauthorization }: ServingRun,
+    intent: DefinedIntent<never, D>,
+    work: (begin: (data: D) => Promise<void>, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    if (declared.onlyStores)
+      return Promise.reject(
+        new RequestError('internal', 'a handler that is declared `onlyStores` did something outside'),
+      );
+    // A login may ask its identity provider: that changes no credential of the source server.
+    const isLogin = route.mount.entry.table === 'auth' && route.path?.unauthenticated;
+    if (isHeld(route.mount) && !isLogin)
+      return Promise.reject(heldError(route.mount.entry, 'create or change external credentials'));
+    this.#work ??= new OutsideWork(route.mount, route.mount.context.clock, request);
+    return this.#work.do(intent, (begin, signal) => reauthorization.guard(() => work(begin, signal)));
+  }
+
+  /** Deletes the intents of completed effects, in the request's transaction. */
+  afterHandler(view: StorageView): void {
+    this.#work?.settle(view);
+  }
+
+  /** Schedules the rollback of what was not committed. */
+  end(isCommitted: boolean): void {
+    this.#work?.end(isCommitted);
+  }
+}

@@ -1,0 +1,128 @@
+import { RequestError } from '@coffer/sdk';
+import type { Caller, LeaseEnd, OffLoopWork, Request } from '@coffer/sdk';
+import type { CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
+import type { Transaction } from '@coffer/storage';
+import { isRestricted, isDenied } from '@coffer/core-authorizer';
+import { headersFor, leaseEnd } from '@coffer/core-engine-host';
+import type { WantedTerms } from '@coffer/core-engine-host';
+import { MountView, sudoMovesCredentials } from '@coffer/core-records';
+import { isServing } from '../run.ts';
+import type { RoutedRun } from '../run.ts';
+import { auditAccesses } from '../stages/audit.stage.ts';
+import { leadToReason } from '../stages/explained-refusal.ts';
+import { reauthorize } from '../stages/reauthorize.ts';
+import { refuseLeaseOfLastUse } from '../stages/use.stage.ts';
+import { recheckCreateOrUpdate } from '../stages/which-write.ts';
+import { WorkDone } from '../work-done.ts';
+
+/** What a handler sees of this run, on a transaction. */
+export function contextFor(run: RoutedRun, transaction: Transaction, warnings: string[]): CoreRequestContext {
+  const { route, token, acl } = run;
+  const { mount } = route;
+  return {
+    request: requestFor(run, mount),
+    operation: run.operation,
+    view: new MountView(transaction, mount.storagePrefix),
+    relativePath: route.relativePath,
+    nowMs: run.nowMs,
+    isLegacy: run.services.isLegacy,
+    warn: (text) => void warnings.push(text),
+    mayMoveCredentials: () => mayMoveCredentials(run, transaction),
+    offLoop: (work, ...args) => offLoop(run, work, args),
+    outside: (intent, work) =>
+      isServing(run)
+        ? run.effects.perform(run, intent, work)
+        : Promise.reject(new RequestError('internal', 'only handlers do something outside')),
+    leaseTerms: (terms) => leaseTerms(run, terms),
+    validUntil: () => undefined,
+    account: isServing(run) ? run.loginAttempt?.account : undefined,
+    transaction,
+    mount,
+    token,
+    caller: token && callerOf(run, token, mount),
+    acl,
+    hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
+    reauthorize: () => reauthorize(run),
+    confirmWrite: () => recheckCreateOrUpdate(run, contextFor(run, transaction, warnings)),
+    confirmLeadership: () => run.leadership.confirm(),
+    release: (held) => {
+      run.released = held;
+    },
+    wrapResponse: (ttlSeconds) => {
+      run.request = { ...run.request, wrapTtlSeconds: Math.min(ttlSeconds, run.request.wrapTtlSeconds ?? ttlSeconds) };
+    },
+    subrequest: run.subrequest,
+    declareEffect: run.declareEffect,
+    auditAccesses: (accesses) => auditAccesses(run, accesses),
+    leadToReason: () => {
+      leadToReason(run);
+    },
+  };
+}
+
+async function mayMoveCredentials({ decision }: RoutedRun, transaction: Transaction): Promise<boolean> {
+  if (!decision) return false;
+  return decision.root || (decision.sudo && (await sudoMovesCredentials(transaction)));
+}
+
+function offLoop<A extends readonly unknown[], T>(
+  run: RoutedRun,
+  work: OffLoopWork<A, T>,
+  args: A,
+): Promise<T> {
+  const { services, request, token } = run;
+  run.workDone ??= new WorkDone();
+  const { connection, signal } = request;
+  const client = { connection, signal, hasToken: token !== undefined };
+  return run.workDone.run(services.offLoop, client, work, args);
+}
+
+/** An engine sees no client token, and only those headers that are for it. */
+function requestFor(run: RoutedRun, mount: LiveMount): Request {
+  const { request, path } = run;
+  if (mount.builtIn?.seesToken) return request;
+  if (run.engineRequest?.of === request) return run.engineRequest.seen;
+  // Copied whole and then changed: to leave members out of a copy takes V8 many times as long.
+  const seen: { -readonly [Member in keyof Request]: Request[Member] } = { ...request };
+  seen.token = undefined;
+  if (seen.slot) seen.slot = undefined;
+  seen.headers = headersFor(request, mount, path);
+  run.engineRequest = { of: request, seen };
+  return seen;
+}
+
+function callerOf({ services, acl, request, verifiedMfa }: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
+  return {
+    accessor: token.accessor,
+    displayName: token.displayName,
+    entityId: token.entityId,
+    entity: () => services.identity.entityOf(token),
+    actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
+    isDenied: (path, operation) => !acl || isDenied(acl, request, mount.prefix + path, operation, verifiedMfa),
+    isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation, verifiedMfa),
+    policies: token.policies,
+    metadata: token.metadata ?? {},
+    tokenType: token.type,
+    // That is a secret-keyed hash already.
+    saltedTokenId: mount.builtIn?.ownedByTokens ? token.saltedId : token.accessor,
+    numUses: token.numUses,
+    orphan: token.parent === '',
+  };
+}
+
+/**
+ * When the lease of an answer with these terms will end. It counts from the moment in which the engine asks first.
+ *
+ * @throws RequestError `bad-request` where the token could keep no lease, `lease-quota-exceeded` where there are too
+ *   many: before the engine makes anything
+ */
+function leaseTerms(run: RoutedRun, terms: WantedTerms): LeaseEnd {
+  const { route, token } = run;
+  refuseLeaseOfLastUse(run);
+  const { namespace, path } = run.request;
+  run.services.quotas.refuseKnownFull({ namespace, path, mountAccessor: route.mount.entry.accessor });
+  const nowMs = (run.leaseFromMs ??= route.mount.context.clock.nowMs());
+  return leaseEnd(route.mount, terms, { issuedMs: nowMs, nowMs, batchTokenExpiresMs: batchTokenEnd(token) });
+}
+
+const batchTokenEnd = (token: TokenEntry | undefined): number => (token?.type === 'batch' ? token.expiresMs : 0);
