@@ -108,6 +108,7 @@ const FORMAT_5: readonly Feature[] = [
   { types: SYSTEM, path: /^auth\//, values: { type: /^aws-ec2$/i } },
   { types: SYSTEM, path: /^audit\//, values: { 'options.file_path': NEW_STREAMS, 'options.path': NEW_STREAMS } },
   { types: SYSTEM, path: /^mfa\/method\// },
+  { types: SYSTEM, path: /^(?:control-group\/(?:reject|run)|internal\/ui\/session)$/ },
   { types: SYSTEM, path: /^quotas\/tenant/ },
   { types: SYSTEM, path: /^rotate\/batch-token-key/ },
   { types: ['auth/token'], path: /^revoke-batch$/ },

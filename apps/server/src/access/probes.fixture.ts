@@ -210,6 +210,14 @@ const browserSession: Probe = async (client) => {
   return () => expectRejected(client, call);
 };
 
+/** A route that is authorized by the rules for another path. @param status its response while the client may use it */
+const borrowingRule =
+  (call: Call, status: number): Probe =>
+  async (client) => {
+    expect((await client.server.call(labelled(client, call))).status).toBe(status);
+    return () => expectRejected(client, call);
+  };
+
 const wellKnown: Probe = (client) =>
   Promise.resolve(() => expectRejected(client, post('/.well-known/est/simpleenroll', {})));
 
@@ -235,6 +243,11 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   'sys/wrapping/unwrap update': unwrap,
   'sys/wrapping/rewrap update': takeWrapped('sys/wrapping/rewrap'),
   ...Object.fromEntries(Object.entries(INDIRECT).map(([name, call]) => [name, indirect(call)])),
+  'sys/control-group/reject update': borrowingRule(post('sys/control-group/reject', { accessor: 'unknown' }), 400),
+  'sys/control-group/run update': borrowingRule(post('sys/control-group/run', { accessor: 'unknown' }), 400),
+  'sys/internal/ui/session read': borrowingRule({ path: 'sys/internal/ui/session' }, 200),
+  'sys/internal/ui/session update': borrowingRule(post('sys/internal/ui/session', {}), 403),
+  'sys/internal/ui/session delete': borrowingRule({ method: 'DELETE', path: 'sys/internal/ui/session' }, 403),
   '/ui/v1/:path+ any': browserSession,
   '/.well-known/:path+ any': wellKnown,
 };

@@ -5,6 +5,7 @@ import type { CofferNode } from '@coffer/node';
 import { SessionAnswers } from './session-answers.ts';
 import { SessionCookies } from './session-cookies.ts';
 import { sessionFront } from './session-front.ts';
+import { SessionTracker } from './session-tracker.ts';
 
 const KEY_BYTES = 32;
 
@@ -24,7 +25,7 @@ export function browserSessions(
     deps.clock,
     deps.random,
   );
-  const answers = new SessionAnswers(deps.pipeline, cookies);
+  const answers = new SessionAnswers(deps.pipeline, cookies, new SessionTracker(deps, node));
   return (options, others) =>
     sessionFront(new RequestHandler({ ...deps, pipeline: answers }, options), cookies, deps.clock, others);
 }

@@ -11,6 +11,9 @@ import { isUrl, parseUrl } from '@coffer/kernel';
 export const SESSION_HEADER = 'x-coffer-session';
 const WAYS: ReadonlySet<unknown> = new Set(['begin', 'try', 'active', 'idle', 'end']);
 
+/** Replaces `active` where a login's cookie is renewed. A page cannot send it. */
+export const EXTEND = 'extend';
+
 /** Where the browser got the page, as `location.origin`. A request that reads has no `Origin` to tell it. */
 export const PLACE_HEADER = 'x-coffer-place';
 

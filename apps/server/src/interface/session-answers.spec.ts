@@ -6,6 +6,11 @@ import { SessionCookies } from './session-cookies.ts';
 
 const key = new Secret(new Uint8Array(32));
 const cookies = new SessionCookies(() => ({ id: 'cluster-1', key }), systemClock, systemRandom);
+const tracker = {
+  hasEnded: () => Promise.resolve(false),
+  extend: () => Promise.resolve(),
+  end: () => Promise.reject(new Error('no session ends here')),
+};
 const JSON_TYPE = { 'content-type': 'application/json' };
 
 /** What the page gets where the server would answer with `told`. */
@@ -19,7 +24,7 @@ async function answered(told: object, way: string, token?: string, status = 200)
     headers,
     token: token === undefined ? undefined : new Secret(token),
   } as unknown as Request;
-  const rendered = await new SessionAnswers(pipeline, cookies).handle(request);
+  const rendered = await new SessionAnswers(pipeline, cookies, tracker).handle(request);
   const cookie = rendered.headers['set-cookie'];
   const text = String(rendered.body);
   const half = String(rendered.headers['x-coffer-half']);
@@ -52,7 +57,7 @@ describe('an answer to the interface', () => {
       asked.push({ isTrial, wrapTtlSeconds });
       return { status: 200, headers: JSON_TYPE, body: JSON.stringify({ auth }) };
     };
-    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies);
+    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies, tracker);
     const headers = { 'x-coffer-session': 'try' };
     const rendered = await answers.handle({
       path: 'auth/x/login',
@@ -71,7 +76,7 @@ describe('an answer to the interface', () => {
       ttls.push(request.wrapTtlSeconds);
       return { status: 204, headers: {}, body: undefined };
     };
-    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies);
+    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies, tracker);
     for (const path of ['auth/token/lookup-self', 'auth/token/lookup', 'auth/token/renew-self', 'auth/token/create'])
       await answers.handle({ path, wrapTtlSeconds: 60, headers: {} } as unknown as Request);
     expect(ttls).toEqual([undefined, undefined, undefined, 60]);

@@ -1,10 +1,13 @@
-import type { Secret } from '@coffer/kernel';
+import { Secret } from '@coffer/kernel';
 import type { Responder } from '@coffer/gateway';
 import type { BodyForm, Located } from '@coffer/core-api';
 import type { LargeBodySender, Rendered } from '@coffer/core-pipeline';
 import type { NamespaceRef, Request, RequestError } from '@coffer/sdk';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
-import { HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
+import { EXTEND, HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
+import type { SessionTracker } from './session-tracker.ts';
+
+type Tracker = Pick<SessionTracker, 'hasEnded' | 'extend' | 'end'>;
 
 /** The members of an answer where a token may stand. */
 interface Told {
@@ -15,6 +18,8 @@ interface Told {
 /** Whether the answer may name the token that asks: all but those that make new ones. */
 const tellsOfCaller = ({ path }: Request): boolean =>
   path.startsWith('auth/token/') && !path.startsWith('auth/token/create');
+
+const withoutWrapping = (request: Request): Request => ({ ...request, wrapTtlSeconds: undefined });
 
 /** The answer to a login that was only tried out. */
 function withoutToken(rendered: Rendered, told: Told): Rendered {
@@ -27,20 +32,30 @@ function withoutToken(rendered: Rendered, told: Told): Rendered {
 export class SessionAnswers implements Responder {
   readonly #pipeline: Responder;
   readonly #cookies: SessionCookies;
+  readonly #tracker: Tracker;
 
-  constructor(pipeline: Responder, cookies: SessionCookies) {
+  constructor(pipeline: Responder, cookies: SessionCookies, tracker: Tracker) {
     this.#pipeline = pipeline;
     this.#cookies = cookies;
+    this.#tracker = tracker;
   }
 
   async handle(request: Request): Promise<Rendered> {
-    const isTrial = request.headers[SESSION_HEADER] === 'try';
+    const { token, headers } = request;
+    const purpose = headers[SESSION_HEADER];
+    if (token && purpose !== 'begin') {
+      if (await this.#tracker.hasEnded(token)) return this.#pipeline.handle({ ...request, token: undefined });
+      if (purpose === 'end') return this.#answered(request, await this.#tracker.end(withoutWrapping(request), token));
+      // Not awaited: the page must get the node's status while there is no active node.
+      if (purpose === EXTEND) void this.#tracker.extend(request, token);
+    }
+    const isTrial = purpose === 'try';
     // Wrapped, the answer would bring the page its own token, or that of a login that is only tried out.
-    const asked = isTrial || tellsOfCaller(request) ? { ...request, isTrial, wrapTtlSeconds: undefined } : request;
+    const asked = isTrial || tellsOfCaller(request) ? { ...withoutWrapping(request), isTrial } : request;
     return this.#answered(request, await this.#pipeline.handle(asked));
   }
 
-  #answered(request: Request, rendered: Rendered): Rendered {
+  async #answered(request: Request, rendered: Rendered): Promise<Rendered> {
     const { body, status, headers } = rendered;
     if (status !== 200 || (typeof body !== 'string' && !(body instanceof Uint8Array))) return rendered;
     if (headers['content-type'] !== 'application/json') return rendered;
@@ -54,11 +69,14 @@ export class SessionAnswers implements Responder {
     const token = made || own;
     // A login that waits for a second factor has none yet.
     if (!token) return rendered;
+    // Only a login: `renew` returns a token that others may hold.
+    const isOwn = begins && own === undefined;
+    if (isOwn) await this.#tracker.extend(request, new Secret(token));
     if (told.auth?.client_token === token) told.auth.client_token = '';
     if (told.data?.id === token) told.data.id = '';
     return {
       status,
-      headers: begins ? { ...headers, ...this.#begin({ token, isOwn: Boolean(made) }, request) } : headers,
+      headers: begins ? { ...headers, ...this.#begin({ token, isOwn }, request) } : headers,
       body: `${JSON.stringify(told)}\n`,
     };
   }

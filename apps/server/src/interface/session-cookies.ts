@@ -6,7 +6,7 @@ import type { PagePlace } from './own-page.ts';
 /** A person at a browser who has signed in. */
 export interface BrowserSession {
   readonly token: string;
-  /** Whether the token was made for this session, and ends with it. One that somebody brought along stays. */
+  /** Whether the token was made for this session, which `SessionTracker` then tracks. A pasted token is left alone. */
   readonly isOwn: boolean;
   /** When the person signed in, in milliseconds since 1970. */
   readonly begunMs: number;
@@ -34,7 +34,7 @@ const HALF_LENGTH = 32;
 
 /**
  * Keeps the token in the browser, where no script reads it: in a cookie that the cluster has encrypted (AES-256-GCM).
- * Any node opens it, none stores anything, and as a token it is good for nothing. It opens only together with the half
+ * Any node opens it, and as a token it is good for nothing. It opens only together with the half
  * that the page keeps: browsers send a cookie to whatever listens on another port of the host.
  */
 export class SessionCookies {

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { RequestHandler, ServeClient } from '@coffer/gateway';
 import type { Clock } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import { HALF_HEADER, SESSION_HEADER, placeOf, refusalOf } from './own-page.ts';
+import { EXTEND, HALF_HEADER, SESSION_HEADER, placeOf, refusalOf } from './own-page.ts';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
 
 /** The API as the interface asks it: `/ui/v1/…` is `/v1/…` with the token of the browser's session. */
@@ -47,9 +47,13 @@ export function sessionFront(
       const isDue = way === 'active' && clock.nowMs() - session.usedMs > RENEW_MS;
       const cookie = way === 'end' ? cookies.clear(place) : isDue ? cookies.seal(session, place, half) : undefined;
       if (cookie !== undefined) response.setHeader('set-cookie', cookie);
+      if (isDue && session.isOwn) message.headers[SESSION_HEADER] = EXTEND;
     }
     // A token that somebody brought along is theirs, and lives on.
-    if (way === 'end' && session?.isOwn === false) message.url = '/v1/auth/token/lookup-self';
+    if (way === 'end' && session?.isOwn === false) {
+      message.url = '/v1/auth/token/lookup-self';
+      message.headers[SESSION_HEADER] = 'idle';
+    }
     handler.handle(message, response, client);
   };
 }

@@ -3,6 +3,12 @@ import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Capability } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
+/**
+ * For a request that needs approval. `check`: deny it instead of holding it. `request`: hold it for the requester's
+ * entity, so that a client need not store the wrapping token.
+ */
+export const APPROVAL_HEADER = 'x-coffer-approval';
+
 /** People of whom some have to approve: one factor of a control group. */
 export interface ApprovalFactor {
   readonly name: string;
@@ -53,6 +59,8 @@ export interface HeldRequest {
   readonly laterMakerIds?: readonly string[];
   /** Entity ids and aliases (`<mount accessor>/<name>`) that the requester and those makers had at the time. */
   readonly logins?: readonly string[];
+  /** The requester may run or cancel it by its accessor, also with a later token. See `APPROVAL_HEADER`. */
+  readonly isBoundToEntity?: boolean;
   readonly controlGroup: ControlGroup;
   /** Namespace of the policies that ask for it: names of groups are meant there. */
   readonly policyNamespaceId: string;

@@ -10,6 +10,7 @@ import type {
   CreatedToken,
   Identity,
   LeaseManager,
+  LeasesByToken,
   LoginOrigin,
   Meter,
   NewToken,
@@ -58,6 +59,7 @@ import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
 import { TokenTasks } from './token-tasks.ts';
+import { UiSessions } from './ui-sessions.ts';
 
 export interface TokenServiceDeps extends BatchKeyDeps {
   /** The barrier: the newest applied state, with parsed values cached until they change. */
@@ -66,7 +68,8 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   /** Keys of the cluster (`Barrier.derive`). */
   readonly derive: (purpose: string, length: number) => Secret<Uint8Array>;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
-    BatchTokenLeases;
+    BatchTokenLeases &
+    LeasesByToken;
   readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'policiesOf'>;
@@ -115,6 +118,7 @@ export class TokenService implements TokenStore, TokenLineage {
   readonly batchKeys: BatchKeys;
   readonly batchRevocations: BatchRevocations;
   readonly lineage: Lineage;
+  readonly uiSessions: UiSessions;
   readonly #tasks: TokenTasks;
   readonly #deps: TokenServiceDeps;
   /** Undefined once stopped. */
@@ -133,6 +137,7 @@ export class TokenService implements TokenStore, TokenLineage {
     this.#revoked = deps.othersWrite ? new RevokedTokens(deps.log) : undefined;
     this.#tasks = new TokenTasks(deps, {
       'prune-lineage': (tx, saltedId) => this.lineage.prune(tx, saltedId),
+      'expire-session': (tx, saltedId) => this.uiSessions.expire(tx, saltedId),
       'prune-denial': (tx, key) => this.batchRevocations.prune(tx, key),
       'revoke-leases': (_, scope) =>
         deps.leases().revokeOfBatchTokens(JSON.parse(scope) as BatchLeaseScope, (token) => this.isBatchRevoked(token)),
@@ -140,6 +145,7 @@ export class TokenService implements TokenStore, TokenLineage {
     this.batchKeys = new BatchKeys(deps);
     this.batchRevocations = new BatchRevocations(deps.clock, this.batchKeys, this.#tasks);
     this.lineage = new Lineage(deps, this.#tasks);
+    this.uiSessions = new UiSessions(deps, this.#tasks, this);
     this.#revocations = new Revocations({
       ...deps,
       lineage: this.lineage,
@@ -289,6 +295,7 @@ export class TokenService implements TokenStore, TokenLineage {
     if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
     const created = await this.#create(tx, token, loginRole);
     if (created.entry.creator) this.lineage.add(tx, created.entry, created.entry.creator);
+    if (token.type === 'batch') await this.uiSessions.retainParent(tx, created.entry);
     meter?.took('token.create', clock.monotonicMs() - begunMs);
     countCreation(meter, router, created.entry);
     return created;

@@ -5,7 +5,7 @@ import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 const DUE_INDEX = new DueIndex('sys/token/due/');
 
 /** These names are stored. */
-type TaskKind = 'prune-lineage' | 'prune-denial' | 'revoke-leases';
+type TaskKind = 'prune-lineage' | 'prune-denial' | 'revoke-leases' | 'expire-session';
 
 /** What each kind of task does. A task may run twice; `tx` is the transaction that deletes it. */
 export type TaskHandlers = Readonly<Record<TaskKind, (tx: Transaction, argument: string) => MaybePromise<void>>>;

@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { batchKeyPaths } from './batch-key.path.ts';
 import { createTokenEngine } from './engine/token-engine.ts';
 import { TokenService } from './token-service.ts';
+import { uiSessionPath } from './ui-session.path.ts';
 
 /** Tokens: what every request is made with; with the mount `auth/token/`. */
 export const tokens = definePart({
@@ -56,7 +57,7 @@ export const tokens = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
-  paths: batchKeyPaths,
+  paths: [...batchKeyPaths, uiSessionPath],
   mount: (service, { activity, policies, identity, router, wrapping, log }) => ({
     table: 'auth',
     path: 'token/',

@@ -70,6 +70,11 @@ class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken
     return Promise.resolve();
   }
 
+  /** Only the leases of tokens are recorded. */
+  async *ofToken(): AsyncGenerator<never> {
+    yield* await Promise.resolve([]);
+  }
+
   revokeByToken(saltedTokenId: string): Promise<void> {
     this.revokedTokens.add(saltedTokenId);
     return Promise.resolve();

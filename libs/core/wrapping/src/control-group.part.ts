@@ -4,11 +4,12 @@ import { controlGroupPaths } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
 import { pendingRequestsPath } from './pending-requests.path.ts';
 import type { PendingRequestDeps } from './pending-requests.path.ts';
+import { resolveRequestPaths } from './resolve-request.path.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
 type Deps = ControlGroups & PendingRequestDeps;
 
-const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, pendingRequestsPath];
+const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, ...resolveRequestPaths, pendingRequestsPath];
 
 /** Lets requests through that others had to approve. */
 export const controlGroups = definePart({

@@ -7,7 +7,7 @@ import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
-import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
+import { approverOf, isDelegated, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
@@ -42,7 +42,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const entity = token?.entityId ? await identity.entity(token.entityId) : undefined;
         if (!token || !entity)
           throw new RequestError('permission-denied', 'approval requires a token that has an entity');
-        if ([token.makerId ?? token.entityId, ...(token.laterMakerIds ?? [])].some((id) => id !== token.entityId))
+        if (isDelegated(token))
           throw new RequestError('permission-denied', 'a token created on behalf of another entity cannot approve');
         if (caller?.actsForAnother)
           throw new RequestError('permission-denied', 'an agent cannot approve on behalf of a person');
@@ -135,7 +135,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
  *
  * @throws RequestError `bad-request`
  */
-async function holderOf(
+export async function holderOf(
   tokens: ControlGroups['tokens'],
   accessor: string | undefined,
   { request }: RequestContext,

@@ -1,6 +1,6 @@
 import { countsFor } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
-import type { Authorization, HeldRequest, Identity, PolicyStore } from '@coffer/core-api';
+import type { Authorization, HeldRequest, Identity, PolicyStore, TokenEntry } from '@coffer/core-api';
 import type { EntityView } from '@coffer/sdk';
 
 export interface ApprovalDeps {
@@ -11,6 +11,10 @@ export interface ApprovalDeps {
 /** The aliases of an entity, in a form that stays the same when an alias moves to another entity. */
 export const loginsOf = (entity: EntityView | undefined): readonly string[] =>
   entity?.aliases.map(({ mountAccessor, name }) => `${mountAccessor}/${name}`) ?? [];
+
+/** Whether another entity created the token, or one of its ancestors. */
+export const isDelegated = ({ entityId, makerId = entityId, laterMakerIds = [] }: TokenEntry): boolean =>
+  [makerId, ...laterMakerIds].some((id) => id !== entityId);
 
 /** The entity's part of an approval, as of now. */
 export const approverOf = (entity: EntityView, { policyNamespaceId }: HeldRequest): Authorization => ({

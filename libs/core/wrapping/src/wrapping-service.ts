@@ -198,6 +198,11 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     return released ?? response;
   }
 
+  /** Deletes a held request without running it, and revokes its wrapping token. */
+  discard(tx: Transaction, found: FoundWrapping): void {
+    this.#take(tx, found);
+  }
+
   async responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined> {
     const wrapped = await tx.getParsed(wrappedKey(spent.saltedId), parseWrapped);
     return wrapped?.held ? undefined : wrapped?.response;

@@ -155,6 +155,7 @@ async function readRequest(
     toActive: request.toActive,
     forwardedFrom: from,
     isTrial: request.isTrial,
+    isSessionUpdate: request.isSessionUpdate,
     slot: request.slot,
   };
   return whole;

@@ -313,6 +313,7 @@ export class RequestHandler {
       toActive: where?.toActive,
       forwardedFrom: undefined,
       isTrial: undefined,
+      isSessionUpdate: undefined,
       slot: undefined,
     };
     const holdsKeys = pipeline.sealed;

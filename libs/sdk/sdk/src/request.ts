@@ -121,6 +121,8 @@ export interface Request {
   readonly toActive?: boolean | undefined;
   /** A login that is only tried out: its token ends before the answer goes out. */
   readonly isTrial?: boolean | undefined;
+  /** Sent by a node itself, to extend or end the web UI session of the token. No client can set it. */
+  readonly isSessionUpdate?: boolean | undefined;
   /** Of a request that a standby forwards. */
   readonly slot?: ForwardSlot | undefined;
 }

@@ -5,6 +5,7 @@ import type { Acl, Decision } from '@coffer/core-api';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
+import { denyApprovalCheck } from './hold.stage.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { accessOf } from './reauthorize.ts';
 import { contextFor } from '../serve/request-context.ts';
@@ -19,6 +20,7 @@ export async function authorizeCaller(run: CallerRun): Promise<void> {
   await unlessOpened(run, authorize);
   // Where the operation is not there, that is what is wrong.
   if (run.fieldError && run.declared) throw run.fieldError;
+  denyApprovalCheck(run);
 }
 
 /**

@@ -1,8 +1,9 @@
 import { RequestError, badRequest } from '@coffer/sdk';
 import { setWriter } from '@coffer/core-authorizer';
+import { APPROVAL_HEADER } from '@coffer/core-api';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
-import type { ServingRun } from '../run.ts';
+import type { CallerRun, ServingRun } from '../run.ts';
 import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
 
@@ -35,6 +36,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     entityId: entity.id,
     entityName: entity.name,
     ...(token.makerId === undefined ? {} : { makerId: token.makerId }),
+    ...(request.headers[APPROVAL_HEADER] === 'request' && { isBoundToEntity: true }),
     controlGroup,
     policyNamespaceId: token.namespace.id,
     authorizations: [],
@@ -48,14 +50,24 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   });
 }
 
-/** For people: in place of the answer they see a token. */
-function whoseApproval({ factors }: ControlGroup): string {
+/** @throws RequestError `permission-denied` for a request that needs approval, if its client only checks for that */
+export function denyApprovalCheck({ request, decision, authorizations }: CallerRun): void {
+  if (!decision?.controlGroup || authorizations || request.headers[APPROVAL_HEADER] !== 'check') return;
+  throw new RequestError('permission-denied', `permission denied: approval required by ${approvers(decision.controlGroup)}`);
+}
+
+function approvers({ factors }: ControlGroup): string {
   const asked = factors.map(({ approvals, groupNames, groupIds }) => {
     const groups = [...groupNames, ...groupIds].map((group) => `"${group}"`).join(' or ');
     return `${String(approvals)} of the group ${groups}`;
   });
+  return asked.join(', and ');
+}
+
+/** For people: in place of the answer they see a token. */
+function whoseApproval(controlGroup: ControlGroup): string {
   return (
-    `The request requires approval by ${asked.join(', and ')}. Give the accessor to the approvers. After they ` +
+    `The request requires approval by ${approvers(controlGroup)}. Give the accessor to the approvers. After they ` +
     'approve, unwrap the token to run the request.'
   );
 }

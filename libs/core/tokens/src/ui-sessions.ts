@@ -1,0 +1,119 @@
+import type { LeasesByToken, TokenEntry, TokenStore, TokenTaker } from '@coffer/core-api';
+import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import type { Transaction } from '@coffer/storage';
+import { childrenOf, hasFormat5 } from './records.ts';
+import type { TokenTaskDeps, TokenTasks } from './token-tasks.ts';
+
+/** By salted token ID, for all namespaces. Each record has one scheduled task. */
+const SESSION_KEYS = 'sys/token/session/';
+/** A minute more than the idle timeout of the cookie, so that the cookie expires first. */
+const SESSION_TTL_MS = 16 * 60_000;
+/** Dependents may be renewed or revoked early, so their expiry does not say when to check again. */
+const RECHECK_MS = 15 * 60_000;
+const PAGE = 128;
+
+interface SessionRecord {
+  /** 0 after a lock. */
+  readonly expiresMs: number;
+  /** The last expiry of a batch token that depends on the session: batch tokens are in no index. */
+  readonly retainUntilMs: number;
+}
+
+/** A credential that is revoked with a token. */
+export interface Dependent {
+  readonly type: 'lease' | 'token';
+  /** The path of a lease, or the display name of a token. */
+  readonly name: string;
+  /** 0: never. */
+  readonly expiresMs: number;
+}
+
+type Deps = TokenTaskDeps & { readonly leases: () => LeasesByToken };
+type Tokens = Pick<TokenStore, 'bySaltedId'> & Pick<TokenTaker, 'inTransaction' | 'consume'>;
+
+const parseSession = (bytes: Uint8Array): SessionRecord => parseFrozen(bytes) as SessionRecord;
+
+/**
+ * Tracks the tokens of web UI logins. Such a token exists only in an encrypted cookie, so it is unusable once its
+ * session has ended. It is revoked when no lease or child token depends on it any more.
+ */
+export class UiSessions {
+  readonly #deps: Deps;
+  readonly #tasks: TokenTasks;
+  readonly #tokens: Tokens;
+
+  constructor(deps: Deps, tasks: TokenTasks, tokens: Tokens) {
+    this.#deps = deps;
+    this.#tasks = tasks;
+    this.#tokens = tokens;
+  }
+
+  async hasEnded(saltedId: string): Promise<boolean> {
+    const record = await this.#deps.backend.getParsed(SESSION_KEYS + saltedId, parseSession);
+    return record !== undefined && record.expiresMs <= this.#deps.clock.nowMs();
+  }
+
+  /** Starts a session, or restarts its idle timeout. One that has ended stays so. */
+  async extend(tx: Transaction, token: TokenEntry): Promise<void> {
+    await this.#setExpiry(tx, token, this.#deps.clock.nowMs() + SESSION_TTL_MS);
+  }
+
+  /** Ends a session, and revokes its token unless something depends on it. */
+  async end(tx: Transaction, token: TokenEntry): Promise<void> {
+    const record = await this.#setExpiry(tx, token, 0);
+    const entry = await this.#tokens.inTransaction(tx, token.saltedId);
+    if (entry && !(await this.#isNeeded(token.saltedId, record))) this.#tokens.consume(tx, entry);
+  }
+
+  /** Keeps the parent of a new batch token, if it belongs to a session. */
+  async retainParent(tx: Transaction, { parent, expiresMs }: TokenEntry): Promise<void> {
+    const record = parent === '' ? undefined : await tx.getParsed(SESSION_KEYS + parent, parseSession);
+    if (record && record.retainUntilMs < expiresMs)
+      tx.put(SESSION_KEYS + parent, encodeJson({ ...record, retainUntilMs: expiresMs }));
+  }
+
+  /** The scheduled task: revokes the token of an ended session, or schedules the next check. */
+  async expire(tx: Transaction, saltedId: string): Promise<void> {
+    const record = await tx.getParsed(SESSION_KEYS + saltedId, parseSession);
+    if (!record) return;
+    const nowMs = this.#deps.clock.nowMs();
+    const entry = await this.#tokens.inTransaction(tx, saltedId);
+    const untilMs = Math.max(record.expiresMs, record.retainUntilMs);
+    if (untilMs > nowMs || (entry && (await this.#isNeeded(saltedId, record)))) {
+      this.#tasks.schedule(tx, 'expire-session', saltedId, untilMs > nowMs ? untilMs : nowMs + RECHECK_MS);
+      return;
+    }
+    tx.delete(SESSION_KEYS + saltedId);
+    if (entry) this.#tokens.consume(tx, entry);
+  }
+
+  /** The leases and the child service tokens of a token and of its descendants. */
+  async *dependents(saltedId: string): AsyncGenerator<Dependent> {
+    for await (const { namespace, path, expiresMs } of this.#deps.leases().ofToken(saltedId))
+      yield { type: 'lease', name: namespace.path + path, expiresMs };
+    const prefix = childrenOf(saltedId);
+    for await (const keys of keyPages(this.#deps.backend, prefix, PAGE))
+      for (const key of keys) {
+        const child = await this.#tokens.bySaltedId(key.slice(prefix.length));
+        if (!child) continue;
+        yield { type: 'token', name: child.displayName, expiresMs: child.expiresMs };
+        yield* this.dependents(child.saltedId);
+      }
+  }
+
+  async #isNeeded(saltedId: string, { retainUntilMs }: SessionRecord): Promise<boolean> {
+    return retainUntilMs > this.#deps.clock.nowMs() || !(await this.dependents(saltedId).next()).done;
+  }
+
+  async #setExpiry(tx: Transaction, token: TokenEntry, expiresMs: number): Promise<SessionRecord> {
+    const key = SESSION_KEYS + token.saltedId;
+    const stored = await tx.getParsed(key, parseSession);
+    const nowMs = this.#deps.clock.nowMs();
+    if (stored && stored.expiresMs <= nowMs) return stored;
+    const record = { retainUntilMs: token.type === 'batch' ? token.expiresMs : 0, ...stored, expiresMs };
+    if (!(await hasFormat5(tx))) return record;
+    tx.put(key, encodeJson(record));
+    if (!stored) this.#tasks.schedule(tx, 'expire-session', token.saltedId, nowMs + SESSION_TTL_MS);
+    return record;
+  }
+}

@@ -1,0 +1,105 @@
+import { coreContext, countsFor } from '@coffer/core-authorizer';
+import type { HeldRequest, TokenEntry } from '@coffer/core-api';
+import { assert } from '@coffer/kernel';
+import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { holderOf } from './control-group.path.ts';
+import type { ControlGroups } from './control-group.path.ts';
+import { approverOf, isDelegated } from './valid-approvals.ts';
+import type { WrappedRequest } from './wrapping-service.ts';
+
+const AUTHORIZE = 'sys/control-group/authorize';
+const UNWRAP = 'sys/wrapping/unwrap';
+
+const fields = { accessor: field.string('Accessor of the wrapping token of the control group request.') };
+
+/** The handlers authorize by the rules for `AUTHORIZE` and `UNWRAP`, so that these paths need no rule of their own. */
+const traits = { unauthenticated: true, optionalToken: true, neverWrapped: true } as const;
+
+interface Found {
+  readonly caller: TokenEntry;
+  readonly entry: TokenEntry;
+  readonly wrapped: WrappedRequest;
+}
+
+function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: string): boolean {
+  const granted = coreContext(context).acl?.capabilities(namespace, path) ?? [];
+  return granted.includes('update') || granted.includes('root');
+}
+
+async function find(deps: ControlGroups, accessor: string | undefined, context: RequestContext): Promise<Found> {
+  const { token: caller, transaction, request } = coreContext(context);
+  if (!caller || ![AUTHORIZE, UNWRAP].some((path) => mayUpdate(context, request.namespace, path)))
+    throw new RequestError('permission-denied');
+  const entry = await holderOf(deps.tokens, accessor, context);
+  const { wrapped } = await deps.wrapping.heldBy(transaction, entry);
+  assert(entry !== undefined, 'a held request has a wrapping token');
+  return { caller, entry, wrapped };
+}
+
+const actsInPerson = (token: TokenEntry, { caller }: RequestContext): boolean =>
+  token.entityId !== '' && !isDelegated(token) && !caller?.actsForAnother;
+
+function isRequester(token: TokenEntry, held: HeldRequest, context: RequestContext): boolean {
+  if (!held.isBoundToEntity || !mayUpdate(context, token.namespace, UNWRAP)) return false;
+  if (token.saltedId === held.saltedTokenId) return true;
+  const isSameEntity = token.entityId === held.entityId && token.namespace.id === held.policyNamespaceId;
+  return isSameEntity && token.type === 'service' && actsInPerson(token, context);
+}
+
+async function isApprover(deps: ControlGroups, { caller, wrapped }: Found, context: RequestContext): Promise<boolean> {
+  if (!actsInPerson(caller, context) || !mayUpdate(context, context.request.namespace, AUTHORIZE)) return false;
+  const entity = await deps.identity.entity(caller.entityId);
+  const { held } = wrapped;
+  return entity !== undefined && held.controlGroup.factors.some((one) => countsFor(one, approverOf(entity, held)));
+}
+
+/** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
+export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
+  definePath('control-group/reject', {
+    fields,
+    help: {
+      synopsis: 'Rejects a control group request, so that it can never run.',
+      description:
+        `Requires update on ${AUTHORIZE} and membership in an approver group. ` +
+        'Whoever may use sys/control-group/run for a request can cancel it here.',
+    },
+    ...traits,
+    update: {
+      summary: 'Reject a request',
+      response: returns.empty,
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<undefined> => {
+        const found = await find(deps, accessor, context);
+        if (!isRequester(found.caller, found.wrapped.held, context) && !(await isApprover(deps, found, context)))
+          throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+        deps.wrapping.discard(coreContext(context).transaction, found);
+      },
+    },
+  }),
+  definePath('control-group/run', {
+    fields,
+    help: {
+      synopsis: 'Runs an approved request with the calling token, and returns its response.',
+      description:
+        'For a request that the same entity sent with the header "X-Coffer-Approval: request". ' +
+        `Requires update on ${UNWRAP}.`,
+    },
+    ...traits,
+    // The released request spends the use.
+    keepsUseCount: true,
+    effect: 'irreversible',
+    update: {
+      summary: 'Run an approved request',
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+        const { transaction, release } = coreContext(context);
+        const found = await find(deps, accessor, context);
+        if (!isRequester(found.caller, found.wrapped.held, context))
+          throw new RequestError('permission-denied', 'only its wrapping token lets you run this request');
+        const approved = await deps.wrapping.unwrap(transaction, found);
+        assert('controlGroup' in approved && release !== undefined, 'a held request is released by the pipeline');
+        release({ ...approved, saltedTokenId: found.caller.saltedId });
+        return {};
+      },
+    },
+  }),
+];
