@@ -151,7 +151,7 @@ const TASKS = {
     await checkAxe();
     await submit('shop');
     await button('Namespace shop').waitFor();
-    await visit('policies');
+    await visit('policies?namespace=shop');
     await see('of-shop');
     await page.getByRole('link', { name: 'Quotas' }).click();
     await page.getByText('2,000,000 for shop/').waitFor();
@@ -215,6 +215,7 @@ const TASKS = {
     const request = await heldRead(`${own}-c`);
     await fill({ 'Accessor of the wrapping token': request.accessor });
     await press('Look up');
+    await press('Approve…');
     await page.getByRole('dialog').waitFor();
     await submit('Approve');
     assert.equal(await unwrap(request), 200);
@@ -381,7 +382,7 @@ describe('the administration screens', () => {
     await visit('namespaces');
     await press('Switch to shop');
     await button('Namespace shop').waitFor();
-    await visit('namespaces');
+    await visit('namespaces?namespace=shop');
     await press('New namespace');
     await fill({ Name: 'late' });
     await api('POST', 'sys/leases/revoke-prefix/auth/userpass/login/bob', { sync: true });
@@ -397,7 +398,7 @@ describe('the administration screens', () => {
   it('lead out of a namespace that was locked meanwhile, and not into it', async () => {
     const { visit, button, press, fill, submit, see } = tab;
     await api('POST', 'sys/namespaces/api-lock/lock/shop', {});
-    await visit('namespaces');
+    await visit('namespaces?namespace=shop');
     await press('Namespace shop');
     await submit('root');
     await press('Namespace root');

@@ -4,6 +4,7 @@
  * - `screens` and `fill(ask, folder)`: as `SCREENS` and `fillScreens` of screens.mjs
  * - `prepare(write)`, `requests(responses)` and `testedElsewhere`: as `BEFORE`, `asked` and `ELSEWHERE` of api.test.mjs
  */
+import account from './areas/account.mjs';
 import admin from './areas/admin.mjs';
 import identity from './areas/identity.mjs';
 import incident from './areas/incident.mjs';
@@ -11,4 +12,4 @@ import overview from './areas/overview.mjs';
 import replication from './areas/replication.mjs';
 import setup from './areas/setup.mjs';
 
-export const AREAS = [identity, setup, admin, incident, overview, replication];
+export const AREAS = [account, identity, setup, admin, incident, overview, replication];

@@ -168,6 +168,7 @@ describe('the pages of engines', () => {
     assert.match(readFileSync(file, 'utf8'), /PRIVATE KEY[^]*BEGIN CERTIFICATE/);
     assert.match(execFileSync('openssl', ['verify', '-CAfile', root, file], { encoding: 'utf8' }), /OK/);
     await button('Clear it now').click();
+      await confirm('Revoke');
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).waitFor();
     assert.equal(await page.getByRole('button', { name: /^Revoke Example CA/ }).count(), 0);
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).click();
@@ -263,6 +264,7 @@ describe('the pages of engines', () => {
       await page.getByRole('row', { name: 'creds/readonly/x the role owns a table' }).waitFor();
       assert.equal(await page.getByText('of another engine').count(), 0);
       await page.getByRole('button', { name: 'Try again, database/creds/readonly/x' }).click();
+      await confirm('Revoke');
       await said('Lease revoked.');
       await page.unroute('**/ui/v1/sys/leases?**');
     });

@@ -32,7 +32,7 @@ describe('the first load of the web interface', () => {
     await devtools.send('Network.enable');
     await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
     await page.goto(`${server.url}/ui/`);
-    await page.getByLabel('Username').waitFor();
+    await page.getByRole('textbox', { name: 'Token' }).waitFor();
     const { metrics } = await devtools.send('Performance.getMetrics');
     const busyMs = 1000 * metrics.find(({ name }) => name === 'TaskDuration').value;
     const firstBytes = bytes;

@@ -177,7 +177,7 @@ const TASKS = {
     await submit('Enable entity');
     assert.equal(await statusOf('auth/token/lookup-self', token), 200);
     await press('Investigate', 'link');
-    await page.waitForURL(`**/incident?entity=${id}`);
+    await page.waitForURL(`**/incident?entity=${id}&namespace=root`);
     assert.equal(await page.getByRole('textbox', { name: 'Entity ID' }).inputValue(), id);
   },
   'creates a TOTP method, and requires it of a group': async ({ go, press, type, pick, submit, sees }, own) => {
@@ -364,7 +364,9 @@ describe('identity and MFA in the web UI', () => {
     await user.go(`identity?entity=${id}`);
     await user.press('Disable');
     await user.press('Disable entity');
-    await user.alert('requires approval');
+    await user.press('Request approval');
+    await user.press('Close');
+    await user.alert('has not run yet');
     assert.equal((await read('entity', id)).disabled, false);
   });
 

@@ -94,6 +94,7 @@ describe('a person signs in to the web interface', () => {
     await ask('identity/mfa/login-enforcement/ann', { mfa_method_ids: [method], identity_entity_ids: [entity] });
     const page = await open('secrets');
     await page.getByText('Other methods').click();
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('userpass');
     await page.getByLabel('Username').fill('ann');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -115,6 +116,7 @@ describe('a person signs in to the web interface', () => {
       route.fulfill({ json: { auth: { mfa_requirement } } }),
     );
     await page.getByText('Other methods').click();
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('userpass');
     await page.getByLabel('Username').fill('bea');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -183,6 +185,7 @@ describe('a person signs in to the web interface', () => {
     await page.getByText('Other methods').click();
     await page.getByText('More options').click();
     await page.getByLabel('Namespace').fill('team');
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('userpass');
     await page.getByLabel('Username').fill('tim');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();

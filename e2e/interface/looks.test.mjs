@@ -102,7 +102,7 @@ describe('the screens of the web interface', () => {
 
   it('look well: sign-in', async () => {
     await page.goto(`${server.url}/ui/`);
-    await page.getByLabel('Username').waitFor();
+    await page.getByRole('textbox', { name: 'Token' }).waitFor();
     await look('sign-in');
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });

@@ -216,8 +216,7 @@ describe('the overview and the secret pages', () => {
     const { auth } = await must(server, 'POST', 'tenant/auth/token/create', { policies: ['all'] });
     const { page: tenant } = await openPage(browser);
     tenant.setDefaultTimeout(120_000);
-    await tenant.addInitScript(() => sessionStorage.setItem('coffer-namespace', 'tenant'));
-    await signInByToken(tenant, `${server.url}/ui/`, auth.client_token);
+    await signInByToken(tenant, `${server.url}/ui/?namespace=tenant`, auth.client_token);
     assert.equal(
       await tenant.getByRole('heading', { name: /attention/ }).textContent(),
       'Serving. Nothing needs attention.',

@@ -8,6 +8,7 @@ const APPEAR_MS_MAX = 120_000;
 /** Signs in by user name and password. @param {import('playwright-core').Page} page */
 export async function signIn(page, url, name, password) {
   await page.goto(url);
+  await page.getByRole('combobox', { name: 'Method' }).selectOption('userpass');
   await page.getByLabel('Username').fill(name);
   await page.getByRole('textbox', { name: 'Password' }).fill(password);
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();

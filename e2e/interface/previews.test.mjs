@@ -142,6 +142,7 @@ describe('previews and notices of the web UI', () => {
     await field('Accessor of the wrapping token', narrow).fill(accessor);
     await press('Look up', narrow);
     await see(/^entity_\w+ \(ann\)$/, narrow);
+    await press('Approve…', narrow);
     await press('Approve', narrow);
     await see('The requester can now run the request.', narrow);
     assert.deepEqual(denied, []);
@@ -159,7 +160,7 @@ describe('previews and notices of the web UI', () => {
 
   it('leads from the identity engine to its screen', async () => {
     await open('engine/identity/');
-    await page.waitForURL(/\/ui\/identity$/);
+    await page.waitForURL(/\/ui\/identity\?namespace=root$/);
   });
 
   it('enables KV where there is none', async () => {

@@ -47,7 +47,7 @@ describe('the Replication page', () => {
     await b.page.getByLabel('Activation token from the primary').fill(token);
     await b.keyboard.press('Enable as secondary');
     await b.page.getByRole('dialog').waitFor();
-    await b.keyboard.press('Replace');
+    await b.keyboard.press('Replace all data');
   }
 
   const isReady = () => b.page.getByRole('row', { name: 'Ready to promote yes' }).waitFor();
@@ -67,13 +67,16 @@ describe('the Replication page', () => {
     await a.page.getByRole('button', { name: 'Enable as primary' }).waitFor();
     await assertAccessible(a.page, 'disabled');
     await a.keyboard.press('Enable as primary');
+    const download = a.page.waitForEvent('download');
+    await a.mouse.press('Take a snapshot');
+    await download;
+    assert.equal((await sites[0].must('GET', 'sys/replication/dr/status')).data.mode, 'disabled');
+    await a.keyboard.press('Enable');
     await a.page.getByText('There is no secondary yet.').waitFor();
     await enableSecondary('<b>wrong</b>');
     await b.page
-      .getByRole('dialog')
-      .getByText(/Nothing was changed.*token/)
+      .getByText(/The request failed.*token/)
       .waitFor();
-    await b.keyboard.press('Cancel');
     await enableSecondary(await activationToken());
     await isReady();
     await a.page.getByRole('row', { name: /^dr .* connected/ }).waitFor();
@@ -99,6 +102,7 @@ describe('the Replication page', () => {
     await b.signIn(token);
     await b.page.getByText('This cluster is a drill copy').waitFor();
     await b.mouse.press('Resume');
+    await b.page.getByRole('dialog').getByRole('button', { name: 'Resume' }).click();
     await b.page.getByText('This cluster is a drill copy').waitFor({ state: 'detached' });
     await a.mouse.press('Revoke dr');
     await a.mouse.press('Revoke');
@@ -131,5 +135,8 @@ describe('the Replication page', () => {
     await b.mouse.type('Secondary ID', 'new');
     await b.mouse.press('Create activation token');
     await b.page.getByRole('alert').getByText(/fence/).waitFor();
+    await b.mouse.press('Disable…');
+    await b.mouse.press('Disable replication');
+    await b.page.getByText('It is not enabled.').waitFor();
   });
 });

@@ -32,6 +32,7 @@ path "pki/certs/expiring" { capabilities = ["list"] }
 const TASKS = {
   'signs in, and no script finds the token': async ({ page, hand, url }) => {
     await page.goto(`${url}/`);
+    await hand.select('Method', 'Password');
     await hand.type('Username', 'ann');
     await hand.type('Password', 'wonderland');
     await hand.press('Sign in');
@@ -154,7 +155,7 @@ const TASKS = {
     await hand.type('Unseal key share', cluster.keys[0]);
     await hand.press('Unseal');
     // The session is good on each node, for pages of its own address.
-    await other.getByLabel('Username').waitFor();
+    await other.getByRole('textbox', { name: 'Token' }).waitFor();
     const headers = await sessionHeaders(page);
     assert.equal((await fetch(`${sealed.url}/ui/v1/auth/token/lookup-self`, { headers })).status, 200);
     await other.close();
@@ -241,7 +242,7 @@ const TASKS = {
     await hand.press('Lock');
     await page.getByRole('textbox', { name: 'Password' }).waitFor();
     await assertNowhere(page, 'api_key');
-    assert.equal(await status(), 403);
+    await eventually('the session has ended', async () => (await status()) === 403);
   },
 };
 

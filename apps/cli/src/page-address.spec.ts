@@ -62,6 +62,7 @@ describe('the address of a page', () => {
     const context = { client: { settings: { address: HOST, namespace: 'team/' } } } as unknown as CommandContext;
     await expect(requestPath(context, `${HOST}/ui/vault/policy/acl/shop`)).rejects.toThrow('expected -namespace=root');
     expect(await requestPath(context, `${HOST}/ui/policies/shop`)).toBe('sys/policies/acl/shop');
+    await expect(requestPath(context, `${HOST}/ui/policies/shop?namespace=b`)).rejects.toThrow('expected -namespace=b');
   });
 
   it.each([

@@ -9,7 +9,7 @@ export interface ShownPath {
   readonly isSecret: boolean;
   /** The server of the page: `http://127.0.0.1:8200`. */
   readonly origin: string;
-  /** `team/app`, or '' for the root; undefined where addresses do not say it, as all but those of Vault's pages. */
+  /** `team/app`, or '' for the root; undefined for the API, and for a page URL from before 0.4.0. */
   readonly namespace: string | undefined;
 }
 
@@ -64,7 +64,7 @@ export function shownPath(argument: string): ShownPath | undefined {
   const { origin, pathname, searchParams } = url;
   const page = {
     origin,
-    namespace: pathname.startsWith('/ui/vault/') ? barely(searchParams.get('namespace') ?? '') : undefined,
+    namespace: pathname.startsWith('/ui/vault/') || (pathname.startsWith('/ui/') && searchParams.has('namespace')) ? barely(searchParams.get('namespace') ?? '') : undefined,
   };
   for (const [pattern, kind] of PAGES) {
     const found = pattern.exec(pathname);

@@ -1,4 +1,5 @@
 import { createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-router';
+import { adoptUrlNamespace, namespaceRewrite } from './api/namespace.ts';
 import type { AuditQuestion } from './audit/audit-log.ts';
 import { root, text, under } from './root-route.tsx';
 import { adminRoutes } from './screens/admin/routes.ts';
@@ -7,6 +8,7 @@ import { incidentRoutes } from './screens/incident/routes.ts';
 import { replicationRoutes } from './screens/replication/routes.ts';
 import { setupRoutes } from './screens/setup/routes.ts';
 import { NotThere } from './shell/not-there.tsx';
+import { fromVaultUrl } from './shell/vault-urls.ts';
 
 /** What the screen "Why refused?" was asked. */
 interface AskedAccess {
@@ -86,6 +88,11 @@ const routes = root.addChildren([
   }),
   createRoute({
     ...under,
+    path: '/account',
+    component: lazyRouteComponent(() => import('./screens/account/account.tsx'), 'Account'),
+  }),
+  createRoute({
+    ...under,
     path: '/certificates',
     component: lazyRouteComponent(() => import('./screens/certificates/certificates.tsx'), 'Certificates'),
   }),
@@ -117,9 +124,15 @@ const routes = root.addChildren([
   ...replicationRoutes,
 ]);
 
+// Before the router reads the URL.
+const redirected = fromVaultUrl(new URL(location.href));
+if (redirected !== undefined) history.replaceState(null, '', redirected);
+adoptUrlNamespace();
+
 export const router = createRouter({
   routeTree: routes,
   basepath: '/ui',
+  rewrite: namespaceRewrite,
   // Links to a secret ask for nothing before somebody follows them.
   defaultPreload: false,
   defaultNotFoundComponent: NotThere,

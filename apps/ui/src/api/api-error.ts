@@ -19,10 +19,28 @@ export class ApiError extends Error {
   }
 }
 
+/** The user closed a dialog, so the request has not run. */
+export class Cancelled extends ApiError {
+  constructor(message = 'Cancelled. The request was not run') {
+    super(499, message);
+  }
+}
+
+/** What the server requires of a request that the policies allow: `approval required by …` or `MFA required: …`. */
+export const requirementOf = (error: unknown): string | undefined =>
+  error instanceof ApiError && error.status === 403
+    ? /permission denied: ((?:approval|MFA) required.*)/.exec(error.message)?.[1]
+    : undefined;
+
+export const readFailure = (error: unknown): string =>
+  error instanceof Cancelled ? sentenceOf(error) : `Read failed. ${sentenceOf(error)}`;
+
 /** A sentence for a person, without any value. */
 export function sentenceOf(error: unknown): string {
   if (!(error instanceof ApiError)) return 'An unexpected error occurred. Reload the page.';
   if (error.status === 0) return 'This node is not responding.';
+  const requirement = requirementOf(error);
+  if (requirement) return `This request requires ${requirement.startsWith('MFA') ? 'MFA' : 'approval'}.`;
   if (error.status === 403) return 'Your policies deny this request.';
   const text = error.message.trim();
   return /[.!?]$/.test(text) ? text : `${text}.`;

@@ -61,7 +61,7 @@ export function askText<Q extends Question, F extends Requests[Q]>(
   const flag = FLAGS[method];
   if (flag) rest.set(flag, true);
   const given = rest.size === 0 ? undefined : Object.fromEntries(rest);
-  if (method === 'POST' || method === 'PATCH') return callText(method, path, { body: given, ...options });
+  if (method === 'POST' || method === 'PATCH') return callText(method, path, { body: given, template, ...options });
   const query = given as CallOptions['query'];
   return callText(method === 'DELETE' ? method : 'GET', path, { ...(query ? { query } : {}), ...options });
 }

@@ -1,8 +1,13 @@
 import { isActive } from './activity.ts';
 import { ApiError } from './api-error.ts';
-import { namespace } from './namespace.ts';
+import { confirmConsequence } from './consequences.ts';
+import { sendAuthorized } from './held-requests.ts';
+import { namespace, signInNamespace } from './namespace.ts';
+import { forgetRequest } from './own-requests.ts';
+import type { OwnRequest } from './own-requests.ts';
 import { tellRefusal } from './refusals.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
+import { utf8Bytes, withStepUp } from './step-up.ts';
 
 export interface CallOptions {
   readonly body?: unknown;
@@ -19,10 +24,13 @@ export interface CallOptions {
   readonly session?: 'begin' | 'try' | 'end';
   /** The path responds with a wrapping token. From any other path, one means that a control group holds the request. */
   readonly isWrapped?: boolean;
+  /** The path with placeholders for names. */
+  readonly template?: string;
+  /** The page sends it by itself, so it opens no dialog. By default, if it has a `signal`, as queries do. */
+  readonly isBackground?: boolean;
+  /** A read for display only: if it took an approval or an MFA code, the page may reuse its response for a while. */
+  readonly isReusable?: boolean;
 }
-
-/** `fetch` takes a header's value as one character per byte. */
-const utf8Bytes = (text: string): string => String.fromCharCode(...new TextEncoder().encode(text));
 
 /** The headers by which the server knows this browser's session, and what the request is for it. */
 export const sessionHeaders = (
@@ -47,37 +55,75 @@ export const encodePath = (path: string): string => path.split('/').map(encodeUR
  * @throws ApiError
  */
 export async function callText(method: Method, path: string, options: CallOptions = {}): Promise<string> {
-  const { body, text, file, query, signal, headers, session } = options;
+  const response = await call(method, path, options);
+  const text = await overNetwork(response.text(), options.signal);
+  // Only an active node of an older release holds a request unasked.
+  if (options.isWrapped !== true && hasWrapInfo(text))
+    throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
+  return text;
+}
+
+const OPERATIONS = { GET: 'read', POST: 'update', PATCH: 'patch', DELETE: 'delete' } as const;
+
+/** Sends a request, with the confirmation, approval and MFA that it needs. @throws ApiError unless it succeeds */
+export async function call(method: Method, path: string, options: CallOptions): Promise<Response> {
+  const { body, text, file, query, session, signal, template = path, isBackground = signal !== undefined } = options;
   const parameters = query
     ? `?${new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)])).toString()}`
     : '';
+  const url = encodePath(path) + parameters;
   const content = file ?? text ?? (body === undefined ? undefined : JSON.stringify(body));
-  let answer: Response;
-  let answered: string;
-  try {
-    answer = await fetch(`/ui/v1/${encodePath(path)}${parameters}`, {
-      method,
-      headers: {
-        ...sessionHeaders(session, options.namespace),
-        ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
-        ...headers,
-      },
-      cache: 'no-store',
-      ...(content === undefined ? {} : { body: content }),
-      ...(signal ? { signal } : {}),
-    });
-    const half = answer.headers.get('x-coffer-half');
-    if (half !== null) keepHalf(half);
-    answered = await answer.text();
-  } catch (error) {
-    if (signal?.aborted) throw error;
-    throw new ApiError(0, 'no response');
-  }
-  if (!answer.ok) throw failureOf(answer.status, answered, answer.statusText);
-  if (options.isWrapped !== true && hasWrapInfo(answered))
-    throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
-  return answered;
+  if (session) return sendOnce(method, url, content, options);
+  const target = options.namespace ?? namespace();
+  const subject = `${query?.list ? 'list' : OPERATIONS[method]} ${target && `${target}/`}${path}`;
+  const isDryRun = (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true && path === 'sys/secrets/move';
+  if (!isDryRun) await confirmConsequence(`${method} ${template}`, subject);
+  return sendAuthorized({
+    key: JSON.stringify([method, target, url, content, options.headers]),
+    subject,
+    isRead: method === 'GET',
+    hasBody: content !== undefined || options.headers !== undefined,
+    isBackground,
+    isReusable: options.isReusable ?? isBackground,
+    send: (headers) =>
+      sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
+    runApproved,
+  });
 }
+
+/** @returns the response of the request that was held @throws ApiError */
+export async function runApproved({ accessor, subject }: OwnRequest): Promise<Response> {
+  const response = await withStepUp(subject, (headers) =>
+    sendOnce('POST', 'sys/control-group/run', JSON.stringify({ accessor }), { headers, namespace: signInNamespace() }),
+  );
+  forgetRequest(accessor);
+  return response;
+}
+
+async function sendOnce(method: Method, url: string, body: Blob | string | undefined, options: CallOptions): Promise<Response> {
+  const { signal, headers, session } = options;
+  const sent = fetch(`/ui/v1/${url}`, {
+    method,
+    headers: {
+      ...sessionHeaders(session, options.namespace),
+      ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
+      ...headers,
+    },
+    cache: 'no-store',
+    ...(body === undefined ? {} : { body }),
+    ...(signal ? { signal } : {}),
+  });
+  const response = await overNetwork(sent, signal);
+  const half = response.headers.get('x-coffer-half');
+  if (half !== null) keepHalf(half);
+  if (!response.ok) throw failureOf(response.status, await overNetwork(response.text(), signal), response.statusText);
+  return response;
+}
+
+const overNetwork = <T>(transfer: Promise<T>, signal: AbortSignal | undefined): Promise<T> =>
+  transfer.catch((error: unknown) => {
+    throw signal?.aborted ? error : new ApiError(0, 'no response');
+  });
 
 /** Most responses are parsed once only, by their caller. */
 const hasWrapInfo = (text: string): boolean =>

@@ -1,5 +1,6 @@
 import { ApiError } from './api-error.ts';
-import { encodePath, failureOf, sessionHeaders } from './call.ts';
+import { call, encodePath, failureOf, sessionHeaders } from './call.ts';
+import { withStepUp } from './step-up.ts';
 
 interface TransferOptions {
   readonly signal: AbortSignal;
@@ -10,8 +11,8 @@ interface TransferOptions {
 /** An answer that may be large. The browser keeps it on its disk. @throws ApiError; the signal's reason */
 export async function receive(path: string, { signal, progress }: TransferOptions): Promise<Blob> {
   try {
-    const answer = await fetch(`/ui/v1/${encodePath(path)}`, { headers: sessionHeaders(), cache: 'no-store', signal });
-    if (!answer.ok || !answer.body) throw failureOf(answer.status, await answer.text(), answer.statusText);
+    const answer = await call('GET', path, { signal, isBackground: false });
+    if (!answer.body) throw failureOf(answer.status, await answer.text(), answer.statusText);
     let bytes = 0;
     const counting = new TransformStream<Uint8Array, Uint8Array>({
       transform(piece, rest) {
@@ -33,11 +34,14 @@ export async function receive(path: string, { signal, progress }: TransferOption
  * @returns the server's warnings
  * @throws ApiError; the signal's reason
  */
-export function send(path: string, file: Blob, { signal, progress }: TransferOptions): Promise<readonly string[]> {
+export const send = (path: string, file: Blob, options: TransferOptions): Promise<readonly string[]> =>
+  withStepUp(`update ${path}`, (headers) => upload(path, file, { ...sessionHeaders(), ...headers }, options));
+
+function upload(path: string, file: Blob, headers: Readonly<Record<string, string>>, { signal, progress }: TransferOptions): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     request.open('POST', `/ui/v1/${encodePath(path)}`);
-    for (const [name, value] of Object.entries(sessionHeaders())) request.setRequestHeader(name, value);
+    for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
     request.setRequestHeader('content-type', 'application/octet-stream');
     request.upload.onprogress = ({ loaded }) => progress(loaded);
     request.onload = () => {

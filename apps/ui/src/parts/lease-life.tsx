@@ -1,12 +1,9 @@
-import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ask } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
-import { nowMs } from '../clock.ts';
-import { lasts, moment } from '../words/time.ts';
+import { Expiry } from './expiry.tsx';
 import { notDone } from './not-done.ts';
 import { say } from './said.tsx';
-import { useNow } from './use-now.ts';
 
 /** What an answer says of a credential that ends. */
 export interface Lease {
@@ -25,8 +22,6 @@ interface LeaseLifeProps {
 
 /** How long a credential still lives, and the way to end it. */
 export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
-  const [endMs] = useState(() => nowMs() + lease.lease_duration * 1000);
-  const left = (endMs - useNow()) / 1000;
   const { may } = useCapabilities([REVOKE]);
   const revoke = async (): Promise<void> => {
     await ask('POST sys/leases/revoke', { lease_id: lease.lease_id, sync: true });
@@ -35,9 +30,9 @@ export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
   };
   return (
     <p className="read">
-      {left > 0 ? `Expires in ${lasts(left)}, on ${moment(endMs)}.` : 'The lease has expired.'} Lease ID:{' '}
+      <Expiry ttlSeconds={lease.lease_duration} /> Lease ID:{' '}
       <code>{lease.lease_id}</code>.{' '}
-      {left > 0 && may(REVOKE, 'update') && (
+      {may(REVOKE, 'update') && (
         <button
           type="button"
           className="link"

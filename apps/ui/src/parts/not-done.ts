@@ -1,4 +1,4 @@
-import { ApiError, sentenceOf } from '../api/api-error.ts';
+import { ApiError, Cancelled, sentenceOf } from '../api/api-error.ts';
 
 /** No answer, an active node that was lost meanwhile, and one that took too long: the write may be there. */
 export const isInDoubt = (error: unknown): boolean => error instanceof ApiError && error.isUnknown;
@@ -7,4 +7,4 @@ export const isInDoubt = (error: unknown): boolean => error instanceof ApiError 
 export const notDone = (what: string, error: unknown): string =>
   isInDoubt(error)
     ? `${sentenceOf(error)} The change may have been applied: check before you try again.`
-    : `${what} ${sentenceOf(error)}`;
+    : error instanceof Cancelled ? sentenceOf(error) : `${what} ${sentenceOf(error)}`;

@@ -1,6 +1,7 @@
 import { useEffect } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import type { Copies } from '../api/copies.ts';
+import { namespace } from '../api/namespace.ts';
 import { CopyAsFolded } from './copy-as.tsx';
 
 interface PageHeadProps {
@@ -15,7 +16,7 @@ interface PageHeadProps {
 /** The one heading of a screen, which also names the browser's tab. */
 export function PageHead({ title, children, action, copies }: PageHeadProps): ReactElement {
   useEffect(() => {
-    document.title = `${title} · Coffer`;
+    document.title = [title, namespace(), 'Coffer'].filter(Boolean).join(' · ');
   }, [title]);
   return (
     <>

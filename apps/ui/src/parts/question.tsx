@@ -1,5 +1,6 @@
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useId, useRef, useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
+import { asConfirmed } from '../api/consequences.ts';
 import { notDone } from './not-done.ts';
 
 interface QuestionProps {
@@ -13,11 +14,13 @@ interface QuestionProps {
   /** The dialog stays while it runs, and tells when it fails. */
   readonly act: () => Promise<unknown>;
   readonly close: () => void;
+  readonly closeLabel?: string;
 }
 
 /** Asks before something is done. Focus goes in, Escape closes, focus returns. */
 export function Question(props: QuestionProps): ReactElement {
   const { title, children, action, takesAway = false, isReady = true, act, close } = props;
+  const titleId = useId();
   const dialog = useRef<HTMLDialogElement>(null);
   const [state, setState] = useState<{ isBusy: boolean; failure?: string }>({ isBusy: false });
   useEffect(() => {
@@ -32,14 +35,14 @@ export function Question(props: QuestionProps): ReactElement {
   const go = async (): Promise<void> => {
     setState({ isBusy: true });
     try {
-      await act();
+      await asConfirmed(act);
       close();
     } catch (error) {
       setState({ isBusy: false, failure: notDone('Nothing was changed.', error) });
     }
   };
   return (
-    <dialog ref={dialog} className="question" aria-labelledby="question-title" onCancel={close}>
+    <dialog ref={dialog} className="question" aria-labelledby={titleId} onCancel={close}>
       <form
         method="dialog"
         onSubmit={(event) => {
@@ -47,7 +50,7 @@ export function Question(props: QuestionProps): ReactElement {
           void go();
         }}
       >
-        <h2 id="question-title">{title}</h2>
+        <h2 id={titleId}>{title}</h2>
         {children}
         {state.failure !== undefined && (
           <p className="refused" role="alert">
@@ -59,7 +62,7 @@ export function Question(props: QuestionProps): ReactElement {
             {action}
           </button>
           <button className="button" type="button" onClick={close}>
-            Cancel
+            {props.closeLabel ?? 'Cancel'}
           </button>
         </p>
       </form>

@@ -1,6 +1,6 @@
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
-import { sentenceOf } from '../api/api-error.ts';
+import { readFailure } from '../api/api-error.ts';
 import { copy } from './copy.ts';
 import { say } from './said.tsx';
 import { useBriefly } from './use-briefly.ts';
@@ -39,7 +39,7 @@ export function Well({ label, read, edition }: WellProps): ReactElement {
       const text = await read();
       if (turn === asked.current) await take(text);
     } catch (error) {
-      say(`Read failed. ${sentenceOf(error)}`);
+      say(readFailure(error));
     } finally {
       if (turn === asked.current) setAsking(false);
     }

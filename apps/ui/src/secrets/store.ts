@@ -107,20 +107,23 @@ export async function readOutline(place: Place, signal: AbortSignal): Promise<Ou
   return { names: Object.keys(subkeys ?? {}), version: metadata.version };
 }
 
+/** One approval or MFA code shows all keys of a secret. Not for a read that a write is based on. */
+export const FOR_DISPLAY = { isReusable: true } as const;
+
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
 export async function learnOutline(place: Place): Promise<Outline> {
-  if (!keepsVersions(place.mount)) return { names: Object.keys(await readValues(place)), version: 0 };
-  const { data, metadata } = await askData('GET {kv}/data/{path}', versioned(place));
+  if (!keepsVersions(place.mount)) return { names: Object.keys(await readValues(place, 0, FOR_DISPLAY)), version: 0 };
+  const { data, metadata } = await askData('GET {kv}/data/{path}', versioned(place), FOR_DISPLAY);
   return { names: Object.keys(data ?? {}), version: metadata.version };
 }
 
 /** @param version 0 for the newest @throws ApiError */
-export async function readValues(place: Place, version = 0): Promise<Values> {
+export async function readValues(place: Place, version = 0, options: Partial<typeof FOR_DISPLAY> = {}): Promise<Values> {
   if (!keepsVersions(place.mount)) {
-    const text = await askText('GET {kv1}/{path}', plain(place));
+    const text = await askText('GET {kv1}/{path}', plain(place), options);
     return (parseExact(text) as Answers['GET {kv1}/{path}']).data;
   }
-  const text = await askText('GET {kv}/data/{path}', { ...versioned(place), ...(version === 0 ? {} : { version }) });
+  const text = await askText('GET {kv}/data/{path}', { ...versioned(place), ...(version === 0 ? {} : { version }) }, options);
   return (parseExact(text) as Answers['GET {kv}/data/{path}']).data.data ?? {};
 }
 

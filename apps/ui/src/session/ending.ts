@@ -73,6 +73,6 @@ export async function endSession(queries: QueryClient): Promise<void> {
 /** Before a login: ends the last session, whose place the next one takes. @throws ApiError where no server hears it */
 export async function finishEnding(): Promise<void> {
   if (!isEnding()) return;
-  if (!(await tell())) throw new ApiError(0, 'the previous session is still being revoked');
+  if (!(await tell())) throw new ApiError(0, 'the previous session has not ended yet');
   localStorage.removeItem(ENDING);
 }

@@ -1,5 +1,6 @@
 import { ask, askData } from '../api/ask.ts';
 import { encodePath } from '../api/call.ts';
+import { isWithin, namespace, rememberSignIn, trimNamespace } from '../api/namespace.ts';
 import { finishEnding } from './ending.ts';
 
 export interface MfaMethod {
@@ -61,7 +62,10 @@ const BEGIN = { session: 'begin' } as const;
 /** @throws ApiError */
 async function begin(login: () => Promise<LoginAnswer>): Promise<LoginEnd> {
   await finishEnding();
-  return endOf(await login());
+  const path = namespace();
+  const next = endOf(await login());
+  if (!next) rememberSignIn(path);
+  return next;
 }
 
 /** @param mount such as `userpass` @throws ApiError */
@@ -79,8 +83,15 @@ export const loginByOkta = (mount: string, name: string, password: string, code:
   );
 
 /** The server trades the token for a session. @throws ApiError */
-export const loginByToken = (token: string): Promise<LoginEnd> =>
-  begin(() => ask('GET auth/token/lookup-self', {}, { ...BEGIN, headers: { 'x-vault-token': token } }));
+export async function loginByToken(token: string): Promise<LoginEnd> {
+  await finishEnding();
+  const path = namespace();
+  const found = await askData('GET auth/token/lookup-self', {}, { ...BEGIN, headers: { 'x-vault-token': token } });
+  const own = trimNamespace(found.namespace_path ?? '');
+  // A link may have led to a namespace below that of the token.
+  rememberSignIn(isWithin(path, own) ? own : path);
+  return undefined;
+}
 
 /** @throws ApiError; DOMException where the person lets it be */
 export async function loginByPasskey(mount: string): Promise<LoginEnd> {

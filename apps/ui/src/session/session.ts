@@ -18,6 +18,9 @@ export interface Session {
   readonly identity_policies?: readonly string[];
   readonly meta: Readonly<Record<string, string>> | null;
   readonly path: string;
+  readonly namespace_path?: string;
+  readonly renewable?: boolean;
+  readonly type?: string;
 }
 
 declare module '../api/ask.ts' {

@@ -1,7 +1,8 @@
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { ReactElement, RefObject } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { setSigningIn, signInNamespace, switchNamespace } from '../api/namespace.ts';
+import { isPageWithinSignIn, pageUrl, pinNamespace, setSigningIn, signInNamespace } from '../api/namespace.ts';
+import { setRequester } from '../api/own-requests.ts';
 import { Gate } from '../screens/gate/gate.tsx';
 import { NewCluster } from '../screens/gate/new-cluster.tsx';
 import { SignIn } from '../screens/gate/sign-in.tsx';
@@ -34,6 +35,8 @@ export function App(): ReactElement {
   const [isNew, setNew] = useState(false);
   if (seal?.initialized === false && !isNew) setNew(true);
   const now = !isLocked && session.data ? personOf(session.data, signInNamespace()) : undefined;
+  if (session.data) setRequester(session.data.entity_id);
+  if (now !== undefined) pinNamespace();
   if (now !== undefined && now !== person) setPerson(now);
   const lock = useCallback(() => {
     setLocked(true);
@@ -62,7 +65,7 @@ export function App(): ReactElement {
       await queries.invalidateQueries();
     } else {
       setPerson(undefined);
-      switchNamespace(signInNamespace());
+      if (!isPageWithinSignIn()) location.assign(pageUrl(signInNamespace()));
       await queries.resetQueries();
     }
   };

@@ -4,10 +4,10 @@ import { flushSync } from 'react-dom';
 import { useQuery } from '@tanstack/react-query';
 import { ApiError, sentenceOf } from '../api/api-error.ts';
 import { askData } from '../api/ask.ts';
-import { namespace, signInNamespace, trimNamespace } from '../api/namespace.ts';
+import { isWithin, namespace, signInNamespace, trimNamespace } from '../api/namespace.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Question } from '../parts/question.tsx';
-import { useSwitchNamespace } from './use-switch-namespace.ts';
+import { switchNamespace } from './switch-namespace.ts';
 
 declare module '../api/ask.ts' {
   interface Answers {
@@ -34,8 +34,7 @@ export function NamespaceSwitcher(): ReactElement {
   );
 }
 
-const isReachable = (path: string): boolean =>
-  signInNamespace() === '' || `${path}/`.startsWith(`${signInNamespace()}/`);
+const isReachable = (path: string): boolean => isWithin(path, signInNamespace());
 
 /** The ancestors of this tab's namespace, and the children in which the token has any access. */
 function useNeighbours(): { readonly paths: readonly string[]; readonly error: Error | null } {
@@ -52,7 +51,6 @@ function useNeighbours(): { readonly paths: readonly string[]; readonly error: E
 }
 
 function SwitchDialog({ close }: { readonly close: () => void }): ReactElement {
-  const switchTo = useSwitchNamespace();
   const { paths, error } = useNeighbours();
   const [text, setText] = useState('');
   const typed = trimNamespace(text.trim());
@@ -61,7 +59,7 @@ function SwitchDialog({ close }: { readonly close: () => void }): ReactElement {
     const path = typed.replace(/^root(\/|$)/, '');
     if (!isReachable(path))
       throw new ApiError(400, `You signed in to ${signInNamespace()}. Sign in again to use a namespace outside it`);
-    await switchTo(path);
+    await switchNamespace(path);
   };
   const choose = (path: string, form: HTMLFormElement | null): void => {
     flushSync(() => setText(path || 'root'));

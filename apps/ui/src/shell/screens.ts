@@ -8,6 +8,7 @@ import { AUDIT_SEARCH } from '../audit/audit-log.ts';
 import { IMPORT_JOB } from '../import/import-job.ts';
 import type { IconName } from '../parts/icon.tsx';
 import { ADMIN_PATHS } from '../screens/admin/paths.ts';
+import { useOwnRequests } from '../screens/admin/use-request-state.ts';
 import { storageOf, useSeal } from '../session/cluster.ts';
 
 /** What decides whether a screen has anything for the session. */
@@ -16,6 +17,7 @@ interface Situation {
   readonly isRootNamespace: boolean;
   readonly hasPki: boolean;
   readonly hasRaft: boolean;
+  readonly hasRequests: boolean;
 }
 
 export interface Screen {
@@ -83,7 +85,7 @@ const SCREENS: readonly Screen[] = [
     to: '/approvals',
     icon: 'approvals',
     name: 'Approvals',
-    isShown: ({ may }) => may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
+    isShown: ({ may, hasRequests }) => hasRequests || may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
   },
   {
     group: 'Monitoring',
@@ -175,6 +177,7 @@ export function useScreens(): readonly Screen[] {
     isRootNamespace: namespace() === '',
     hasPki: mounts.some(({ type }) => type === 'pki'),
     hasRaft: storageOf(seal) === 'raft',
+    hasRequests: useOwnRequests().length > 0,
   };
   const routes = SCREENS.filter(({ isShown }) => isShown?.(situation) ?? true)
     .map(({ to }) => to)

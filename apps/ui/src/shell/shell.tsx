@@ -1,12 +1,16 @@
 import { Suspense, useEffect, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
 import { flushSync } from 'react-dom';
-import { Outlet, useLocation } from '@tanstack/react-router';
+import { Outlet, useLocation, useRouter } from '@tanstack/react-router';
+import { isPageWithinSignIn, namespace, namespaceRewrite, pageUrl, signInNamespace } from '../api/namespace.ts';
+import { Breadcrumb } from '../parts/breadcrumb.tsx';
 import { Said } from '../parts/said.tsx';
 import { Wait } from '../parts/wait.tsx';
 import { useAutoLock } from '../session/auto-lock.ts';
+import { LockContext } from '../session/lock-context.ts';
 import type { Session } from '../session/session.ts';
 import { Palette } from './palette.tsx';
+import { BlockedReads, Prompts } from './prompts.tsx';
 import { Side } from './side.tsx';
 
 interface ShellProps {
@@ -16,9 +20,19 @@ interface ShellProps {
   readonly isAway: boolean;
 }
 
+/** Completes a URL that was opened without a namespace. */
+function useNamespaceInUrl(): void {
+  const { history } = useRouter();
+  useEffect(() => {
+    const { href, pathname, search, hash } = namespaceRewrite.output({ url: new URL(location.href) });
+    if (href !== location.href) history.replace(pathname + search + hash);
+  }, [history]);
+}
+
 /** A screen, and what is always beside it. */
 export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
   useAutoLock(lock);
+  useNamespaceInUrl();
   const main = useRef<HTMLElement>(null);
   const [isFinding, setFinding] = useState(false);
   const { pathname } = useLocation();
@@ -50,11 +64,20 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
             <b>This node is not responding.</b> The data shown may be out of date. Retrying every few seconds.
           </p>
         )}
+        {!isPageWithinSignIn() && (
+          <p className="trouble" role="alert">
+            <b>This page is in the namespace {namespace() || 'root'}.</b> You signed in to{' '}
+            <a href={pageUrl(signInNamespace())}>{signInNamespace()}</a>. To sign in here, choose Lock.
+          </p>
+        )}
+        <BlockedReads />
+        {namespace() !== '' && <Breadcrumb />}
         <Suspense fallback={<Wait />}>
-          <Outlet />
+          <LockContext value={lock}><Outlet /></LockContext>
         </Suspense>
       </main>
       {isFinding && <Palette lock={lock} close={() => setFinding(false)} />}
+      <Prompts />
       <Said />
     </div>
   );

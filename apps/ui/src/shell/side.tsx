@@ -64,7 +64,7 @@ export function Side({ session, lock, find }: SideProps): ReactElement {
           ))}
         </nav>
         <div className="side-foot">
-          <Where session={session} />
+          <Where session={session} navigated={() => setUnfolded(false)} />
           <div className="side-tools">
             <button className="button small" type="button" onClick={lock}>
               <Icon name="lock" />
@@ -78,7 +78,7 @@ export function Side({ session, lock, find }: SideProps): ReactElement {
   );
 }
 
-function Where({ session }: { readonly session: Session | undefined }): ReactElement {
+function Where({ session, navigated }: Pick<SideProps, 'session'> & { readonly navigated: () => void }): ReactElement {
   const { data: seal } = useSeal();
   const { data: raft } = useRaft();
   const servers = Object.values(raft?.servers ?? {});
@@ -99,7 +99,9 @@ function Where({ session }: { readonly session: Session | undefined }): ReactEle
       )}
       <div>
         <dt>User</dt>
-        <dd>{session?.display_name ?? '–'}</dd>
+        <dd>
+          <Link to="/account" title="Your account" onClick={navigated}>{session?.display_name || 'Account'}</Link>
+        </dd>
       </div>
       <div>
         <dt>Session</dt>

@@ -21,6 +21,7 @@ export interface RequestStatus {
 
 declare module '../../api/ask.ts' {
   interface Answers {
+    'POST sys/control-group/reject': undefined;
     'POST sys/control-group/authorize': {
       readonly data: { readonly approved: boolean };
       readonly warnings: readonly string[] | null;
@@ -65,23 +66,23 @@ export function Approve({ accessor, request, close }: DialogProps): ReactElement
   );
 }
 
+/** @param revokeIn for an administrator who is no approver: the namespace in which to revoke the wrapping token */
 export function Reject({
   accessor,
   request,
-  namespacePath,
+  revokeIn,
   close,
-}: DialogProps & { readonly namespacePath: string }): ReactElement {
+}: DialogProps & { readonly revokeIn?: string | undefined }): ReactElement {
   const done = useDone('approvals');
   const reject = async (): Promise<void> => {
-    const response = await askText('POST auth/token/revoke-accessor', { accessor }, { namespace: namespacePath });
-    // Only a warning that there is no such token has a body.
-    if (response !== '') throw new ApiError(404, 'The request has already run, expired or been rejected');
+    const response = revokeIn === undefined ? await askText('POST sys/control-group/reject', { accessor }) : await askText('POST auth/token/revoke-accessor', { accessor }, { namespace: revokeIn });
+    if (response.includes('No token found')) throw new ApiError(404, 'The request has already run, expired or been rejected');
     done('Rejected the request.');
   };
   return (
     <Question title="Reject this request?" action="Reject" takesAway act={reject} close={close}>
       <RequestFacts request={request} />
-      <p>Its wrapping token is revoked, so it can never run. The requester can send a new request.</p>
+      <p>It can never run. The requester can send a new request.</p>
     </Question>
   );
 }

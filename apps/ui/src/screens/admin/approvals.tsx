@@ -15,6 +15,7 @@ import type { Open } from './actions.tsx';
 import { Approve, Reject, RequestFacts, requesterOf } from './approval-dialogs.tsx';
 import type { RequestStatus } from './approval-dialogs.tsx';
 import { Loaded } from './loaded.tsx';
+import { OwnRequests } from './own-requests.tsx';
 import { usePages } from './pages.tsx';
 import type { Listing } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
@@ -60,6 +61,8 @@ export function Approvals(): ReactElement {
       <PageHead title="Approvals">
         <p>Requests that a control group in a policy holds until other people approve them.</p>
       </PageHead>
+      <OwnRequests open={open} />
+      <section><h2>Inbox</h2>
       {!known ? (
         <Wait />
       ) : may(PENDING, 'list') ? (
@@ -76,6 +79,7 @@ export function Approvals(): ReactElement {
           )}
         </p>
       )}
+      </section>
       {may(STATUS, 'update') && <Lookup may={may} open={open} />}
       {dialog}
     </>
@@ -136,24 +140,25 @@ function Inbox({ may, open }: SectionProps): ReactElement {
   const actions = (request: InboxRow): ReactElement => {
     const { accessor, approved, authorizations, caller_role: role } = request;
     const of = `${request.request_path} for ${request.request_entity.name}`;
-    const isWanted = role === 'approver' && !approved && !authorizations.some(({ entity_id: id }) => id === entityId);
+    const isApprover = role === 'approver' && may(AUTHORIZE, 'update');
+    const isWanted = isApprover && !approved && !authorizations.some(({ entity_id: id }) => id === entityId);
     return (
       <>
-        {isWanted && may(AUTHORIZE, 'update') && (
+        {isWanted && (
           <RowAction
             verb="Approve"
             of={of}
             run={() => open((close) => <Approve accessor={accessor} request={request} close={close} />)}
           />
         )}
-        {mayRevoke(revokePathOf(request), 'update') && (
+        {(isApprover || mayRevoke(revokePathOf(request), 'update')) && (
           <RowAction
             verb="Reject"
             of={of}
             isDestructive
             run={() =>
               open((close) => (
-                <Reject namespacePath={request.namespace_path} accessor={accessor} request={request} close={close} />
+                <Reject revokeIn={isApprover ? undefined : request.namespace_path} accessor={accessor} request={request} close={close} />
               ))
             }
           />
@@ -182,13 +187,16 @@ function Inbox({ may, open }: SectionProps): ReactElement {
 /** For an approver who was sent an accessor, and need not be allowed to list requests. */
 function Lookup({ may, open }: SectionProps): ReactElement {
   const [text, setText] = useState('');
-  const [found, setFound] = useState<RequestStatus>();
+  const [found, setFound] = useState<{ readonly accessor: string; readonly request: RequestStatus }>();
   const find = async (): Promise<void> => {
     const accessor = text.trim();
     setFound(undefined);
     const request = await askData('POST sys/control-group/request', { accessor });
-    if (request.approved || !may(AUTHORIZE, 'update')) setFound(request);
-    else open((close) => <Approve accessor={accessor} request={request} close={close} />);
+    setFound({ accessor, request });
+  };
+  const decide = (Dialog: typeof Approve): void => {
+    if (found) open((close) => <Dialog {...found} close={close} />);
+    setFound(undefined);
   };
   return (
     <section>
@@ -202,8 +210,12 @@ function Lookup({ may, open }: SectionProps): ReactElement {
       <div role="status">
         {found && (
           <>
-            <RequestFacts request={found} />
-            <p>{found.approved ? 'It has all approvals.' : 'It needs further approvals.'}</p>
+            <RequestFacts request={found.request} />
+            <p>{found.request.approved ? 'It has all approvals.' : 'It needs further approvals.'}</p>
+{may(AUTHORIZE, 'update') && (<p className="row">
+{!found.request.approved && <button type="button" className="button" onClick={() => decide(Approve)}>Approve…</button>}
+<button type="button" className="button" onClick={() => decide(Reject)}>Reject…</button>
+</p>)}
           </>
         )}
       </div>

@@ -6,7 +6,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import type { May } from '../../api/capabilities.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { say } from '../../parts/said.tsx';
-import { useSwitchNamespace } from '../../shell/use-switch-namespace.ts';
+import { switchNamespace } from '../../shell/switch-namespace.ts';
 import { RowAction } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { Loaded } from './loaded.tsx';
@@ -123,11 +123,10 @@ function Actions({
   host: { open, show },
   expand,
 }: RowProps & { readonly expand: () => void }): ReactElement {
-  const switchTo = useSwitchNamespace();
   const paths = policyPaths(at);
   const of = at.relativePath;
   const enter = (): void =>
-    void switchTo(fullPath(of)).catch((error: unknown) => say(`Not switched. ${sentenceOf(error)}`));
+    void switchNamespace(fullPath(of)).catch((error: unknown) => say(`Not switched. ${sentenceOf(error)}`));
   const addChild = (): void => {
     expand();
     open((close) => <NamespaceForm parent={`${of}/`} close={close} />);

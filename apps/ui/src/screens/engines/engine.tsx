@@ -4,6 +4,7 @@ import { Link, Navigate, useParams, useSearch } from '@tanstack/react-router';
 import { layoutOf } from '../../engines/layouts/index.ts';
 import { canTryLogin } from '../../engines/trial.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -30,10 +31,10 @@ export function Engine(): ReactElement {
   if (mount === 'identity/' && at === undefined) return <Navigate to="/identity" replace />;
   return (
     <>
-      <nav className="crumbs" aria-label="Breadcrumb">
+      <Breadcrumb>
         <Link to="/engines">Engines and auth methods</Link>
         <Icon name="right" />
-      </nav>
+      </Breadcrumb>
       <PageHead
         title={mount}
         action={

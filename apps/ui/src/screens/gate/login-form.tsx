@@ -63,6 +63,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
           // The password leaves the page with the request.
           setTyped((before) => ({ ...before, secret: '', code: '' }));
           rememberWay(way.mount);
+          enter(namespace);
           void run(() => loginBy(way.kind, path ?? way.mount, typed), way.kind === 'window');
         }}
       >

@@ -47,14 +47,14 @@ export const rememberWay = (mount: string): void => localStorage.setItem(LAST, m
 /** Passkeys and single sign-on have a button of their own, above the form. */
 export const hasButton = ({ kind }: LoginWay): boolean => kind === 'passkey' || kind === 'window';
 
-/** The method to preselect: the one used last, else an enabled one, preferably with a password, else a password. */
+/** The method to preselect: the one used last, else a listed one, preferably with a password, else a token. */
 export function firstWay(ways: readonly LoginWay[], offered: readonly LoginWay[]): LoginWay | undefined {
   const isPassword = ({ kind }: LoginWay): boolean => kind === 'password';
   return (
     ways.find(({ mount }) => mount === localStorage.getItem(LAST)) ??
     offered.find(isPassword) ??
     offered.find((way) => !hasButton(way)) ??
-    ways.find(isPassword)
+    ways.find(({ kind }) => kind === 'token')
   );
 }
 

@@ -48,7 +48,8 @@ export function SignIn({ signedIn }: { readonly signedIn: () => Promise<void> })
   return (
     <Gate title={`Sign in to ${seal?.cluster_name ?? 'Coffer'}`} foot={seal && `Version ${seal.version}`}>
       <p>
-        You are at <code>{location.host}</code>.
+        You are at <code>{location.host}</code>
+        {place !== '' && (<>, in the namespace <code>{place}</code></>)}.
       </p>
       {factor ? (
         <CodeForm factor={factor} run={run} isBusy={isBusy} back={() => setFactor(undefined)} />

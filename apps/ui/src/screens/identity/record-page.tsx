@@ -3,6 +3,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { moment } from '../../words/time.ts';
@@ -48,12 +49,12 @@ export function RecordPage({ kind, read, summary, actions, children }: RecordPag
   return (
     <>
       {may(listPath({ kind }), 'list') && (
-        <nav className="crumbs" aria-label="Breadcrumb">
+        <Breadcrumb>
           <Link to="/identity" search={{ list: PLURAL[kind] }}>
             {many}
           </Link>
           <Icon name="right" />
-        </nav>
+        </Breadcrumb>
       )}
       <PageHead title={record?.name ?? one} action={buttons} copies={copiesOf({ path, does: 'read' })}>
         {record && summary}

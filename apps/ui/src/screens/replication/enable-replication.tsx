@@ -4,7 +4,6 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { ActForm } from '../../parts/act-form.tsx';
-import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { DR } from './replication-api.ts';
 
@@ -46,7 +45,6 @@ function EnableSecondary({ done }: FormProps): ReactElement {
   const [token, setToken] = useState('');
   const [address, setAddress] = useState('');
   const [force, setForce] = useState(false);
-  const [isAsking, setAsking] = useState(false);
   const enable = async (): Promise<void> => {
     await ask('POST sys/replication/dr/secondary/enable', { token: token.trim(), cluster_addr: address.trim(), force });
     await done();
@@ -55,7 +53,7 @@ function EnableSecondary({ done }: FormProps): ReactElement {
     <section aria-label="Secondary">
       <h2>Make this cluster a secondary</h2>
       <p className="read">Its data is replaced by the primary&apos;s. It keeps its own seal and key shares.</p>
-      <ActForm action="Enable as secondary" isReady={token.trim() !== ''} act={() => Promise.resolve(setAsking(true))}>
+      <ActForm action="Enable as secondary" isReady={token.trim() !== ''} act={enable}>
         <label className="field">
           Activation token from the primary
           <input type="password" autoComplete="off" value={token} onChange={(event) => setToken(event.target.value)} />
@@ -66,17 +64,6 @@ function EnableSecondary({ done }: FormProps): ReactElement {
           Force: this cluster holds data. A snapshot of it is saved first
         </label>
       </ActForm>
-      {isAsking && (
-        <Question
-          title="Replace all data of this cluster?"
-          action="Replace"
-          takesAway
-          act={enable}
-          close={() => setAsking(false)}
-        >
-          <p>The cluster stops serving clients, and its tokens stop working.</p>
-        </Question>
-      )}
     </section>
   );
 }

@@ -53,6 +53,7 @@ declare module '../../api/ask.ts' {
         readonly data_age_known?: boolean;
       };
     };
+    'POST sys/replication/dr/primary/disable': undefined;
     'POST sys/replication/dr/resume': undefined;
   }
 }

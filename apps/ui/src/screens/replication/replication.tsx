@@ -12,6 +12,7 @@ import { DR, useReplication } from './replication-api.ts';
 import { Secondaries } from './secondaries.tsx';
 
 const RESUME = `${DR}/resume`;
+const DISABLE = `${DR}/primary/disable`;
 
 const SUMMARIES = {
   disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',
@@ -41,6 +42,24 @@ function Paused({ reason }: { readonly reason: string }): ReactElement {
   );
 }
 
+function DisablePrimary(): ReactElement | undefined {
+  const queries = useQueryClient();
+  const { may } = useCapabilities([DISABLE]);
+  const disable = async (): Promise<void> => {
+    await ask('POST sys/replication/dr/primary/disable');
+    say('Replication is disabled.');
+    await queries.invalidateQueries({ queryKey: ['replication'] });
+  };
+  if (!may(DISABLE, 'update')) return undefined;
+  return (
+    <section>
+      <h2>Disable replication</h2>
+      <p className="read">Secondaries keep their copies. The data format does not change back.</p>
+      <ActForm action="Disable…" act={disable} />
+    </section>
+  );
+}
+
 /** DR replication on a cluster that serves clients. A secondary shows `SecondaryGate` instead. */
 export function Replication(): ReactElement {
   const { data: status, error, refetch } = useReplication();
@@ -52,6 +71,7 @@ export function Replication(): ReactElement {
       {status?.paused ? <Paused reason={status.paused} /> : undefined}
       {status?.mode === 'disabled' && <EnableReplication />}
       {status?.mode === 'primary' && <Secondaries status={status} />}
+      {status?.mode === 'primary' && <DisablePrimary />}
     </>
   );
 }

@@ -1,16 +1,16 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
-import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { ApiError, readFailure } from '../../api/api-error.ts';
 import { say } from '../../parts/said.tsx';
 import { Well } from '../../parts/well.tsx';
 import { textOf } from '../../secrets/exact-json.ts';
-import { dataPath, readValues } from '../../secrets/store.ts';
+import { FOR_DISPLAY, dataPath, readValues } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import type { Known } from './use-secret.ts';
 
 /** Reads a secret, keeps the one value that was asked for, and lets the others go. @throws ApiError */
 export async function readValue(place: Place, name: string, version = 0): Promise<string> {
-  const values = await readValues(place, version);
+  const values = await readValues(place, version, FOR_DISPLAY);
   if (!Object.hasOwn(values, name)) throw new ApiError(404, 'This key no longer exists');
   return textOf(values[name]);
 }
@@ -52,7 +52,7 @@ export function Keys({ place, secret, isGone, names, learn }: KeysProps): ReactE
         <button
           type="button"
           className="button"
-          onClick={() => void learn().catch((error: unknown) => say(`Read failed. ${sentenceOf(error)}`))}
+          onClick={() => void learn().catch((error: unknown) => say(readFailure(error)))}
         >
           Show the keys
         </button>

@@ -1,6 +1,6 @@
 import { useEffect } from 'react';
 import type { ReactElement } from 'react';
-import { useParams } from '@tanstack/react-router';
+import { Navigate, useParams } from '@tanstack/react-router';
 import { mountOf, useMounts } from '../../api/mounts.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -24,5 +24,8 @@ export function Secret(): ReactElement {
         <p className="read">There is no KV mount at this path that you have access to.</p>
       </>
     );
+  // Vault's URLs have the same form for the objects of all engines.
+  if (!['kv', 'cubbyhole'].includes(mount.type))
+    return <Navigate to="/engine/$" params={{ _splat: mount.path }} replace />;
   return <OneSecret key={whole} place={{ mount, path: whole.slice(mount.path.length) }} />;
 }

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Icon } from '../../parts/icon.tsx';
 
 /** The search parameters of `/secrets` for a folder. @param folder with its mount and a trailing slash */
@@ -9,7 +10,7 @@ export const folderSearch = (folder: string): { readonly folder: string } => ({ 
 export function Crumbs({ mount, path }: { readonly mount: string; readonly path: string }): ReactElement {
   const names = [mount.slice(0, -1), ...path.split('/').slice(0, -1)];
   return (
-    <nav className="crumbs" aria-label="Breadcrumb">
+    <Breadcrumb>
       <Link to="/secrets" activeOptions={{ exact: true }}>
         Secrets
       </Link>
@@ -21,6 +22,6 @@ export function Crumbs({ mount, path }: { readonly mount: string; readonly path:
           </Link>
         </span>
       ))}
-    </nav>
+    </Breadcrumb>
   );
 }

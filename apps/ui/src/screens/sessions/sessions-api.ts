@@ -24,6 +24,12 @@ export interface HeldList {
   readonly all: number;
 }
 
+/** They have no display name, and one policy. */
+const WRAPPING_TOKENS = new Map([
+  ['control-group', 'approval request'],
+  ['response-wrapping', 'wrapped response'],
+]);
+
 /** More are counted, and not asked about. */
 const ASKED_MAX = 500;
 /** How many questions are under way at once. */
@@ -47,6 +53,7 @@ async function each<T, R>(items: readonly T[], work: (item: T) => Promise<R>): P
 }
 
 interface TokenData {
+  readonly policies: readonly string[];
   readonly display_name: string;
   readonly path: string;
   readonly issue_time: string;
@@ -78,7 +85,7 @@ async function sessions(signal: AbortSignal): Promise<HeldList> {
     return {
       kind: 'session',
       id: accessor,
-      holder: data.display_name,
+      holder: data.display_name || (WRAPPING_TOKENS.get(data.policies.join()) ?? ''),
       givenBy: data.path.replace(/^auth\/|\/login.*$/g, ''),
       begun: data.issue_time,
       ends: data.expire_time,

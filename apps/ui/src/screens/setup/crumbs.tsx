@@ -1,10 +1,11 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Icon } from '../../parts/icon.tsx';
 
 /** The way back to the list of mounts, and to one mount. */
 export const Crumbs = ({ mount }: { readonly mount?: string }): ReactElement => (
-  <nav className="crumbs" aria-label="Breadcrumb">
+  <Breadcrumb>
     <Link to="/engines">Engines and auth methods</Link>
     <Icon name="right" />
     {mount !== undefined && (
@@ -15,5 +16,5 @@ export const Crumbs = ({ mount }: { readonly mount?: string }): ReactElement => 
         <Icon name="right" />
       </>
     )}
-  </nav>
+  </Breadcrumb>
 );

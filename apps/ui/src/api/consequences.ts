@@ -1,0 +1,79 @@
+import { Cancelled } from './api-error.ts';
+import { promptUser, prompts } from './prompts.ts';
+import type { Confirmation } from './prompts.ts';
+
+const harmful = (action: string, text: string, offersSnapshot = false): Confirmation => ({
+  title: `${action}?`,
+  action,
+  text,
+  takesAway: true,
+  offersSnapshot,
+});
+
+/** Requests that cannot be undone or that interrupt clients, as `METHOD path`. The first match counts. */
+const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
+  [/^DELETE (?!sys\/import-job$)/, harmful('Delete', 'This takes effect immediately, and may be permanent.')],
+  [
+    /^POST sys\/replication\/[^/]+\/primary\/enable$/,
+    {
+      title: 'Enable replication?',
+      action: 'Enable',
+      text: 'This changes the data format for good: releases without replication can no longer open the data.',
+      offersSnapshot: true,
+    },
+  ],
+  [
+    /^POST sys\/replication\/[^/]+\/secondary\/enable$/,
+    harmful('Replace all data', "The primary's data replaces that of this cluster. Its tokens stop working.", true),
+  ],
+  [
+    /^POST sys\/replication\/[^/]+\/[^/]+\/disable$/,
+    harmful('Disable replication', 'Secondaries receive no more data. Linking them again needs new activation tokens.'),
+  ],
+  [
+    /^POST sys\/replication\/dr\/resume$/,
+    harmful('Resume', 'This cluster will revoke and rotate credentials, which breaks any other primary that uses them.'),
+  ],
+  [
+    /^POST sys\/(?:replication|storage\/raft)\/(?:.+\/)?(?:promote|demote|remove-peer|update-primary|recover)$/,
+    harmful('Change the cluster', 'This changes which nodes hold the data or serve clients.', true),
+  ],
+  [/^POST sys\/seal$/, harmful('Seal', 'The node serves no client until it is unsealed.')],
+  [/^POST sys\/step-down$/, harmful('Step down', 'Requests wait or fail until another node is active.')],
+  [/^POST sys\/namespaces\/api-lock\/lock(?:\/|$)/, harmful('Lock', 'The namespace serves no client until unlocked.')],
+  [/^POST sys\/(?:remount|secrets\/move)$/, harmful('Move', 'Clients and policies that use the old path stop working.')],
+  [/^POST sys\/import-cut-over$/, harmful('Cut over', 'This cluster starts to revoke and rotate imported credentials.')],
+  [/^POST identity\/entity\/merge$/, harmful('Merge', 'Merged entities cannot be separated again.')],
+  [
+    /^POST (?:sys\/incidents\/respond$|.+\/(?:revoke(?:-[a-z-]+)?|retire)(?:\/|$))/,
+    harmful('Revoke', 'Clients that use the credentials lose access. This cannot be undone.'),
+  ],
+  [/^POST .+\/(?:(?:admin-)?destroy|batch-delete|trim)(?:\/|$)/, harmful('Destroy', 'The data cannot be recovered.')],
+  [
+    /^POST .+(?<!\/crl)\/rotate(?:-root|-role)?(?:\/(?!(?:.+\/)?config$)|$)/,
+    harmful('Rotate', 'A new key or password replaces the current one. This cannot be undone.'),
+  ],
+];
+
+/** @param request `METHOD path`; with the path's template if it has one, so that no object's name matches */
+export const consequenceOf = (request: string): Confirmation | undefined =>
+  CONSEQUENCES.find(([pattern]) => pattern.test(request))?.[1];
+
+let confirmedActions = 0;
+
+/** Runs the action of a modal dialog, which has described the consequence in its own words. */
+export async function asConfirmed<T>(action: () => Promise<T>): Promise<T> {
+  confirmedActions++;
+  try {
+    return await action();
+  } finally {
+    confirmedActions--;
+  }
+}
+
+/** Asks before a request with a consequence, whichever screen of the shell sends it. @throws Cancelled */
+export async function confirmConsequence(request: string, subject: string): Promise<void> {
+  const consequence = consequenceOf(request);
+  if (!consequence || confirmedActions > 0 || !prompts.isObserved) return;
+  if ((await promptUser({ kind: 'confirm', subject, ...consequence })) === undefined) throw new Cancelled();
+}

@@ -1,0 +1,118 @@
+import { nowMs } from '../clock.ts';
+import { Cancelled, requirementOf } from './api-error.ts';
+import { Observable } from './observable.ts';
+import { findRequest, rememberRequest } from './own-requests.ts';
+import type { OwnRequest } from './own-requests.ts';
+import { promptUser } from './prompts.ts';
+import { withStepUp } from './step-up.ts';
+import type { Send } from './step-up.ts';
+
+const APPROVAL = 'x-coffer-approval';
+/** How long a page may reuse a response that took an approval or an MFA code. */
+const REUSE_MS = 5 * 60_000;
+const BLOCKED_MAX = 3;
+
+/** A request that a policy may hold for approval or MFA. */
+export interface Outgoing {
+  /** The same for equal requests. */
+  readonly key: string;
+  readonly subject: string;
+  readonly isRead: boolean;
+  readonly hasBody: boolean;
+  /** The page sends it by itself, so it opens no dialog. */
+  readonly isBackground: boolean;
+  readonly isReusable: boolean;
+  readonly send: Send<Response>;
+  readonly runApproved: (request: OwnRequest) => Promise<Response>;
+}
+
+/** Background reads of this page that need the user. After `unblock`, they succeed when they are sent again. */
+export const blockedReads = new Observable<readonly (Outgoing & { readonly error: unknown })[]>([]);
+
+const reusable = new Map<string, Response>();
+
+/** When the user leaves a page. */
+export function discardHeldReads(): void {
+  reusable.clear();
+  blockedReads.set([]);
+}
+
+/** Sends a request, and takes the user through its approval and MFA. @throws ApiError */
+export async function sendAuthorized(request: Outgoing): Promise<Response> {
+  const { key, isBackground, isRead, isReusable } = request;
+  if (!isRead && !isBackground) reusable.clear();
+  const kept = isReusable ? reusable.get(key) : undefined;
+  if (kept) return kept.clone();
+  if (!isBackground) return sendWithPrompts(request);
+  try {
+    return await request.send({ [APPROVAL]: 'check' });
+  } catch (error) {
+    const others = blockedReads.get();
+    if (requirementOf(error) && others.length < BLOCKED_MAX && !others.some((other) => other.key === key))
+      blockedReads.set([...others, { ...request, error }]);
+    throw error;
+  }
+}
+
+/** @throws ApiError */
+export async function unblock(request: Outgoing): Promise<void> {
+  await sendWithPrompts(request);
+  blockedReads.set(blockedReads.get().filter(({ key }) => key !== request.key));
+}
+
+async function sendWithPrompts(request: Outgoing): Promise<Response> {
+  let attempts = 0;
+  try {
+    const response = await withStepUp(request.subject, (headers) => {
+      attempts++;
+      return request.send({ ...headers, [APPROVAL]: 'check' });
+    });
+    return attempts > 1 ? keep(request, response) : response;
+  } catch (error) {
+    const requirement = requirementOf(error);
+    if (!requirement?.startsWith('approval')) throw error;
+    return keep(request, await withApproval(request, requirement.replace('approval required by ', '')));
+  }
+}
+
+function keep({ key, isReusable }: Outgoing, response: Response): Response {
+  if (!isReusable) return response;
+  reusable.set(key, response.clone());
+  setTimeout(() => reusable.delete(key), REUSE_MS);
+  return response;
+}
+
+async function withApproval(outgoing: Outgoing, approvers: string): Promise<Response> {
+  const { key, subject, isRead, hasBody, send } = outgoing;
+  if (!findRequest(key)) {
+    const action = isRead ? 'Request access' : 'Request approval';
+    const text = `This request requires approval by ${approvers}.`;
+    if ((await promptUser({ kind: 'confirm', subject, title: 'Approval required', action, text })) === undefined)
+      throw new Cancelled('The request requires approval, and was not sent');
+  }
+  for (;;) {
+    let request = findRequest(key);
+    if (!request) {
+      const response = await withStepUp(subject, (headers) => send({ ...headers, [APPROVAL]: 'request' }));
+      const held = await wrapInfoOf(response);
+      // The policy has changed meanwhile.
+      if (!held) return response;
+      request = { accessor: held.accessor, subject, isRead, expiresMs: nowMs() + held.ttl * 1000 };
+      rememberRequest(request, key, hasBody);
+    }
+    const choice = await promptUser({ kind: 'pending', subject, request });
+    if (choice === 'run') return outgoing.runApproved(request);
+    if (choice === undefined)
+      throw new Cancelled(findRequest(key) && 'The request has not run yet. Find it under Approvals');
+  }
+}
+
+interface WrapInfo {
+  readonly accessor: string;
+  readonly ttl: number;
+}
+
+async function wrapInfoOf(response: Response): Promise<WrapInfo | null | undefined> {
+  if (response.status !== 200 || !response.headers.get('content-type')?.includes('json')) return undefined;
+  return ((await response.clone().json()) as { readonly wrap_info?: WrapInfo | null }).wrap_info;
+}
