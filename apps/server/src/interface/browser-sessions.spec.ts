@@ -1,6 +1,6 @@
 import { jest } from '@jest/globals';
 import { DueIndex } from '@coffer/core-scheduler';
-import { systemClock } from '@coffer/kernel';
+import { assert, systemClock } from '@coffer/kernel';
 import { TestServer, until } from '../access/test-server.fixture.ts';
 import type { Envelope } from '../access/test-server.fixture.ts';
 import { SessionTracker } from './session-tracker.ts';
@@ -156,6 +156,23 @@ describe('a request that needs approval', () => {
     const later = await signIn('ann');
     expect((await act(later, 'run')).data).toEqual({ key: 'value' });
     expect((await act(later, 'run')).status).toBe(400);
+  });
+
+  it('requires its MFA again from another token, and the MFA of an approver to be rejected', async () => {
+    const withMfa = (policy: string) => policy.replace(/"(kv\/\*|sys\/control-group\/authorize)" \{/, '$& mfa_methods = ["phone"]\n');
+    const mfa = server.node.services()?.mfa;
+    assert(mfa !== undefined, 'the node is unsealed');
+    await server.write('team/identity/mfa/method/totp', { issuer: 'test', method_name: 'phone' });
+    for (const [name, policy] of Object.entries(POLICIES))
+      await server.write(`team/sys/policies/acl/${name}`, { policy: withMfa(policy) });
+    const passing = jest.spyOn(mfa, 'stepUp').mockResolvedValue(undefined);
+    const { ann, bob, act } = await held();
+    await act(bob, 'authorize');
+    passing.mockRestore();
+    expect((await act(bob, 'reject')).text).toContain('MFA required');
+    expect((await act(await signIn('ann'), 'run')).text).toContain('MFA required');
+    expect((await act(ann, 'run')).data).toEqual({ key: 'value' });
+    for (const [name, policy] of Object.entries(POLICIES)) await server.write(`team/sys/policies/acl/${name}`, { policy });
   });
 
   it('needs its wrapping token unless it was bound to the entity', async () => {

@@ -1,13 +1,13 @@
 import { definePart } from '@coffer/core-define-part';
 import type { PathDeclaration } from '@coffer/sdk';
 import { controlGroupPaths } from './control-group.path.ts';
-import type { ControlGroups } from './control-group.path.ts';
 import { pendingRequestsPath } from './pending-requests.path.ts';
 import type { PendingRequestDeps } from './pending-requests.path.ts';
 import { resolveRequestPaths } from './resolve-request.path.ts';
+import type { ResolveDeps } from './resolve-request.path.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
-type Deps = ControlGroups & PendingRequestDeps;
+type Deps = ResolveDeps & PendingRequestDeps;
 
 const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, ...resolveRequestPaths, pendingRequestsPath];
 
@@ -15,13 +15,14 @@ const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, ...resolv
 export const controlGroups = definePart({
   name: 'controlGroups',
   needs: ['wrapping', 'tokens', 'identity', 'policies'],
-  uses: ['namespaces'],
+  uses: ['mfa', 'namespaces'],
   // The part that keeps answers is the one of this package.
-  create: ({ wrapping, tokens, identity, policies, namespaces, barrier }): Deps => ({
+  create: ({ wrapping, tokens, identity, policies, mfa, namespaces, barrier }): Deps => ({
     wrapping: wrapping as WrappingService,
     tokens,
     identity,
     policies,
+    mfa,
     namespaces,
     backend: barrier,
   }),

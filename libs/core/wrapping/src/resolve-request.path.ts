@@ -1,5 +1,6 @@
 import { coreContext, countsFor } from '@coffer/core-authorizer';
-import type { HeldRequest, TokenEntry } from '@coffer/core-api';
+import type { Decision, HeldRequest, RequiredMfa, StepUpMfa, TokenEntry } from '@coffer/core-api';
+import { codesOfHeader } from '@coffer/core-mfa';
 import { assert } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
@@ -16,18 +17,37 @@ const fields = { accessor: field.string('Accessor of the wrapping token of the c
 /** The handlers authorize by the rules for `AUTHORIZE` and `UNWRAP`, so that these paths need no rule of their own. */
 const traits = { unauthenticated: true, optionalToken: true, neverWrapped: true } as const;
 
+export interface ResolveDeps extends ControlGroups {
+  readonly mfa: () => StepUpMfa;
+}
+
 interface Found {
   readonly caller: TokenEntry;
   readonly entry: TokenEntry;
   readonly wrapped: WrappedRequest;
 }
 
+const decisionOn = (context: RequestContext, namespace: NamespaceRef, path: string): Decision | undefined =>
+  coreContext(context).acl?.decide(namespace, path, 'update', path === AUTHORIZE ? context.request.data : {}, undefined);
+
+/** Apart from MFA, which `requireMfa` validates. */
 function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: string): boolean {
-  const granted = coreContext(context).acl?.capabilities(namespace, path) ?? [];
-  return granted.includes('update') || granted.includes('root');
+  const decision = decisionOn(context, namespace, path);
+  return decision?.allowed === true && !decision.controlGroup;
 }
 
-async function find(deps: ControlGroups, accessor: string | undefined, context: RequestContext): Promise<Found> {
+async function requireMfa(
+  { mfa }: ResolveDeps,
+  { entityId, namespace }: TokenEntry,
+  { request, nowMs }: RequestContext,
+  required: readonly RequiredMfa[] = [],
+): Promise<void> {
+  if (required.length === 0) return;
+  const codes = codesOfHeader(request.headers['x-vault-mfa']) ?? new Map<string, readonly string[]>();
+  await mfa().stepUp({ required, request, requestId: request.id, sentMs: nowMs, codes, entityId, namespace });
+}
+
+async function find(deps: ResolveDeps, accessor: string | undefined, context: RequestContext): Promise<Found> {
   const { token: caller, transaction, request } = coreContext(context);
   if (!caller || ![AUTHORIZE, UNWRAP].some((path) => mayUpdate(context, request.namespace, path)))
     throw new RequestError('permission-denied');
@@ -47,7 +67,7 @@ function isRequester(token: TokenEntry, held: HeldRequest, context: RequestConte
   return isSameEntity && token.type === 'service' && actsInPerson(token, context);
 }
 
-async function isApprover(deps: ControlGroups, { caller, wrapped }: Found, context: RequestContext): Promise<boolean> {
+async function isApprover(deps: ResolveDeps, { caller, wrapped }: Found, context: RequestContext): Promise<boolean> {
   if (!actsInPerson(caller, context) || !mayUpdate(context, context.request.namespace, AUTHORIZE)) return false;
   const entity = await deps.identity.entity(caller.entityId);
   const { held } = wrapped;
@@ -55,7 +75,7 @@ async function isApprover(deps: ControlGroups, { caller, wrapped }: Found, conte
 }
 
 /** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
-export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
+export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
   definePath('control-group/reject', {
     fields,
     help: {
@@ -68,10 +88,13 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     update: {
       summary: 'Reject a request',
       response: returns.empty,
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<undefined> => {
+      handler: async (deps: ResolveDeps, { accessor }, context): Promise<undefined> => {
         const found = await find(deps, accessor, context);
-        if (!isRequester(found.caller, found.wrapped.held, context) && !(await isApprover(deps, found, context)))
+        if (!isRequester(found.caller, found.wrapped.held, context)) {
+ if (!(await isApprover(deps, found, context)))
           throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+await requireMfa(deps, found.caller, context, decisionOn(context, context.request.namespace, AUTHORIZE)?.mfaMethods);
+}
         deps.wrapping.discard(coreContext(context).transaction, found);
       },
     },
@@ -90,14 +113,19 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     effect: 'irreversible',
     update: {
       summary: 'Run an approved request',
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+      handler: async (deps: ResolveDeps, { accessor }, context): Promise<Response> => {
         const { transaction, release } = coreContext(context);
         const found = await find(deps, accessor, context);
         if (!isRequester(found.caller, found.wrapped.held, context))
           throw new RequestError('permission-denied', 'only its wrapping token lets you run this request');
         const approved = await deps.wrapping.unwrap(transaction, found);
         assert('controlGroup' in approved && release !== undefined, 'a held request is released by the pipeline');
-        release({ ...approved, saltedTokenId: found.caller.saltedId });
+        const { caller } = found;
+        // An accessor is no secret, so a stolen token must not profit from the MFA that another token passed.
+        const repeated = caller.saltedId === approved.saltedTokenId ? [] : (approved.verifiedMfa ?? []);
+        const ofUnwrap = decisionOn(context, caller.namespace, UNWRAP)?.mfaMethods ?? [];
+        await requireMfa(deps, caller, context, [...repeated, ...ofUnwrap]);
+        release({ ...approved, saltedTokenId: caller.saltedId });
         return {};
       },
     },
