@@ -95,7 +95,19 @@ const SECRETS_4: readonly Feature[] = [
 /** Names of the process's own streams, other than those that earlier releases open. */
 const NEW_STREAMS = /^(?:stderr$|\/+proc\/|(?!\/dev\/(?:stdout|null)$)\/+dev\/+(?:std\w*|fd|null))/i;
 
+/** Whether a group of a child namespace is given a member from elsewhere. IDs come as a list, or separated by commas. */
+const hasAncestorMember: NonNullable<Feature['when']> = ({ namespace, data }) =>
+  namespace.path !== '' &&
+  [data.member_entity_ids, data.member_group_ids]
+    .flat()
+    .flatMap((ids) => (typeof ids === 'string' ? ids.split(',') : []))
+    .some((id) => id.trim() !== '' && !id.includes(`.${namespace.id}`));
+
 const FORMAT_5: readonly Feature[] = [
+  { types: ['identity'], path: /^group(?:\/|$)/, fields: ['member_entity_ids', 'member_group_ids'], when: hasAncestorMember },
+  { types: ['identity'], path: /^group\/import$/, when: ({ namespace }) => namespace.path !== '' },
+  { types: ['identity'], path: /^group\/import\// },
+  { types: SYSTEM, path: /^config\/group-policy-application$/ },
   { types: SYSTEM, path: /^config\/credential-moves$/ },
   {
     types: SYSTEM,

@@ -13,6 +13,8 @@ export const APPROVAL_HEADER = 'x-coffer-approval';
 export interface ApprovalFactor {
   readonly name: string;
   readonly groupNames: readonly string[];
+  /** Where `groupNames` are meant. Left out: in the namespace of the requester's token. */
+  readonly namespaceId?: string;
   readonly groupIds: readonly string[];
   /** How many members of these groups. */
   readonly approvals: number;
@@ -34,6 +36,8 @@ export interface Authorization {
   readonly groupIds: readonly string[];
   /** In the namespace of the policies that ask. */
   readonly groupNames: readonly string[];
+  /** `namespaceId` of the factors that asked. */
+  readonly namespaceId?: string | undefined;
   /** The approver's aliases at the time, as `<mount accessor>/<name>`. */
   readonly logins?: readonly string[];
   /** The approving request, to check at unwrapping that its policies still allow it. */

@@ -1,4 +1,4 @@
-import type { JsonObject, Operation, RequestContext } from '@coffer/sdk';
+import type { JsonObject, NamespaceRef, Operation, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Authorized } from './authorization.ts';
@@ -35,6 +35,8 @@ export interface CoreRequestContext extends RequestContext {
   /** The caller's token and rules; undefined on unauthenticated paths. */
   readonly token?: TokenEntry | undefined;
   readonly acl?: Acl | undefined;
+  /** See `Decision.policyNamespace`. */
+  readonly policyNamespace?: NamespaceRef | undefined;
   /** The request has `X-Vault-MFA`, which engines do not see. */
   readonly hasMfaHeader?: boolean;
   /** See `reauthorize`; undefined where no client asks. */

@@ -31,6 +31,8 @@ export interface Decision {
     readonly namespacePath?: string;
   }[];
   readonly reason: string;
+  /** Set if the policies of a namespace below the token's decided, which the token has through groups there. */
+  readonly policyNamespace?: NamespaceRef;
   /**
    * The write is allowed as this alone: whoever writes asks again, in the transaction that writes, whether it still is.
    */
@@ -46,6 +48,7 @@ export interface Acl {
   /**
    * @param path within the namespace; all spellings that the router takes for one path are judged alike
    * @param operation `create` or `update` told apart already
+   * @param wantsSudo prefers a descendant namespace's grant with `sudo` to an unconditional one without
    */
   decide(
     namespace: NamespaceRef,
@@ -53,7 +56,10 @@ export interface Acl {
     operation: Operation,
     data: JsonObject,
     wrapTtlSeconds: number | undefined,
+    wantsSudo?: boolean,
   ): Decision;
+  /** Without the policies of namespaces below this one. Left out by an ACL of one namespace. */
+  downTo?(namespace: NamespaceRef): Acl;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
   /** Whether the rule that decides is a `deny`; false where no rule matches, or one only lacks the capability. */
@@ -111,9 +117,9 @@ export interface PolicyStore {
    */
   aclFor(entry: TokenEntry, address?: string): MaybePromise<Acl>;
   /** What the compiled rules of a token lack, though its policies say it. */
-  silentRules(entry: TokenEntry): Promise<readonly SilentRule[]>;
-  /** Names of the policies that a token has, from itself and from its entity and groups. */
-  namesOf(entry: TokenEntry): MaybePromise<readonly string[]>;
+  silentRules(entry: TokenEntry, namespace?: NamespaceRef): Promise<readonly SilentRule[]>;
+  /** Names of the policies that a token has in a namespace (default: its own), also from its entity and groups. */
+  namesOf(entry: TokenEntry, namespace?: NamespaceRef): MaybePromise<readonly string[]>;
   /**
    * What tokens may do if a policy said something else. Nothing is stored.
    *

@@ -64,29 +64,38 @@ export interface Identity {
    * @throws RequestError `permission-denied` for one that is good, and lets nobody in
    */
   agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined>;
+  /** With its groups of all namespaces, whose names may clash: templates and claims take `entityOf`. */
   entity(entityId: string): MaybePromise<EntityView | undefined>;
-  /** The same with what the transaction has written, as of a login. */
+  /** With the groups of its own namespace and what the transaction has written, as of a login. */
   entityIn(tx: Transaction, entityId: string): MaybePromise<EntityView | undefined>;
   /**
    * The entity as the policies of a token may see it: what logins say of an alias comes from the token's own login, so
    * that another one cannot change what the token may do.
+   *
+   * @param namespace where group names are read
    */
-  entityOf(token: TokenIdentity): MaybePromise<EntityView | undefined>;
+  entityOf(token: TokenIdentity, namespace: NamespaceRef): MaybePromise<EntityView | undefined>;
   /** In milliseconds since 1970. Undefined if it is unknown, deleted or merged into another. */
   entityCreatedMs(entityId: string): MaybePromise<number | undefined>;
   /** Whether tokens of the entity are good for nothing: it is disabled, or gone. */
   isBarred(entityId: string): MaybePromise<boolean>;
   /**
-   * Names of the policies that come from the entity and its groups.
+   * Names of the policies that come from the entity and its groups in its own namespace.
    *
    * @param tx sees what it wrote itself, as of a login
    */
   policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): MaybePromise<readonly string[]>;
+  /** The policies of its groups in descendant namespaces. The same list until the entity or a group changes. */
+  descendantPoliciesOf(entityId: string, namespace: NamespaceRef): MaybePromise<readonly NamespacePolicies[]>;
+  /** The ancestors whose entities may be in groups of this namespace. */
+  memberNamespaces(namespace: NamespaceRef): MaybePromise<readonly NamespaceRef[]>;
+  /** Before a namespace is deleted: takes the entities and groups of its ancestors out of its groups. Repeatable. */
+  removeAncestorMembers(namespace: NamespaceRef): Promise<void>;
   /** Ids by which a rule may name an entity; what the transaction wrote itself counts. */
   idsOf(tx: Transaction, entityId: string): MaybePromise<EntityIds>;
   hasGroup(tx: Transaction, groupId: string): MaybePromise<boolean>;
   /** Changes with whatever `policiesOf` or `entityOf` could see of the entity and its groups; a cache key. */
-  versionOf(entityId: string): MaybePromise<string>;
+  versionOf(entityId: string, namespace: NamespaceRef): MaybePromise<string>;
 }
 
 /** What a lease is for, as quotas look at it. */
@@ -172,4 +181,11 @@ export interface Passwords {
    * counts
    */
   generate(namespace: NamespaceRef, policyName?: string): Promise<string>;
+}
+
+/** What an entity gets through the groups of one namespace. The names refer to that namespace. */
+export interface NamespacePolicies {
+  readonly namespace: NamespaceRef;
+  readonly policies: readonly string[];
+  readonly groups: readonly { readonly name: string; readonly policies: readonly string[] | null }[];
 }

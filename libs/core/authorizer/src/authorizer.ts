@@ -64,6 +64,10 @@ export class PolicyAuthorizer implements Authorizer {
         throw error instanceof RequestError ? closed : error;
       });
       await this.requireOpen(access, token.namespace);
+      // A grant by the locked namespace's own groups does not come from above the lock.
+      const principal = await this.principalOf(token, credentials.request);
+      const { allowed, policyNamespace } = decide(principal, access, this.#deps.router());
+      if (allowed && policyNamespace) await this.requireOpen(access, policyNamespace);
     }
   }
 
@@ -123,12 +127,13 @@ export function decide(
   route = router?.route(access.namespace, access.path),
 ): Decision {
   const { namespace, path, operation, data = NO_DATA, wrapTtlSeconds } = access;
-  const decision = acl.decide(namespace, path, operation, data, wrapTtlSeconds);
+  const wantsSudo = route?.path !== undefined && needsSudo(route.path, operation);
+  const decision = acl.decide(namespace, path, operation, data, wrapTtlSeconds, wantsSudo);
   if (!decision.allowed) return decision;
   if (!namespace.path.startsWith(connection.chrootNamespace ?? ''))
     return denied(decision, "the namespace is outside of the listener's chroot_namespace");
   if (!router || !route?.path || decision.root) return decision;
-  if (needsSudo(route.path, operation) && !decision.sudo)
+  if (wantsSudo && !decision.sudo)
     return denied(decision, 'the path needs the capability "sudo"');
   const reason = ordinaryAccessDenial(acl, access, route, router);
   return reason === undefined ? decision : denied(decision, reason);

@@ -1,6 +1,7 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
-import type { Authorized, CoreRequestContext } from '@coffer/core-api';
+import type { NamespaceRef, RequestContext } from '@coffer/sdk';
+import type { Acl, Authorized, CoreRequestContext, Decision, TokenEntry } from '@coffer/core-api';
+import { isUnconditional } from './conditions.ts';
 
 /** The core's view of a context. */
 export function coreContext(context: RequestContext): CoreRequestContext {
@@ -26,9 +27,22 @@ export function needRootToken(context: RequestContext, deed: string): void {
 
 /** Whether the caller is root or has `sudo` on the path that it asked for. */
 export function hasSudo(context: RequestContext): boolean {
-  const { acl } = coreContext(context);
-  const { request, operation } = context;
-  if (!acl) return false;
-  const { root, sudo } = acl.decide(request.namespace, request.path, operation, request.data, request.wrapTtlSeconds);
-  return root || sudo;
+  return sudoDecision(context) !== undefined;
 }
+
+/** The decision that gives the caller `sudo` on the path that it asked for, if there is one. */
+export function sudoDecision(context: RequestContext): Decision | undefined {
+  const { acl, request, operation, policyNamespace } = coreContext(context);
+  const decision = acl?.decide(request.namespace, request.path, operation, request.data, request.wrapTtlSeconds, true);
+  if (!decision || !(decision.root || decision.sudo)) return undefined;
+  // The request has passed the approvals and MFA only of the namespace that authorized it.
+  return decision.policyNamespace?.id === policyNamespace?.id || isUnconditional(decision) ? decision : undefined;
+}
+
+/**
+ * The ACL whose denials narrow an authorized request, such as a scan. A namespace cannot narrow what an ancestor grants.
+ *
+ * @param policyNamespace of the request's decision
+ */
+export const narrowingAcl = (acl: Acl, token: TokenEntry, policyNamespace: NamespaceRef | undefined): Acl =>
+  acl.downTo?.(policyNamespace ?? token.namespace) ?? acl;

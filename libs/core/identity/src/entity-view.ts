@@ -2,6 +2,8 @@ import type { TokenIdentity } from '@coffer/core-api';
 import type { EntityView } from '@coffer/sdk';
 import type { Membership } from './group/membership.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
+import { membershipIn, membershipOf } from './group/membership.ts';
+import type { ParsedReader } from './reader.ts';
 
 /**
  * What logins say of an alias, as a token sees it: by its own login. Others, of this alias or another, do not change
@@ -32,4 +34,15 @@ export function viewOf(
     groups: [...direct, ...inherited].map(({ id, name, metadata }) => ({ id, name, metadata: metadata ?? {} })),
     policies: entity.policies,
   };
+}
+
+/** The same with the groups that a namespace sees, uncached. */
+export async function viewIn(
+  reader: ParsedReader,
+  entity: StoredEntity,
+  namespaceId: string,
+  metadataOf: (alias: StoredAlias) => StoredAlias['metadata'],
+): Promise<EntityView> {
+  const whole = await membershipOf(reader, entity);
+  return viewOf(entity, await membershipIn(reader, whole, entity, namespaceId), metadataOf);
 }

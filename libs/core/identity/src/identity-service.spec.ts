@@ -44,16 +44,16 @@ describe('entities of logins', () => {
   it('show the metadata of the newest login, and a token that of its own', async () => {
     const { claim, service } = world();
     const { id } = await claim('role', 'approle_1', { env: 'prod' });
-    const version = await service.versionOf(id);
+    const version = await service.versionOf(id, ROOT_NAMESPACE);
     await claim('role', 'approle_1', { env: 'dev' });
     expect((await service.entity(id))?.aliases).toMatchObject([{ metadata: { env: 'dev' } }]);
     const seen = async (mountAccessor: string, env: string) =>
-      (await service.entityOf({ entityId: id, loginAlias: { mountAccessor, metadata: { env } } }))?.aliases[0]
+      (await service.entityOf({ entityId: id, loginAlias: { mountAccessor, metadata: { env } } }, ROOT_NAMESPACE))?.aliases[0]
         ?.metadata;
     expect(await seen('approle_1', 'prod')).toEqual({ env: 'prod' });
     expect(await seen('other_1', 'prod')).toEqual({});
-    expect((await service.entityOf({ entityId: id }))?.aliases[0]?.metadata).toEqual({});
-    expect(await service.versionOf(id)).toBe(version);
+    expect((await service.entityOf({ entityId: id }, ROOT_NAMESPACE))?.aliases[0]?.metadata).toEqual({});
+    expect(await service.versionOf(id, ROOT_NAMESPACE)).toBe(version);
   });
 
   it('differ from mount to mount', async () => {
@@ -107,12 +107,12 @@ describe('entities of logins', () => {
   it('change their version with every change', async () => {
     const { logIn, service, transactor } = world();
     const id = await logIn('ann');
-    const before = await service.versionOf(id);
+    const before = await service.versionOf(id, ROOT_NAMESPACE);
     await transactor.run(async (tx) => {
       const entity = await entityById(tx, id);
       if (entity) await putEntity(tx, { ...entity, policies: ['p'] }, entity);
     });
-    expect(await service.versionOf(id)).not.toBe(before);
+    expect(await service.versionOf(id, ROOT_NAMESPACE)).not.toBe(before);
     expect(await service.policiesOf(id, ROOT_NAMESPACE)).toEqual(['p']);
     expect(await service.policiesOf(id, { id: 'other', path: 'other/' })).toEqual([]);
   });

@@ -3,19 +3,7 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { idIn } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
-import type {
-  EntityIds,
-  Identity,
-  LoginEntity,
-  Meter,
-  MountEntry,
-  OffLoop,
-  Router,
-  TokenEntry,
-  TokenIdentity,
-  SecondFactor,
-  ShownBy,
-} from '@coffer/core-api';
+import type { EntityIds, Identity, LoginEntity, Meter, MountEntry, NamespacePolicies, OffLoop, Router, SecondFactor, ShownBy, TokenEntry, TokenIdentity } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
 import { issuerProfiles } from './agents/records.ts';
@@ -31,12 +19,12 @@ import {
   putEntity,
   putLoginMetadata,
 } from './entities.ts';
-import { saidTo, viewOf } from './entity-view.ts';
+import { saidTo, viewIn, viewOf } from './entity-view.ts';
 import { markGone } from './gone.ts';
 import { groupById } from './group/groups.ts';
 import { KnownMemberships } from './group/known-memberships.ts';
 import { followLogin } from './group/login-groups.ts';
-import { membershipOf } from './group/membership.ts';
+import { descendantMemberships, membershipOf } from './group/membership.ts';
 import type { StoredGroup } from './group/records.ts';
 import { KnownRecords } from './known-records.ts';
 import { KeyRotation } from './oidc/key-rotation.ts';
@@ -51,12 +39,16 @@ import { formerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
 import { Sweeper } from './sweeper.ts';
 import { upgradeEntities } from './upgrade-entities.ts';
+import type { Membership } from './group/membership.ts';
+import { AncestorMembers } from './group/ancestor-members.ts';
+import type { AncestorMembersDeps } from './group/ancestor-members.ts';
 
 export interface IdentityServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly secondFactor: () => Pick<SecondFactor, 'forget' | 'enrolledMethods'>;
   readonly router: () => Router;
+  readonly namespaces: AncestorMembersDeps['namespaces'];
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -80,6 +72,8 @@ export const NAME_LENGTH_MAX = 1024;
 export class IdentityService implements Identity {
   readonly #deps: IdentityServiceDeps;
   readonly #memberships: KnownMemberships;
+  readonly #descendantPolicies = new WeakMap<Membership, readonly NamespacePolicies[]>();
+  readonly ancestorMembers: AncestorMembers;
   readonly #sweeper: Sweeper;
   readonly #keyRotation: KeyRotation;
   readonly #issuers: KnownRecords<IssuerProfile, ReadonlyMap<string, IssuerProfile>>;
@@ -93,6 +87,7 @@ export class IdentityService implements Identity {
   constructor(deps: IdentityServiceDeps) {
     this.#deps = deps;
     this.#memberships = new KnownMemberships(deps.backend);
+    this.ancestorMembers = new AncestorMembers(deps);
     this.#sweeper = new Sweeper({ ...deps, removeEntity: (tx, entity) => this.removeUser(tx, entity) });
     this.#keyRotation = new KeyRotation(deps);
     this.#issuers = new KnownRecords(
@@ -270,25 +265,19 @@ export class IdentityService implements Identity {
     return entityAliases.countOfMount(this.#deps.backend, namespace.id, mountAccessor);
   }
 
-  entity(entityId: string): MaybePromise<EntityView | undefined> {
-    return this.#viewOf(entityId, (alias) => alias.metadata);
+  async entity(entityId: string): Promise<EntityView | undefined> {
+    const entity = await this.#entity(entityId);
+    return entity && viewOf(entity, await this.#memberships.of(entity), (alias) => alias.metadata);
   }
 
   async entityIn(tx: Transaction, entityId: string): Promise<EntityView | undefined> {
     const entity = await entityOfToken(tx, entityId);
-    return entity && viewOf(entity, await membershipOf(tx, entity), (alias) => alias.metadata);
+    return entity && viewIn(tx, entity, entity.namespaceId, (alias) => alias.metadata);
   }
 
-  entityOf(token: TokenIdentity): MaybePromise<EntityView | undefined> {
-    return this.#viewOf(token.entityId, saidTo(token));
-  }
-
-  async #viewOf(
-    entityId: string,
-    metadataOf: (alias: StoredAlias) => StoredAlias['metadata'],
-  ): Promise<EntityView | undefined> {
-    const entity = await this.#entity(entityId);
-    return entity && viewOf(entity, await this.#memberships.of(entity), metadataOf);
+  async entityOf(token: TokenIdentity, namespace: NamespaceRef): Promise<EntityView | undefined> {
+    const entity = await this.#entity(token.entityId);
+    return entity && viewOf(entity, await this.#memberships.in(entity, namespace.id), saidTo(token));
   }
 
   #entity(entityId: string): MaybePromise<StoredEntity | undefined> {
@@ -313,6 +302,30 @@ export class IdentityService implements Identity {
     return policies.length === 0 ? entity.policies : policies;
   }
 
+  async descendantPoliciesOf(entityId: string, namespace: NamespaceRef): Promise<readonly NamespacePolicies[]> {
+    const entity = await this.#entity(entityId);
+    if (!entity || entity.groupIds.length === 0 || entity.disabled || entity.namespaceId !== namespace.id) return [];
+    const membership = await this.#memberships.of(entity);
+    const known = this.#descendantPolicies.get(membership);
+    if (known) return known;
+    const all = await descendantMemberships(this.#deps.namespaces, membership, entity);
+    const granting = all.filter(({ policies }) => policies.length > 0);
+    this.#descendantPolicies.set(membership, granting);
+    return granting;
+  }
+
+  memberNamespaces(namespace: NamespaceRef): Promise<readonly NamespaceRef[]> {
+    return this.ancestorMembers.namespacesOf(namespace);
+  }
+
+  removeAncestorMembers(namespace: NamespaceRef): Promise<void> {
+    return this.ancestorMembers.removeAll(namespace);
+  }
+
+  get namespaces(): IdentityServiceDeps['namespaces'] {
+    return this.#deps.namespaces;
+  }
+
   async idsOf(tx: Transaction, entityId: string): Promise<EntityIds> {
     const entity = await entityOfToken(tx, entityId);
     if (!entity) return { own: [], groups: [] };
@@ -325,10 +338,10 @@ export class IdentityService implements Identity {
     return group !== undefined;
   }
 
-  async versionOf(entityId: string): Promise<string> {
+  async versionOf(entityId: string, namespace: NamespaceRef): Promise<string> {
     const entity = await this.#entity(entityId);
     if (!entity) return '';
-    const { version } = await this.#memberships.of(entity);
+    const { version } = await this.#memberships.in(entity, namespace.id);
     return `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}`;
   }
 

@@ -56,6 +56,7 @@ export function world() {
       forget: (_, __, ids) => void forgotten.push(...ids),
       enrolledMethods: (_, __, ids) => ids.flatMap((id) => enrolled.get(id) ?? []),
     }),
+    namespaces: () => ({ byId: () => undefined, lineage: () => Promise.resolve([]), refuseEnding: () => undefined }),
     backend: store,
     transactor,
     router: () => router,

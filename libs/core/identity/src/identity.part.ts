@@ -7,13 +7,14 @@ import { IdentityService } from './identity-service.ts';
 export const identity = definePart({
   name: 'identity',
   needs: [],
-  uses: ['mfa', 'router'],
-  create: ({ barrier, transactor, mfa, router, clock, random, log, meter, offLoop }) =>
+  uses: ['mfa', 'namespaces', 'router'],
+  create: ({ barrier, transactor, mfa, namespaces, router, clock, random, log, meter, offLoop }) =>
     new IdentityService({
       backend: barrier,
       transactor,
       secondFactor: mfa,
       router,
+      namespaces,
       clock,
       random,
       log: log.named('core').named('identity'),

@@ -1,12 +1,13 @@
 import { needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
-import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import { idIn } from '@coffer/core-records';
 import { checkCustomMetadata } from './check-metadata.ts';
 import { entityByAliasId, entityById, putEntity, putGroupIds, redirectEntity } from './entities.ts';
 import { refuseMount } from './entity-alias.path.ts';
 import { changedEntity, entityFields } from './entity.path.ts';
-import { groupByAlias, groupByAliasId, groupById, putGroup, withoutAlias } from './group/groups.ts';
+import { deleteGroup, groupByAlias, groupByAliasId, groupById, groupsById, putGroup, withoutAlias } from './group/groups.ts';
 import { addMember } from './group/members.ts';
 import type { StoredGroup, StoredGroupAlias } from './group/records.ts';
 import { saveGroup } from './group/save-group.ts';
@@ -23,6 +24,9 @@ import {
   mountGone,
 } from './import-replace.ts';
 import type { StoredAlias } from './records.ts';
+import { describeGroup } from './group/describe-group.ts';
+import { mapInSlices } from './map-in-slices.ts';
+import { refuseOwned } from './scim/records.ts';
 
 /** An id brings the rights of all tokens that name it. @throws RequestError */
 function checkId(id: string, context: RequestContext): void {
@@ -203,6 +207,52 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     },
   });
 
+/** The ID that an imported group has in this namespace. @throws RequestError */
+function importedId(uuid: string, context: RequestContext): string {
+  checkId(uuid, context);
+  return idIn(context.request.namespace.id, uuid);
+}
+
+/** The IDs of imported groups, each in the nearest namespace that has it. An unknown one stays as it is. */
+async function importedGroupIds(deps: IdentityPathDeps, uuids: readonly string[], context: RequestContext): Promise<readonly string[]> {
+  const { namespace } = context.request;
+  const lineage = [...(await deps.service().ancestorMembers.ancestorsOf(namespace)), namespace];
+  return mapInSlices(uuids, async (uuid) => {
+    const candidates = lineage.map(({ id }) => idIn(id, uuid));
+    return (await groupsById(transactionOf(context), candidates)).at(-1)?.id ?? uuid;
+  });
+}
+
+const importedGroupResponse = returns.data(schema.map('The group, as identity/group/id/:id returns it.'));
+
+/** An import plans its requests before a namespace, and with it the suffix of its IDs, exists. */
+const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
+  definePath('group/import/:id', {
+    fields: { id: field.name('ID of the group, without its namespace suffix.') },
+    help: { synopsis: 'Reads or deletes a group by the ID with which it was imported. Requires a root token.' },
+    sudo: true,
+    read: {
+      summary: 'Read an imported group',
+      response: importedGroupResponse,
+      handler: async (_: null, { id }, context): Promise<ResponseOf<typeof importedGroupResponse> | undefined> => {
+        const tx = transactionOf(context);
+        const group = await groupById(tx, importedId(id, context));
+        return group && { data: await describeGroup(deps.router(), tx, group) };
+      },
+    },
+    delete: {
+      summary: 'Delete an imported group',
+      response: returns.empty,
+      handler: async (_: null, { id }, context): Promise<undefined> => {
+        const tx = transactionOf(context);
+        const group = await groupById(tx, importedId(id, context));
+        if (!group) return;
+        refuseOwned(group, 'the group');
+        await deleteGroup(tx, group);
+      },
+    },
+  });
+
 const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('group/import', {
     fields: {
@@ -223,18 +273,18 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     },
     help: {
       synopsis: 'Imports a group with its ID.',
-      description: 'An existing group is changed only with "replace".',
+      description: 'An existing group is changed only with "replace". In a child namespace, IDs are sent without their namespace suffix.',
     },
     sudo: true,
-    rootNamespaceOnly: true,
     update: {
       summary: 'Import a group',
       handler: async (
         _: null,
-        { id, alias, replace, creation_time: createdMs, ...sent },
+        { id: uuid, alias, replace, creation_time: createdMs, ...fields },
         context,
       ): Promise<undefined> => {
-        checkId(id, context);
+        const id = importedId(uuid, context);
+        const sent = { ...fields, member_group_ids: fields.member_group_ids && await importedGroupIds(deps, fields.member_group_ids, context) };
         const tx = transactionOf(context);
         if (replace) await freeGroupName(deps.service(), id, sent.name ?? '', context);
         const before = await groupById(tx, id);
@@ -248,7 +298,7 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         const isExternal = sent.type === 'external';
         if (alias && !isExternal) throw badRequest("alias can't be set on an internal group");
         const change = isExternal ? { ...sent, member_entity_ids: undefined } : sent;
-        const saved = await saveGroup({ newGroup }, change, before, context);
+        const saved = await saveGroup({ newGroup, ancestorMembers: deps.service().ancestorMembers }, change, before, context);
         const group = saved.alias ? withoutAlias(saved) : saved;
         if (saved.alias) await putGroup(tx, group, saved);
         if (alias) await putGroup(tx, { ...group, alias: await groupAliasOf(deps, alias, replace, context) }, group);
@@ -261,4 +311,5 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
 export const importPaths = (deps: IdentityPathDeps): readonly PathDeclaration<null>[] => [
   entityPath(deps),
   groupPath(deps),
+  importedGroupPath(deps),
 ];

@@ -39,13 +39,13 @@ export interface Searchable<T extends Registered> {
   readonly describe: (record: T, detailed: boolean) => MaybePromise<Record<string, unknown>>;
 }
 
-/** The records with these IDs that are in the namespace. */
+/** The records with these IDs that are in the namespace; without one, all. */
 async function load<T extends Registered>(
   { byId }: Searchable<T>,
   ids: readonly string[],
-  namespaceId: string,
+  namespaceId: string | undefined,
 ): Promise<readonly T[]> {
-  return (await mapInSlices(ids, byId)).filter((record): record is T => record?.namespaceId === namespaceId);
+  return (await mapInSlices(ids, byId)).filter((record): record is T => record !== undefined && (namespaceId === undefined || record.namespaceId === namespaceId));
 }
 
 /** In the order of the indexes, whose keys are compared as UTF-8. */
@@ -69,7 +69,7 @@ async function* candidates<T extends Registered>(
   const wanted = query.ids && new Set(query.ids);
   const ids = within?.filter((id) => wanted?.has(id) ?? true) ?? (wanted && [...wanted]);
   if (ids) {
-    yield sortedAfter(await load(source, ids, namespaceId), query);
+    yield sortedAfter(await load(source, ids, within ? undefined : namespaceId), query);
     return;
   }
   const { after, limit = BATCH } = pageOf(query);
@@ -94,10 +94,13 @@ export async function searchList<T extends Registered>(
   if (query.sort && query.sort !== 'id' && query.sort !== 'name') throw badRequest('sort: expected id or name');
   const { limit = Infinity } = pageOf(query);
   const text = foldName(query.search ?? '');
+  // A group's members may be of an ancestor namespace, which reveals only their names.
+  const isLocal = ({ namespaceId }: T): boolean => namespaceId === request.namespace.id;
+  const describe = (record: T) => isLocal(record) ? source.describe(record, query.detailed ?? false) : { name: record.name, namespace_id: record.namespaceId };
   const matches = (record: T): boolean =>
     text === '' ||
     record.id === query.search ||
-    [record.name, ...source.aliasNames(record)].some((name) => foldName(name).includes(text));
+    [record.name, ...(isLocal(record) ? source.aliasNames(record) : [])].some((name) => foldName(name).includes(text));
   const found: T[] = [];
   for await (const batch of candidates(source, query, request.namespace.id, within)) {
     for (const record of batch) if (found.length < limit && matches(record)) found.push(record);
@@ -107,7 +110,7 @@ export async function searchList<T extends Registered>(
   }
   const entries = await mapInSlices(
     found,
-    async (record) => [record.id, await source.describe(record, query.detailed ?? false)] as const,
+    async (record) => [record.id, await describe(record)] as const,
   );
   return listResponse(
     found.map(({ id }) => id),

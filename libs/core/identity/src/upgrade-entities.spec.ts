@@ -31,7 +31,7 @@ describe('entities of an older program', () => {
     expect(await logIn('user-e-3')).toBe('e-3');
     expect(await tell('list', 'entity-alias/id', { limit: 1 })).toMatchObject({ keys: ['a-e-0'] });
     expect(await tell('read', 'entity/name/USER-e-7')).toMatchObject({ id: 'e-7', group_ids: [] });
-    expect(await service.versionOf('e-7')).toContain(':8:');
+    expect(await service.versionOf('e-7', ROOT_NAMESPACE)).toContain(':8:');
     expect([...keys('name/'), ...keys('alias/'), ...keys('alias-name/')]).toEqual([]);
   });
 });

@@ -14,6 +14,8 @@ export interface NamespaceEnderDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly mounts: Pick<Mounts, 'clear'>;
+  /** Removes references to its records, while those can still be read. */
+  readonly beforeClear?: (namespace: NamespaceRef) => Promise<void>;
   /** Removes what others keep of a namespace outside of its place. */
   readonly gone: (tx: Transaction, namespace: NamespaceRef) => MaybePromise<void>;
 }
@@ -57,6 +59,7 @@ export class NamespaceEnder {
     const { transactor, mounts, gone, log } = this.#deps;
     const key = recordKey(parent, splitPath(namespace.path).name);
     try {
+      await this.#deps.beforeClear?.(namespace);
       await mounts.clear(namespace);
     } catch (error) {
       // Another node goes on.

@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, narrowingAcl } from '@coffer/core-authorizer';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
@@ -56,10 +56,9 @@ export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('
   scan: {
     summary: 'List all descendant namespaces',
     handler: async (namespaces: NamespaceService, fields, context) => {
-      const {
-        acl,
-        request: { namespace },
-      } = coreContext(context);
+      const { acl: whole, token, policyNamespace } = coreContext(context);
+      const { namespace } = context.request;
+      const acl = whole && token ? narrowingAcl(whole, token, policyNamespace) : whole;
       // As by LIST, level by level: a namespace is hidden where listing one above it is denied.
       const isHidden = (relativePath: string): boolean => {
         const names = relativePath.split('/').slice(0, -2);

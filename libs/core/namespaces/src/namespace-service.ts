@@ -210,7 +210,7 @@ export class NamespaceService implements NamespaceTree {
   /**
    * Makes a namespace, or gives one other metadata.
    *
-   * @param creatorPath the namespace of the caller's token
+   * @param creatorPath the namespace whose policies authorized the caller
    * @throws RequestError `bad-request`
    */
   async put(

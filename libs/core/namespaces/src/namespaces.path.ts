@@ -1,4 +1,4 @@
-import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { coreContext, sudoDecision } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { namespaceListPath } from './namespace-list.path.ts';
@@ -42,9 +42,10 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     summary: 'Create a namespace, or replace its metadata',
     effect: 'ordinary',
     handler: async (namespaces: NamespaceService, fields, context): Promise<Response> => {
-      const { request, token } = coreContext(context);
+      const { request, token, policyNamespace } = coreContext(context);
       const metadata = strings(fields.custom_metadata ?? {});
-      const stored = await namespaces.put(request.namespace, nameIn(fields.path), metadata, token?.namespace.path);
+      const creator = policyNamespace ?? token?.namespace;
+      const stored = await namespaces.put(request.namespace, nameIn(fields.path), metadata, creator?.path);
       return { data: describeNamespace(stored) };
     },
   },
@@ -77,9 +78,10 @@ const wholePath = ({ request }: RequestContext, below: string | undefined): stri
 
 /** The administrator of a locked namespace has sudo within, and does not open it. @throws RequestError `bad-request` */
 function refuseWithoutKey(context: RequestContext, path: string): void {
-  if (!hasSudo(context)) throw badRequest('provided empty key');
+  const sudo = sudoDecision(context);
+  if (!sudo) throw badRequest('provided empty key');
   const { token } = coreContext(context);
-  if (!token || token.namespace.path === path)
+  if (!token || (sudo.policyNamespace ?? token.namespace).path === path)
     throw badRequest(
       'unlock_key is required: use the key returned by the lock request, or a token with sudo from a parent ' +
         'namespace',

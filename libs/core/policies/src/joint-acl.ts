@@ -18,8 +18,9 @@ export class JointAcl implements Acl {
     operation: Operation,
     data: JsonObject,
     wrapTtlSeconds: number | undefined,
+    wantsSudo?: boolean,
   ): Decision {
-    const decisions = this.#all.map((acl) => acl.decide(namespace, path, operation, data, wrapTtlSeconds));
+    const decisions = this.#all.map((acl) => acl.decide(namespace, path, operation, data, wrapTtlSeconds, wantsSudo));
     const refused = decisions.find(({ allowed }) => !allowed);
     if (refused) return refused;
     const kinds = new Set(decisions.flatMap(({ onlyAs }) => onlyAs ?? []));
@@ -27,7 +28,9 @@ export class JointAcl implements Acl {
     if (kinds.size > 1) return refusal('one policy allows only create on this path, and another only update');
     const controlGroup = allControlGroups(decisions.flatMap((decision) => decision.controlGroup ?? []));
     const mfaMethods = decisions.flatMap((decision) => decision.mfaMethods ?? []);
+    const policyNamespace = decisions[0]?.policyNamespace;
     return {
+      ...(policyNamespace && { policyNamespace }),
       allowed: true,
       sudo: decisions.every(({ sudo }) => sudo),
       root: decisions.every(({ root }) => root),
@@ -37,6 +40,10 @@ export class JointAcl implements Acl {
       ...(controlGroup === undefined ? {} : { controlGroup }),
       ...(mfaMethods.length === 0 ? {} : { mfaMethods }),
     };
+  }
+
+  downTo(namespace: NamespaceRef): Acl {
+    return new JointAcl(this.#all.map((acl) => acl.downTo?.(namespace) ?? acl));
   }
 
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[] {

@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { credentialMovesPath } from './credential-moves.path.ts';
 import { policyPaths } from './policies.path.ts';
 import { PolicyService } from './policy-service.ts';
+import { groupPolicyApplicationPath } from './group-policy-application.path.ts';
 
 /** What tokens may do. */
 export const policies = definePart({
@@ -11,5 +12,5 @@ export const policies = definePart({
     new PolicyService({ backend: barrier, transactor, identity, router, clock, meter }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
-  paths: [...policyPaths, credentialMovesPath],
+  paths: [...policyPaths, credentialMovesPath, groupPolicyApplicationPath],
 });

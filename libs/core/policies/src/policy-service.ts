@@ -1,21 +1,11 @@
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, loopShare } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import { BarrierError } from '@coffer/barrier';
-import type {
-  Acl,
-  Identity,
-  Meter,
-  PolicyStore,
-  SilentRule,
-  StoredPolicy,
-  TokenEntry,
-  TokenIdentity,
-  TokenLimit,
-} from '@coffer/core-api';
+import type { Acl, Identity, Meter, NamespacePolicies, PolicyStore, SilentRule, StoredPolicy, TokenEntry, TokenIdentity, TokenLimit } from '@coffer/core-api';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { DEFAULT_POLICY, HIDDEN, IMMUTABLE } from './built-in-policies.ts';
 import { WRAPPING, builtIn, load, newPolicy, parseLoaded } from './loaded-policy.ts';
@@ -31,6 +21,8 @@ import { silentRulesOf } from './silent-rules.ts';
 import { valuesFor } from './templates.ts';
 import { lintPolicy } from './trial/lint-rules.ts';
 import type { Finding } from './trial/lint-rules.ts';
+import { LayeredAcl } from './layered-acl.ts';
+import type { Layer, Layers } from './layered-acl.ts';
 
 /** Policies of a namespace lie below this and its id. */
 export const POLICY_RECORDS = 'sys/policy/';
@@ -38,7 +30,7 @@ export const POLICY_RECORDS = 'sys/policy/';
 export interface PolicyServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
-  readonly identity: Pick<Identity, 'entityOf' | 'isBarred' | 'policiesOf' | 'versionOf'>;
+  readonly identity: Pick<Identity, 'entityOf' | 'isBarred' | 'policiesOf' | 'descendantPoliciesOf' | 'versionOf'>;
   readonly clock: Clock;
   /** Says which names of a path fold. */
   readonly router: NameRouter;
@@ -87,6 +79,8 @@ export class PolicyService implements PolicyStore {
    * it.
    */
   #resolved = new WeakMap<readonly string[], Resolved>();
+  /** The same for the policies of descendant namespaces, and the login alias that filled their templates. */
+  #layers = new WeakMap<readonly NamespacePolicies[], { readonly login: string; readonly layers: WeakRef<Layers> }>();
   readonly #tokenRules = new TokenRules();
   readonly #unsubscribe: () => void;
 
@@ -195,13 +189,38 @@ export class PolicyService implements PolicyStore {
 
   async aclFor(entry: TokenEntry, address?: string): Promise<Acl> {
     const here = (acl: Acl): Acl => (address !== undefined && acl instanceof CompiledAcl ? acl.at(address) : acl);
-    const own = here(await this.#aclFor(entry));
+    let own = here(await this.#aclFor(entry));
+    if (entry.entityId !== '' && own instanceof CompiledAcl) {
+      const below = await this.#descendantPolicies(entry);
+      if (below.length > 0) own = new LayeredAcl(own, await this.#layersOf(entry, below), address);
+    }
     const { limits } = entry;
     if (!limits || limits.length === 0) return own;
     return new JointAcl([
       own,
       ...(await Promise.all(limits.map(async (limit) => here(await this.#limit(entry, limit))))),
     ]);
+  }
+
+  #descendantPolicies({ entityId, noIdentityPolicies, namespace }: TokenEntry): MaybePromise<readonly NamespacePolicies[]> {
+    return entityId === '' || noIdentityPolicies ? [] : this.#deps.identity.descendantPoliciesOf(entityId, namespace);
+  }
+
+  async #layersOf(entry: TokenEntry, sources: readonly NamespacePolicies[]): Promise<Layers> {
+    const cache = this.#layers;
+    const login = JSON.stringify([entry.loginAlias]);
+    const known = cache.get(sources);
+    const cached = known?.login === login && known.layers.deref();
+    if (cached) return cached;
+    const layers = new Map<string, Layer>();
+    for (const source of sources) {
+      await loopShare();
+      const { namespace, policies } = source;
+      const acl = await this.#compile(namespace, await this.#loadAll(namespace, policies), entry);
+      layers.set(namespace.path, { acl, source });
+    }
+    cache.set(sources, { login, layers: new WeakRef(layers) });
+    return layers;
   }
 
   /** @throws RequestError `permission-denied` for rules that cannot be read */
@@ -255,7 +274,7 @@ export class PolicyService implements PolicyStore {
     namespace: NamespaceRef,
     loaded: readonly (LoadedPolicy | undefined)[],
     token: TokenIdentity,
-  ): MaybePromise<Acl> {
+  ): Promise<CompiledAcl> {
     return this.#aclIn(this.#setOf(namespace, loaded), token);
   }
 
@@ -264,7 +283,7 @@ export class PolicyService implements PolicyStore {
     return this.#sets.get(PolicySet.keyOf(namespace, live)) ?? new PolicySet(namespace, live, this.#deps);
   }
 
-  async #aclIn(set: PolicySet, token: TokenIdentity): Promise<Acl> {
+  async #aclIn(set: PolicySet, token: TokenIdentity): Promise<CompiledAcl> {
     const acl = await set.aclFor(token);
     // At each use, since it grows.
     this.#sets.set(set.key, set);
@@ -276,7 +295,10 @@ export class PolicyService implements PolicyStore {
     return lintPolicy(this.#deps.router, namespace, text, author);
   }
 
-  async namesOf({ entityId, noIdentityPolicies, namespace, policies }: TokenEntry): Promise<readonly string[]> {
+  async namesOf(entry: TokenEntry, namespace = entry.namespace): Promise<readonly string[]> {
+    if (namespace.id !== entry.namespace.id)
+      return (await this.#descendantPolicies(entry)).find((each) => each.namespace.id === namespace.id)?.policies ?? [];
+    const { entityId, noIdentityPolicies, policies } = entry;
     if (entityId === '' || noIdentityPolicies) return policies;
     const own = await this.#deps.identity.policiesOf(entityId, namespace);
     return [...new Set([...policies, ...own])];
@@ -292,18 +314,17 @@ export class PolicyService implements PolicyStore {
     const changed = text === undefined ? undefined : load({ ...before, text, supportsMfa: true });
     return async (entry, address) => {
       const now = await this.aclFor(entry, address);
-      if (!(now instanceof CompiledAcl)) return now;
-      const names = [...(await this.namesOf(entry))].sort();
-      const loaded = names.map((one) => (one === name ? changed : this.#load(entry.namespace.id, one)));
-      const acl = await this.#compile(entry.namespace, await Promise.all(loaded), entry);
-      return acl instanceof CompiledAcl ? acl.at(address) : acl;
+      if (!(now instanceof CompiledAcl || now instanceof LayeredAcl)) return now;
+      const names = [...(await this.namesOf(entry, namespace))].sort();
+      const loaded = names.map((one) => (one === name ? changed : this.#load(namespace.id, one)));
+      const acl = (await this.#compile(namespace, await Promise.all(loaded), entry)).at(address);
+      return now instanceof LayeredAcl ? now.replacing(namespace, acl) : acl;
     };
   }
 
-  async silentRules(entry: TokenEntry): Promise<readonly SilentRule[]> {
-    const { namespace } = entry;
-    const identity = valuesFor(entry.entityId === '' ? undefined : await this.#deps.identity.entityOf(entry));
-    const found = (await this.namesOf(entry)).map(async (name) => {
+  async silentRules(entry: TokenEntry, namespace = entry.namespace): Promise<readonly SilentRule[]> {
+    const identity = valuesFor(entry.entityId === '' ? undefined : await this.#deps.identity.entityOf(entry, namespace));
+    const found = (await this.namesOf(entry, namespace)).map(async (name) => {
       const loaded = await this.#deps.backend.getParsed(recordKey(namespace.id, name), parseLoaded);
       if (!loaded) return [];
       return silentRulesOf(loaded.stored, loaded.parsed.rules, namespace, identity, this.#hasExpired(loaded.stored));
@@ -325,6 +346,7 @@ export class PolicyService implements PolicyStore {
   #applied(batch: AppliedBatch): void {
     if (!batch.everything && !changedFolders(batch.keys).some((folder) => isRecordOf(folder, POLICY_RECORDS))) return;
     this.#resolved = new WeakMap();
+    this.#layers = new WeakMap();
     if (batch.everything) this.#sets.clear();
   }
 }

@@ -63,9 +63,9 @@ export class PolicySet {
     const { entityId, loginAlias } = token;
     if (entityId === '') return this.#cached('') ?? this.#compile('', undefined);
     const { identity } = this.#deps;
-    return whenReady(identity.versionOf(entityId), (version) => {
+    return whenReady(identity.versionOf(entityId, this.namespace), (version) => {
       const key = JSON.stringify([entityId, version, loginAlias]);
-      return this.#cached(key) ?? whenReady(identity.entityOf(token), (entity) => this.#compile(key, entity));
+      return this.#cached(key) ?? whenReady(identity.entityOf(token, this.namespace), (entity) => this.#compile(key, entity));
     });
   }
 

@@ -138,6 +138,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     followLogin: (...[, entityId, accessor, groups]: Parameters<Identity['followLogin']>): void => {
       followed.push([entityId, accessor, groups]);
     },
+    descendantPoliciesOf: () => [],
     policiesOf: (): readonly string[] => [],
   };
   const secondFactor: SecondFactor = {

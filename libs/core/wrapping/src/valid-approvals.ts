@@ -17,10 +17,12 @@ export const isDelegated = ({ entityId, makerId = entityId, laterMakerIds = [] }
   [makerId, ...laterMakerIds].some((id) => id !== entityId);
 
 /** The entity's part of an approval, as of now. */
-export const approverOf = (entity: EntityView, { policyNamespaceId }: HeldRequest): Authorization => ({
+export const approverOf = (entity: EntityView, { policyNamespaceId, controlGroup }: HeldRequest): Authorization => ({
   entityId: entity.id,
   entityName: entity.name,
   groupIds: entity.groups.map(({ id }) => id),
+  // The policies of one namespace decide a request, so its factors agree.
+  namespaceId: controlGroup.factors[0]?.namespaceId,
   // Groups of other namespaces may have the same names.
   groupNames: entity.groups.filter(({ id }) => namespaceIdOf(id) === policyNamespaceId).map(({ name }) => name),
 });

@@ -1,5 +1,6 @@
 import type { Identity } from '@coffer/core-api';
 import type { ParsingBackend } from '@coffer/storage';
+import { namespaceIdOf } from '@coffer/core-records';
 import { allClients } from './census.ts';
 import type { Cohort } from './census.ts';
 import type { ClientPlacesDeps, NamedPlace } from './client-places.ts';
@@ -66,6 +67,8 @@ export class ClientExport {
 
   async #describe(client: ClientRecord, first: MonthOfUse, place: NamedPlace): Promise<ExportedClient> {
     const entity = client.kind === 'entity' ? await this.#deps.identity().entity(client.id) : undefined;
+    // Not the groups of other tenants.
+    const isVisible = (id: string): boolean => [client.namespaceId, namespaceIdOf(client.id)].includes(namespaceIdOf(id));
     const alias = entity?.aliases.find(({ mountAccessor }) => mountAccessor === first.mount);
     const mount = place.mount(first.mount);
     return {
@@ -84,7 +87,7 @@ export class ClientExport {
       entity_metadata: entity?.metadata ?? {},
       entity_alias_metadata: alias?.metadata ?? {},
       entity_alias_custom_metadata: alias?.customMetadata ?? {},
-      entity_group_ids: entity?.groups.map(({ id }) => id) ?? [],
+      entity_group_ids: entity?.groups.map(({ id }) => id).filter(isVisible) ?? [],
     };
   }
 }

@@ -48,16 +48,16 @@ describe('identity/group', () => {
       policies: ['own'],
     });
     expect((await service.entity(entity))?.groups.map(({ name }) => name).sort()).toEqual(['inner', 'middle', 'outer']);
-    const versions = [await service.versionOf(entity)];
+    const versions = [await service.versionOf(entity, ROOT_NAMESPACE)];
     await tell('update', `group/id/${outer}`, { policies: ['new'] });
     expect(await policies()).toEqual(['in', 'new', 'own']);
-    versions.push(await service.versionOf(entity));
+    versions.push(await service.versionOf(entity, ROOT_NAMESPACE));
     await tell('update', `group/id/${outer}`, { member_group_ids: [] });
     expect(await policies()).toEqual(['in', 'own']);
-    versions.push(await service.versionOf(entity));
+    versions.push(await service.versionOf(entity, ROOT_NAMESPACE));
     await tell('delete', 'group/name/INNER');
     expect(await policies()).toEqual(['own']);
-    versions.push(await service.versionOf(entity));
+    versions.push(await service.versionOf(entity, ROOT_NAMESPACE));
     expect(new Set(versions).size).toBe(4);
   });
 

@@ -3,7 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch } from '@coffer/storage';
 import type { ParsedReader } from '../reader.ts';
 import type { StoredEntity } from '../records.ts';
-import { NO_GROUPS, membershipOf } from './membership.ts';
+import { NO_GROUPS, membershipIn, membershipOf } from './membership.ts';
 import type { Membership } from './membership.ts';
 import { GROUP_RECORDS } from './records.ts';
 
@@ -14,6 +14,7 @@ import { GROUP_RECORDS } from './records.ts';
 export class KnownMemberships {
   readonly #reader: ParsedReader;
   #known = new WeakMap<StoredEntity, Membership>();
+  readonly #byNamespace = new WeakMap<Membership, Map<string, Membership>>();
 
   constructor(reader: ParsedReader) {
     this.#reader = reader;
@@ -23,6 +24,18 @@ export class KnownMemberships {
   of(entity: StoredEntity): MaybePromise<Membership> {
     if (entity.groupIds.length === 0) return NO_GROUPS;
     return this.#known.get(entity) ?? this.#find(entity);
+  }
+
+  /** See `membershipIn`. */
+  async in(entity: StoredEntity, namespaceId: string): Promise<Membership> {
+    const whole = await this.of(entity);
+    if (whole === NO_GROUPS) return whole;
+    const known = this.#byNamespace.get(whole)?.get(namespaceId);
+    if (known) return known;
+    const visible = await membershipIn(this.#reader, whole, entity, namespaceId);
+    const views = this.#byNamespace.get(whole) ?? new Map<string, Membership>();
+    this.#byNamespace.set(whole, views.set(namespaceId, visible));
+    return visible;
   }
 
   async #find(entity: StoredEntity): Promise<Membership> {

@@ -69,12 +69,12 @@ describe('groups of a login', () => {
   it('change the version of the entity, and leave it where nothing changes', async () => {
     const { id, service, group, follow } = await world();
     await group('devs');
-    const before = await service.versionOf(id);
+    const before = await service.versionOf(id, ROOT_NAMESPACE);
     await follow(['devs']);
-    const after = await service.versionOf(id);
+    const after = await service.versionOf(id, ROOT_NAMESPACE);
     expect(after).not.toBe(before);
     await follow(['devs']);
-    expect(await service.versionOf(id)).toBe(after);
+    expect(await service.versionOf(id, ROOT_NAMESPACE)).toBe(after);
   });
 
   it('get nobody who is gone', async () => {

@@ -6,8 +6,21 @@ import { searchFields, searchList } from '../search.ts';
 import { searchableEntities, searchableGroups } from '../searchable.ts';
 import { groupById } from './groups.ts';
 import { memberIds, subgroupIds } from './members.ts';
+import type { Registered } from '../register.ts';
+import type { Searchable } from '../search.ts';
 
 const fields = { ...searchFields, id: field.name('ID of the group.') };
+
+/** Members of ancestor namespaces go by `<namespace>/<name>`, since pages are ordered by name. */
+function qualified<T extends Registered>(deps: IdentityPathDeps, source: Searchable<T>, group: Registered): Searchable<T> {
+  const byId = async (id: string): Promise<T | undefined> => {
+    const member = await source.byId(id);
+    if (!member || member.namespaceId === group.namespaceId) return member;
+    const home = await deps.service().namespaces().byId(member.namespaceId);
+    return home && { ...member, name: (home.path || 'root/') + member.name };
+  };
+  return { ...source, byId };
+}
 
 /** The direct members of a group, in pages. */
 export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
@@ -20,7 +33,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
-          return group && searchList(searchableEntities(deps), query, context, await memberIds(reader, id));
+          return group && searchList(qualified(deps, searchableEntities(deps), group), query, context, await memberIds(reader, id));
         },
       },
     }),
@@ -32,7 +45,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
-          return group && searchList(searchableGroups(deps), query, context, await subgroupIds(reader, id));
+          return group && searchList(qualified(deps, searchableGroups(deps), group), query, context, await subgroupIds(reader, id));
         },
       },
     }),

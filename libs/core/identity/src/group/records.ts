@@ -24,6 +24,8 @@ export interface StoredGroup extends WithPolicies {
   readonly metadata: Readonly<Record<string, string>> | null;
   /** Groups that have this one as a member: its members have their policies, too. */
   readonly parentIds: readonly string[] | null;
+  /** It has had a member of an ancestor namespace. Since data format 5. */
+  readonly hadAncestorMembers?: true;
   /** Of external groups only. */
   readonly alias?: StoredGroupAlias;
   /** Of those that a directory brought. */

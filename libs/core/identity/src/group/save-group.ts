@@ -1,17 +1,20 @@
-import { badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
+import type { RequestContext, RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import { namespaceIdOf } from '@coffer/core-records';
 import { checkMetadata, metadataAfter } from '../check-metadata.ts';
 import { entityById, putGroupIds } from '../entities.ts';
-import { ofNamespace, transactionOf } from '../identity-paths.ts';
+import { transactionOf } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
 import type { IdentityService } from '../identity-service.ts';
 import { firstSpellings, storedPolicies } from '../policy-spellings.ts';
 import { refuseOwned } from '../scim/records.ts';
 import type { ScimMark } from '../scim/records.ts';
-import { groupById, groupByName, groupRegister, putGroup, toBeChanged, withoutParent } from './groups.ts';
+import { groupById, groupByName, putGroup, toBeChanged } from './groups.ts';
 import { memberIds, setMember, setSubgroup, subgroupIds } from './members.ts';
 import type { StoredGroup } from './records.ts';
+import type { Registered } from '../register.ts';
+import { removeEntity, removeSubgroup } from './remove-member.ts';
 
 /** What a request says of a group; undefined: it says nothing of that. */
 export interface GroupChange {
@@ -27,7 +30,7 @@ export interface GroupChange {
 
 /** Makes a group, or changes `before`, with its members. @throws RequestError `bad-request` */
 export async function saveGroup(
-  service: Pick<IdentityService, 'newGroup'>,
+  service: Pick<IdentityService, 'newGroup' | 'ancestorMembers'>,
   sent: GroupChange,
   before: StoredGroup | undefined,
   context: RequestContext,
@@ -46,8 +49,12 @@ export async function saveGroup(
   const [entityIds, groupIds] = [sent.member_entity_ids, sent.member_group_ids].map((ids) =>
     type === 'external' ? undefined : ids?.filter((id) => id !== ''),
   );
-  const entities = entityIds && (await setEntities(tx, start.id, entityIds, context));
-  if (groupIds) await setSubgroups(tx, start, groupIds, context);
+  // A directory manages only its own namespace.
+  const mayJoin: MayJoin = async (member, memberOf) =>
+    sent.scim ? member.namespaceId === start.namespaceId : service.ancestorMembers.mayJoin(tx, context.request.namespace, member, memberOf);
+  const isShared = [entityIds, groupIds].some((ids) => ids?.some((id) => namespaceIdOf(id) !== start.namespaceId));
+  const entities = entityIds && (await setEntities(tx, start.id, entityIds, mayJoin));
+  if (groupIds) await setSubgroups(tx, start, groupIds, mayJoin);
   const group: StoredGroup = {
     ...start,
     type,
@@ -56,6 +63,7 @@ export async function saveGroup(
     ...policies,
     ...(entities ? { memberCount: start.memberCount + entities.more, emptied: entities.count === 0 } : {}),
     ...(sent.scim ? { scim: sent.scim } : {}),
+    ...(isShared ? { hadAncestorMembers: true } : {}),
     updatedMs: context.nowMs,
   };
   await putGroup(tx, group, before);
@@ -77,30 +85,32 @@ function refuseMembers(sent: GroupChange, { request }: RequestContext): void {
     throw badRequest("member groups can't be set for external groups");
 }
 
+type MayJoin = (member: Registered, memberOf: readonly string[]) => Promise<boolean>;
+
+/** By the ID alone, so that it does not reveal what another tenant has. */
+function invalidMember(kind: string, id: string, groupId: string): RequestError {
+  const isElsewhere = ![ROOT_NAMESPACE.id, namespaceIdOf(groupId)].includes(namespaceIdOf(id));
+  const hint = isElsewhere ? ": a member must exist in the group's namespace or an ancestor" : '';
+  return badRequest(`invalid ${kind} ID "${id}"${hint}`);
+}
+
 /** @returns how many members there are now, and how many more than before */
 async function setEntities(
   tx: Transaction,
   groupId: string,
   wantedIds: readonly string[],
-  context: RequestContext,
+  mayJoin: MayJoin,
 ): Promise<{ readonly count: number; readonly more: number }> {
   const wanted = new Set(wantedIds);
   const present = new Set(await memberIds(tx, groupId));
   for (const id of wanted) {
     if (present.has(id)) continue;
-    const entity = ofNamespace(await entityById(tx, id), context);
-    if (!entity) throw badRequest(`invalid entity ID "${id}"`);
+    const entity = await entityById(tx, id);
+    if (!entity || !(await mayJoin(entity, entity.groupIds))) throw invalidMember('entity', id, groupId);
     setMember(tx, groupId, id, true);
     putGroupIds(tx, entity, [...entity.groupIds, groupId]);
   }
-  for (const id of present) {
-    if (wanted.has(id)) continue;
-    setMember(tx, groupId, id, false);
-    const entity = await entityById(tx, id);
-    if (!entity) continue;
-    const groupIds = entity.groupIds.filter((other) => other !== groupId);
-    putGroupIds(tx, entity, groupIds);
-  }
+  for (const id of present) if (!wanted.has(id)) await removeEntity(tx, groupId, id);
   return { count: wanted.size, more: wanted.size - present.size };
 }
 
@@ -108,24 +118,18 @@ async function setSubgroups(
   tx: Transaction,
   group: StoredGroup,
   wantedIds: readonly string[],
-  context: RequestContext,
+  mayJoin: MayJoin,
 ): Promise<void> {
   const wanted = new Set(wantedIds);
   const present = new Set(await subgroupIds(tx, group.id));
-  for (const id of present) {
-    const subgroup = wanted.has(id) ? undefined : await groupById(tx, id);
-    if (!subgroup) continue;
-    setSubgroup(tx, group.id, id, false);
-    await putGroup(tx, withoutParent(subgroup, group.id), subgroup);
-  }
+  for (const id of present) if (!wanted.has(id)) await removeSubgroup(tx, group.id, id);
   const above = await idsAbove(tx, group);
   for (const id of wanted) {
     if (present.has(id)) continue;
     if (id === group.id) throw badRequest(`member group ID "${id}" is same as the ID of the group`);
-    const isThere = await groupRegister.has(tx, context.request.namespace.id, id);
-    const subgroup = isThere ? await groupById(tx, id) : undefined;
-    if (!subgroup) throw badRequest(`invalid member group ID "${id}"`);
     if (above.has(id)) throw badRequest(`cyclic relationship detected for member group ID "${id}"`);
+    const subgroup = await groupById(tx, id);
+    if (!subgroup || !(await mayJoin(subgroup, subgroup.parentIds ?? []))) throw invalidMember('member group', id, group.id);
     setSubgroup(tx, group.id, id, true);
     const parentIds = [...(subgroup.parentIds ?? []), group.id];
     await putGroup(tx, { ...toBeChanged(subgroup), parentIds }, subgroup);

@@ -1,9 +1,8 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
-import { saidTo, viewOf } from '../entity-view.ts';
+import { saidTo, viewIn } from '../entity-view.ts';
 import { entityOfToken } from '../entities.ts';
-import { membershipOf } from '../group/membership.ts';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { fillClaims, signClaims, verifiedClaims } from '@coffer/signed-claims';
@@ -29,7 +28,7 @@ async function makeToken(deps: IdentityPathDeps, name: string, context: RequestC
   if (!caller || !entity) throw badRequest("no entity associated with the request's token");
   const ttlSeconds = Math.min(role.ttlSeconds, key.verificationTtlSeconds);
   const nowSeconds = Math.floor(context.nowMs / 1000);
-  const view = viewOf(entity, await membershipOf(tx, entity), saidTo(caller));
+  const view = await viewIn(tx, entity, namespace.id, saidTo(caller));
   const token = await signClaims(key, {
     ...fillClaims(role.template, TEMPLATE_RULES, view, context.nowMs),
     aud: role.clientId,

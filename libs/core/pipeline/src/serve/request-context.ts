@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LeaseEnd, OffLoopWork, Request } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { isRestricted, isDenied } from '@coffer/core-authorizer';
+import { isDenied, isRestricted, narrowingAcl } from '@coffer/core-authorizer';
 import { headersFor, leaseEnd } from '@coffer/core-engine-host';
 import type { WantedTerms } from '@coffer/core-engine-host';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
@@ -41,6 +41,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     token,
     caller: token && callerOf(run, token, mount),
     acl,
+    policyNamespace: run.decision?.policyNamespace,
     hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
     reauthorize: () => reauthorize(run),
     confirmWrite: () => recheckCreateOrUpdate(run, contextFor(run, transaction, warnings)),
@@ -91,12 +92,14 @@ function requestFor(run: RoutedRun, mount: LiveMount): Request {
   return seen;
 }
 
-function callerOf({ services, acl, request, verifiedMfa }: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
+function callerOf(run: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
+  const { services, request, verifiedMfa } = run;
+  const acl = run.acl && narrowingAcl(run.acl, token, run.decision?.policyNamespace);
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     entityId: token.entityId,
-    entity: () => services.identity.entityOf(token),
+    entity: () => services.identity.entityOf(token, request.namespace),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
     isDenied: (path, operation) => !acl || isDenied(acl, request, mount.prefix + path, operation, verifiedMfa),
     isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation, verifiedMfa),

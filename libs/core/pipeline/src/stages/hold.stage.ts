@@ -38,7 +38,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     ...(token.makerId === undefined ? {} : { makerId: token.makerId }),
     ...(request.headers[APPROVAL_HEADER] === 'request' && { isBoundToEntity: true }),
     controlGroup,
-    policyNamespaceId: token.namespace.id,
+    policyNamespaceId: (run.decision?.policyNamespace ?? token.namespace).id,
     authorizations: [],
   };
   return services.transactor.run(async (transaction) => {

@@ -38,7 +38,7 @@ export function systemHandlers(served: Served): Handlers<SystemView> {
     ResponseWrapData: (wanted) => orError(() => wrap(served, wanted)),
     EntityInfo: ({ entityId }) => orError(() => entityInfo(deps, entityId)),
     GroupsForEntity: ({ entityId }) =>
-      orError(async () => ({ groups: (await deps.identity().entity(entityId))?.groups })),
+      orError(async () => ({ groups: (await deps.identity().entityOf({ entityId }, entry().namespace))?.groups })),
     PluginEnv: () => ({ environment: { vaultVersion: VAULT_VERSION } }),
     GeneratePasswordFromPolicy: async ({ policyName }) => {
       if (policyName === '') throw new Error('no password policy specified');

@@ -14,6 +14,7 @@ import type {
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
 import { CompiledAcl, capabilityFault, permissionsOf } from '../compiled-acl.ts';
+import { decidingLayer } from '../layered-acl.ts';
 
 export interface EvaluatorDeps {
   readonly policies: Pick<PolicyStore, 'aclFor'>;
@@ -117,7 +118,8 @@ function routeStatus(route: Route | undefined, operation: Target['operation']): 
   return route.path.operations[operation === 'create' ? 'update' : operation] ? 'served' : 'no-operation';
 }
 
-function dependsOnHidden(acl: Acl, { namespace, path, operation }: Target, request: RecordedRequest): boolean {
+function dependsOnHidden(whole: Acl, { namespace, path, operation }: Target, request: RecordedRequest): boolean {
+  const { acl } = decidingLayer(whole, namespace, path, operation, {}, undefined);
   if (!(acl instanceof CompiledAcl) || request.hiddenParameters.length === 0) return false;
   const rules = permissionsOf(acl.deciding(namespace, path, operation));
   if (rules.some((rule) => capabilityFault(rule, operation, request.wrapTtlSeconds) !== undefined)) return false;

@@ -58,7 +58,7 @@ async function world() {
     identity: {
       entityOf: ({ entityId }) => (entityId === 'e1' ? ANN : undefined),
       isBarred: (id) => id === 'gone',
-      policiesOf: () => [],
+      descendantPoliciesOf: () => [], policiesOf: () => [],
       versionOf: () => '1',
     },
     clock,

@@ -78,6 +78,7 @@ function described({ allowed, reason, message, rules, grant, ...told }: Told): R
     reason,
     message,
     rules,
+    ...(told.policyNamespace && { policy_namespace: told.policyNamespace.path, groups: told.groups }),
     ...(grant && 'policy' in grant ? { grant: grant.policy } : {}),
     ...(grant && 'advice' in grant
       ? { advice: grant.advice }

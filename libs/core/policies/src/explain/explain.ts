@@ -1,5 +1,6 @@
 import { needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
+import type { Acl } from '@coffer/core-api';
 import { NEEDED, capabilityFault, fieldsAt, permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl, Deciding, NameRouter } from '../compiled-acl.ts';
 import { ruleAt } from '../client-address.ts';
@@ -48,8 +49,12 @@ export interface Explanation {
   readonly rules: readonly RuleFate[];
 }
 
-/** Which rule decides of a request, and why no other one does. The verdict is that of the compiled rules themselves. */
-export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowMs: number): Explanation {
+/**
+ * Which rule decides of a request, and why no other one does. The verdict is that of the compiled rules themselves.
+ *
+ * @param whole the token's rules of all namespaces, of which `acl` decides
+ */
+export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowMs: number, whole: Acl = acl): Explanation {
   const deciding = acl.deciding(asked.namespace, asked.path, asked.operation);
   const matching = matchingRules(acl, deciding);
   const rules = matching
@@ -68,7 +73,7 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
   if (declared?.unauthenticated) return verdict('open', 'the path is unauthenticated: no policy applies');
   if (allowed && declared && needsSudo(declared, asked.operation) && !sudo)
     return verdict('sudo', `${text}, but the path needs the capability "sudo" as well`);
-  const denial = allowed && route && ordinaryAccessDenial(acl, asked, route, router);
+  const denial = allowed && route && ordinaryAccessDenial(whole, asked, route, router);
   if (denial) return verdict('missing-capability', `${text}, but ${denial}`);
   const factors = controlGroup?.factors.map(({ name }) => `"${name}"`).join(', ');
   const granted = mfaMethods ? `${text}, with MFA: ${mfaMethods.map(({ name }) => `"${name}"`).join(', ')}` : text;

@@ -1,6 +1,6 @@
-import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
+import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom, policyNames } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isServedWhileLocked, permits, tokenLike } from '@coffer/core-authorizer';
+import { decide, isServedWhileLocked, needsSudo, permits, tokenLike } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type {
@@ -23,6 +23,8 @@ import { reaches } from './matching-rules.ts';
 import { smallestGrant } from './smallest-grant.ts';
 import type { Grant } from './smallest-grant.ts';
 import { perhapsSecretPlace, secretPlace } from './secret-place.ts';
+import { LayeredAcl } from '../layered-acl.ts';
+import type { Layer } from '../layered-acl.ts';
 
 export interface ExplainerDeps {
   readonly tokens: Pick<TokenStore, 'byAccessor'>;
@@ -49,6 +51,10 @@ export interface Told {
   readonly reason: Reason | 'root' | 'entity-disabled' | 'agent' | 'namespace';
   readonly message: string;
   readonly rules: readonly ToldRule[];
+  /** Set if the policies of a descendant namespace decided. */
+  readonly policyNamespace?: NamespaceRef;
+  /** The token's groups there that have one of the listed policies. */
+  readonly groups?: readonly string[];
   /** Of a refused request. */
   readonly grant?: Grant;
   /** Where the secret is, if it is not at the path that was asked for. */
@@ -60,9 +66,11 @@ export interface Told {
 /** A request, or several that differ by their operation: all are to be allowed. */
 export type AskedOf = Omit<Asked, 'operation'> & { readonly operations: readonly Asked['operation'][] };
 
-const mayReadIn =
-  (asker: Principal, namespace: NamespaceRef) =>
-  (policy: string): boolean =>
+type MayRead = (namespace: NamespaceRef, policy: string) => boolean;
+
+const readableBy =
+  (asker: Principal): MayRead =>
+  (namespace, policy) =>
     permits(asker, { namespace, path: `sys/policies/acl/${policy}`, operation: 'read' });
 
 /** @throws RequestError `permission-denied` */
@@ -74,6 +82,8 @@ function refuseStranger(asker: Principal, { namespace, path }: AskedOf, sent: ob
       'explaining another token requires access to sys/capabilities-accessor',
     );
 }
+
+const refused = (reason: Told['reason'], message: string): Told => ({ allowed: false, reason, message, rules: [] });
 
 /** Explains what the policies of a token say of a request. */
 export class Explainer {
@@ -98,7 +108,7 @@ export class Explainer {
     refuseStranger(asker, asked, { accessor });
     const entry = await this.#deps.tokens.byAccessor(accessor);
     if (!entry || !isWithin(entry.namespace, asked.namespace)) throw badRequest('invalid accessor');
-    return this.#explain(entry, asked, mayReadIn(asker, entry.namespace));
+    return this.#explain(entry, asked, readableBy(asker));
   }
 
   /**
@@ -113,7 +123,7 @@ export class Explainer {
     const home = await this.#homeOf(likeness.entityId);
     if (likeness.entityId !== '' && !(home && isWithin(home, asked.namespace)))
       throw badRequest('entity_id: expected an entity in this namespace or a descendant');
-    return this.#explain(tokenLike(likeness, asked.namespace), asked, mayReadIn(asker, asked.namespace));
+    return this.#explain(tokenLike(likeness, asked.namespace), asked, readableBy(asker));
   }
 
   async #homeOf(entityId: string): Promise<NamespaceRef | undefined> {
@@ -122,7 +132,7 @@ export class Explainer {
   }
 
   /** Why the namespace of the path, or that of the token, serves no request; undefined where both do. */
-  async #closed({ namespace }: TokenEntry, asked: AskedOf): Promise<string | undefined> {
+  async #closed(namespace: NamespaceRef, asked: AskedOf): Promise<string | undefined> {
     const { router, authorizer } = this.#deps;
     const path = router.route(asked.namespace, asked.path)?.path;
     const passesLocks = asked.operations.every((operation) => isServedWhileLocked(path, { ...asked, operation }));
@@ -136,18 +146,17 @@ export class Explainer {
     }
   }
 
-  async #explain(entry: TokenEntry, request: AskedOf, mayRead: (policy: string) => boolean): Promise<Told> {
-    const { policies, router, namespaces, clock } = this.#deps;
+  async #explain(entry: TokenEntry, request: AskedOf, mayRead: MayRead): Promise<Told> {
+    const { policies, router, namespaces } = this.#deps;
     // Paths may begin with namespaces, as those of requests.
     const sent = { ...request, ...(await namespaces.resolve(request.namespace.path, request.path)) };
     const { operations, ...common } = sent;
-    const refused = (reason: Told['reason'], message: string): Told => ({ allowed: false, reason, message, rules: [] });
-    const closed = await this.#closed(entry, sent);
+    const closed = await this.#closed(entry.namespace, sent);
     if (closed !== undefined) return refused('namespace', closed);
     if (!isAllowedFrom(sent.address, entry.boundCidrs))
       return refused('client-address', `the token is only valid for clients at ${entry.boundCidrs.join(', ')}`);
     const acl = await policies.aclFor(entry, sent.address);
-    if (!(acl instanceof CompiledAcl)) {
+    if (!(acl instanceof CompiledAcl || acl instanceof LayeredAcl)) {
       const principal = { token: entry, acl, connection: {} };
       const decisions = operations.map((operation) => decide(principal, { ...common, operation }, router));
       const decision = decisions.find(({ allowed }) => !allowed) ?? decisions[0];
@@ -156,16 +165,35 @@ export class Explainer {
       if (!allowed) return refused(entry.limits ? 'agent' : 'entity-disabled', message);
       return { allowed, reason: entry.limits ? 'granted' : 'root', message, rules: [] };
     }
+    return this.#explainRules(entry, acl, sent, mayRead);
+  }
+
+  #explainOne(whole: CompiledAcl | LayeredAcl, asked: Asked): Layer & { readonly asked: Asked; readonly why: Explanation } {
+    const { router, clock } = this.#deps;
+    const { namespace, path, operation, data, wrapTtlSeconds } = asked;
+    const declared = router.route(namespace, path)?.path;
+    const wantsSudo = declared !== undefined && needsSudo(declared, operation);
+    const layer = whole instanceof LayeredAcl ? whole.layerFor(namespace, path, operation, data, wrapTtlSeconds, wantsSudo) : { acl: whole };
+    return { ...layer, asked, why: explain(layer.acl, asked, router, clock.nowMs(), whole) };
+  }
+
+  async #explainRules(entry: TokenEntry, whole: CompiledAcl | LayeredAcl, sent: AskedOf, mayReadIn: MayRead): Promise<Told> {
+    const { router } = this.#deps;
+    const { operations, ...common } = sent;
     const [first = 'read'] = operations;
-    const secretPath = secretPlace(acl, sent, first, router);
+    const secretPath = secretPlace(whole, sent, first, router);
     const place = secretPath === undefined ? common : { ...common, path: secretPath };
     const requests = operations.map((operation): Asked => ({ ...place, operation }));
-    const all = requests.map((asked) => ({ asked, why: explain(acl, asked, router, clock.nowMs()) }));
+    const all = requests.map((asked) => this.#explainOne(whole, asked));
     const against = all.filter(({ why }) => !why.allowed);
     const [told] = [...against, ...all];
     if (!told) throw badRequest('operation: expected one');
-    const { asked, why } = told;
-    const rules = [...why.rules.map(toldRule), ...(await this.#silent(entry, acl, asked))];
+    const { asked, why, acl, source } = told;
+    const closed = source && why.allowed ? await this.#closed(source.namespace, sent) : undefined;
+    if (closed !== undefined) return refused('namespace', closed);
+    const { namespace } = source ?? entry;
+    const mayRead = (policy: string): boolean => mayReadIn(namespace, policy);
+    const rules = [...why.rules.map(toldRule), ...(await this.#silent(entry, namespace, acl, asked))];
     const seen = rules.filter(({ policy }) => mayRead(policy));
     const verdict = { allowed: why.allowed, reason: why.reason, rules: seen };
     const isWhole = seen.length === rules.length;
@@ -173,37 +201,51 @@ export class Explainer {
     const text = isWhole
       ? why.message
       : `${WITHOUT_RULES[why.reason]}; you do not have permission to read some of the rules`;
-    const missing = why.allowed ? [] : (await this.#missing(entry)).filter(mayRead);
+    const missing = why.allowed ? [] : (await this.#missing(entry, namespace)).filter(mayRead);
     const none = missing.length > 0 ? `; there is no policy ${missing.map((name) => `"${name}"`).join(', ')}` : '';
     const wanted = against.map((request) => request.asked.operation);
     const grant = isWhole && !why.allowed;
-    const isStranger = why.reason === 'no-rule' && !acl.touches(sent.namespace, `${sent.path.split('/')[0] ?? ''}/`);
+    const isStranger = why.reason === 'no-rule' && !whole.touches(sent.namespace, `${sent.path.split('/')[0] ?? ''}/`);
     const perhapsAt = isStranger ? perhapsSecretPlace(sent.path, first) : undefined;
+    const groups = groupsWith(source, seen);
+    const origin = source ? originText(namespace, groups) : '';
     return {
       ...verdict,
+      ...(source && { policyNamespace: namespace, groups }),
       ...(secretPath === undefined ? {} : { secretPath }),
       ...(perhapsAt === undefined ? {} : { perhapsAt }),
-      message: (secretPath === undefined ? '' : `the secret is at "${secretPath}": `) + only + text + none,
-      ...(grant ? { grant: smallestGrant(acl, asked, wanted, why, router, entry.namespace) } : {}),
+      message: (secretPath === undefined ? '' : `the secret is at "${secretPath}": `) + only + text + none + origin,
+      ...(grant ? { grant: smallestGrant(acl, asked, wanted, why, router, namespace) } : {}),
     };
   }
 
   /** Policies that the token names and nobody has written: a name is misspelled, perhaps. */
-  async #missing(entry: TokenEntry): Promise<readonly string[]> {
+  async #missing(entry: TokenEntry, namespace: NamespaceRef): Promise<readonly string[]> {
     const { policies } = this.#deps;
-    const names = await policies.namesOf(entry);
-    const there = await Promise.all(names.map((name) => policies.get(entry.namespace, name)));
+    const names = await policies.namesOf(entry, namespace);
+    const there = await Promise.all(names.map((name) => policies.get(namespace, name)));
     return names.filter((_, index) => !there[index]);
   }
 
   /** Rules that would match, if they said anything to the token. */
-  async #silent(entry: TokenEntry, acl: CompiledAcl, asked: Asked): Promise<readonly ToldRule[]> {
+  async #silent(entry: TokenEntry, namespace: NamespaceRef, acl: CompiledAcl, asked: Asked): Promise<readonly ToldRule[]> {
     const { path, spell } = acl.deciding(asked.namespace, asked.path, asked.operation);
     const pattern = (rule: SilentRule): string =>
       spell(rule.namespace.path + rule.path.replaceAll(PLACEHOLDER, ANY_TEXT));
-    const rules = await this.#deps.policies.silentRules(entry);
+    const rules = await this.#deps.policies.silentRules(entry, namespace);
     return rules.filter((rule) => reaches(pattern(rule), path)).map(toldSilent);
   }
+}
+
+function groupsWith(source: Layer['source'], rules: readonly ToldRule[]): readonly string[] {
+  const listed = new Set(rules.map(({ policy }) => policy));
+  const groups = source?.groups.filter(({ policies }) => policyNames(policies ?? []).some((name) => listed.has(name)));
+  return groups?.map(({ name }) => name).sort() ?? [];
+}
+
+function originText({ path }: NamespaceRef, groups: readonly string[]): string {
+  const names = groups.map((name) => ` "${name}"`).join(',');
+  return `; the policies of the namespace "${path}" apply through its group${groups.length === 1 ? '' : 's'}${names}`;
 }
 
 /** What is said where the rules that decide may not be told. */

@@ -3,6 +3,7 @@ import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
 import type { PathRule, Permission } from '../rule.ts';
+import { decidingLayer } from '../layered-acl.ts';
 
 /** What changes at a path, or at those that a pattern stands for. */
 export interface Change {
@@ -59,7 +60,8 @@ export async function compare(
 class Restrictions {
   readonly #texts = new Map<Permission | undefined, string>();
 
-  at(acl: Acl, namespace: NamespaceRef, path: string): string {
+  at(whole: Acl, namespace: NamespaceRef, path: string): string {
+    const { acl } = decidingLayer(whole, namespace, path, 'read', {}, undefined);
     const own = acl instanceof CompiledAcl ? acl.deciding(namespace, path, 'read').own : undefined;
     const text = this.#texts.get(own) ?? textOf(own);
     this.#texts.set(own, text);

@@ -10,7 +10,7 @@ import type { Finding } from './lint-rules.ts';
 export interface PolicyTrialDeps {
   readonly policies: Pick<PolicyStore, 'get' | 'aclFor' | 'ifChanged' | 'namesOf'>;
   readonly tokens: Pick<TokenStore, 'all'>;
-  readonly identity: Pick<Identity, 'entity'>;
+  readonly identity: Pick<Identity, 'entity' | 'memberNamespaces'>;
   readonly router: Pick<Router, 'route'>;
 }
 
@@ -102,11 +102,17 @@ export class PolicyTrial {
     return { findings, changes: own?.changes ?? [], ...(await this.#holders(proposal, changesFor)) };
   }
 
+  /** Tokens of ancestors have a namespace's policies through its groups. */
+  async *#candidates(namespace: NamespaceRef): AsyncGenerator<TokenEntry> {
+    const { tokens, identity } = this.#deps;
+    for (const home of [namespace, ...(await identity.memberNamespaces(namespace))]) yield* tokens.all(home);
+  }
+
   async #holders(
     { namespace, name }: Proposal,
     changesFor: (entry: TokenEntry) => Promise<Compared | undefined>,
   ): Promise<Pick<TrialResult, 'holders' | 'tokens' | 'complete'>> {
-    const { tokens, policies, identity } = this.#deps;
+    const { policies, identity } = this.#deps;
     const holders = new Map<string, Holder>();
     let [seen, having, told] = [0, 0, 0];
     const result = (complete: boolean): Pick<TrialResult, 'holders' | 'tokens' | 'complete'> => ({
@@ -114,10 +120,10 @@ export class PolicyTrial {
       tokens: having,
       complete,
     });
-    for await (const entry of tokens.all(namespace)) {
+    for await (const entry of this.#candidates(namespace)) {
       await loopShare();
       if (++seen > TOKENS_MAX) return result(false);
-      if (!(await policies.namesOf(entry)).includes(name)) continue;
+      if (!(await policies.namesOf(entry, namespace)).includes(name)) continue;
       having++;
       const compared = await changesFor(entry);
       if (!compared) return result(false);

@@ -12,10 +12,10 @@ async function describe(
   { nowMs }: RequestContext,
 ): Promise<Response> {
   const ends = entry.expiresMs > 0;
-  const identityPolicies =
-    entry.entityId === '' || entry.noIdentityPolicies
-      ? []
-      : await deps.identity().policiesOf(entry.entityId, entry.namespace);
+  const hasIdentity = entry.entityId !== '' && !entry.noIdentityPolicies;
+  const identityPolicies = hasIdentity ? await deps.identity().policiesOf(entry.entityId, entry.namespace) : [];
+  const below = hasIdentity ? await deps.identity().descendantPoliciesOf(entry.entityId, entry.namespace) : [];
+  const external = Object.fromEntries(below.map(({ namespace, policies }) => [namespace.id, policies]));
   return {
     data: {
       accessor: entry.accessor,
@@ -27,7 +27,7 @@ async function describe(
       expire_time: ends ? new Date(entry.expiresMs).toISOString() : null,
       explicit_max_ttl: entry.explicitMaxTtlSeconds,
       id: text,
-      ...(identityPolicies.length > 0 ? { identity_policies: identityPolicies, external_namespace_policies: {} } : {}),
+      ...(identityPolicies.length + below.length > 0 ? { identity_policies: identityPolicies, external_namespace_policies: external } : {}),
       issue_time: issueTime(entry),
       ...(entry.lastRenewedMs > 0
         ? {

@@ -3,10 +3,9 @@ import { definePath, field } from '@coffer/sdk';
 import type { EntityView, FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { TokenIdentity } from '@coffer/core-api';
-import { saidTo, viewOf } from '../../entity-view.ts';
+import { saidTo, viewIn } from '../../entity-view.ts';
 import { entityOfToken } from '../../entities.ts';
 import { markGone } from '../../gone.ts';
-import { membershipOf } from '../../group/membership.ts';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
 import { checkClient } from './application.path.ts';
@@ -44,7 +43,7 @@ export async function activeEntity(context: RequestContext, token: TokenIdentity
   const tx = transactionOf(context);
   const entity = token.entityId === '' ? undefined : await entityOfToken(tx, token.entityId);
   if (!entity || entity.disabled || entity.namespaceId !== context.request.namespace.id) return undefined;
-  return viewOf(entity, await membershipOf(tx, entity), saidTo(token));
+  return viewIn(tx, entity, entity.namespaceId, saidTo(token));
 }
 
 /** Browsers and servers take no longer addresses. */
