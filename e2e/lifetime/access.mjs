@@ -142,6 +142,19 @@ export const ACCESS = {
   'delete-entity': token(readerEntity, deleting('identity/entity/name')),
   'leave-group': token(groupToken, updating('identity/group/name', { member_entity_ids: [] })),
   'delete-group': token(groupToken, deleting('identity/group/name')),
+  'leave-child-group': {
+    async grant(tenant, name) {
+      const handle = await groupToken(tenant, name);
+      const { id } = await tenant.read(`identity/group/name/${name}`);
+      await tenant.once('POST', `sys/namespaces/${name}`);
+      await tenant.write(`${name}/identity/group/name/${name}`, { policies: ['default'], member_group_ids: [id] });
+      return handle;
+    },
+    withdraw: (tenant, _, name) => tenant.write(`${name}/identity/group/name/${name}`, { member_group_ids: [] }),
+    works: async (tenant, { token }, name) =>
+      (await tenant.request('GET', `${name}/sys/internal/ui/resultant-acl`, undefined, { token })).status === 200,
+    format: 5,
+  },
   'disable-auth-method': token(authMountToken, deleting('sys/auth')),
   'delete-namespace': {
     async grant(tenant, name) {

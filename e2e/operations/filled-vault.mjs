@@ -46,14 +46,22 @@ const mount = (table, path, type, options = null) => ({
   seal_wrap: false,
 });
 
+const packed = (id, item) => message({ 2: message({ 1: id, 2: message({ 1: 'type', 2: item }) }) });
+
+const GUEST_GROUP = '77777777-7777-4777-8777-777777777777.abc123';
+
 /** A namespace with a store, which lies in a place of its own. */
 function putNamespace(server) {
   const base = 'namespaces/uuid-ns';
   const store = mount('mounts', 'own/', 'kv');
+  const identity = mount('mounts', 'identity/', 'ns_identity');
+  const group = message({ 1: GUEST_GROUP, 2: 'everybody', 3: 'guest', 12: 'internal', 13: 'abc123' });
   server
     .put('core/namespaces/uuid-ns', { id: 'abc123', uuid: 'uuid-ns', path: 'guests/', custom_metadata: { a: 'b' } })
     .put(`${base}/core/mounts/${store.uuid}`, store)
     .put(`${base}/logical/${store.uuid}/app`, { guest: true })
+    .put(`${base}/core/mounts/${identity.uuid}`, identity)
+    .put(`${base}/logical/${identity.uuid}/packer/group/buckets/1`, snappy(packed(GUEST_GROUP, group)))
     .put(`${base}/sys/policy/guest`, { Raw: 'path "own/*" { capabilities = ["read"] }' })
     .put(`${base}/sys/token/id/h9`, {});
 }
@@ -125,7 +133,6 @@ function putLogins(server) {
 }
 
 function putIdentity(server) {
-  const packed = (id, item) => message({ 2: message({ 1: id, 2: message({ 1: 'type', 2: item }) }) });
   const alias = message({ 4: 'auth_users_0ld0ld0', 7: 'ann', 12: message({ 1: 'team', 2: 'a' }) });
   const entity = message({
     1: alias,
@@ -136,7 +143,7 @@ function putIdentity(server) {
     8: 'own',
     10: message({ 1: FACTOR, 2: message({ 1: 'phone', 2: TOTP }) }),
   });
-  const group = message({ 1: GROUP, 2: 'everybody', 3: 'shared', 5: ENTITY, 12: 'internal' });
+  const group = message({ 1: GROUP, 2: 'everybody', 3: 'shared', 4: GUEST_GROUP, 5: ENTITY, 12: 'internal' });
   server
     .put('logical/uuid-identity/packer/buckets/1', snappy(packed(ENTITY, entity)))
     .put('logical/uuid-identity/packer/group/buckets/1', snappy(packed(GROUP, group)));

@@ -188,6 +188,8 @@ describe('operator import', () => {
     const ann = await ask('POST', 'auth/users/login/ann', { password: 'old password' }, '');
     assert.equal(ann.body.auth?.entity_id, ENTITY);
     assert.deepEqual(ann.body.auth.identity_policies, ['own', 'shared']);
+    const asGuest = await ask('GET', 'guests/own/app', undefined, ann.body.auth.client_token);
+    assert.deepEqual(asGuest.body.data, { guest: true }, 'her group is a member of a group in the namespace');
     const login = () => ask('POST', 'auth/apps/login', { role_id: 'old-role-id', secret_id: 'old secret id' }, '');
     assert.deepEqual([(await login()).status, (await login()).status, (await login()).status], [200, 200, 400]);
   });

@@ -234,7 +234,7 @@ it('reports access through groups of other namespaces', async () => {
     policies: [{ name: 'shown', sources: [{ id: ann.groupId }] }],
     namespaces: [{ namespace_path: 'blue/dev/', groups: [{ via: [{ id: ann.groupId }] }], policies: [{ name: 'shown' }] }],
   });
-  expect(await made('blue/dev', 'sys/internal/policy-trial/shown', { policy: '# nothing' })).toMatchObject({ holders: [{ name: 'shown', changes: [{ path: 'kv/a', lost: ['read'] }] }] });
+  expect(await made('blue/dev', 'sys/policies/trial/acl/shown', { policy: '# nothing' })).toMatchObject({ holders: [{ name: 'shown', changes: [{ path: 'kv/a', lost: ['read'] }] }] });
 });
 
 it('applies group policies within the namespace hierarchy only', async () => {

@@ -126,6 +126,7 @@ export const REVISIONS = {
   'apps/metadata/cards/api': { max_versions: [4, NONE] },
   'legacy/mainframe': { pin: ['0042', NONE] },
   'legacy/fax': { greeting: ['Grüezi', 'Grüß Gott'] },
+  'retail/identity/group/name/advisers': { 'member_group_ids.length': [2, 1] },
   'retail/mortgages/kv/data/rates': { 'data.fixed': ['3.9', '4.1'] },
   'transit/keys/payments': { exportable: [false, true], auto_rotate_period: [2592000, 604800] },
   'transit/keys/cards': { name: ['cards', NONE] },

@@ -44,6 +44,10 @@ resource "vault_identity_group" "retail" {
   namespace = vault_namespace.retail.path_fq
   name      = "advisers"
   policies  = [vault_policy.retail.name]
+
+  # Of the root namespace.
+  member_entity_ids = [vault_identity_entity.person["ann"].id]
+  member_group_ids  = concat([vault_identity_group.engineers.id], var.revised ? [] : [vault_identity_group.everyone.id])
 }
 
 data "vault_namespace" "retail" {

@@ -4,6 +4,7 @@ import { codesOfHeader } from '@coffer/core-mfa';
 import { assert } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { namespaceIdOf } from '@coffer/core-records';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
 import { approverOf, isDelegated } from './valid-approvals.ts';
@@ -63,7 +64,9 @@ const actsInPerson = (token: TokenEntry, { caller }: RequestContext): boolean =>
 function isRequester(token: TokenEntry, held: HeldRequest, context: RequestContext): boolean {
   if (!held.isBoundToEntity || !mayUpdate(context, token.namespace, UNWRAP)) return false;
   if (token.saltedId === held.saltedTokenId) return true;
-  const isSameEntity = token.entityId === held.entityId && token.namespace.id === held.policyNamespaceId;
+  // Policies of a descendant namespace reach only the tokens of the entity's own.
+  const homeId = held.controlGroup.factors[0]?.namespaceId ? namespaceIdOf(held.entityId) : held.policyNamespaceId;
+  const isSameEntity = token.entityId === held.entityId && token.namespace.id === homeId;
   return isSameEntity && token.type === 'service' && actsInPerson(token, context);
 }
 

@@ -13,6 +13,7 @@ import { FIRST, LAST, MOUNT_TRANSLATORS, POLICIES, RESTRICTIONS } from '../trans
 import type { Here } from './here.ts';
 import { inPlace } from './in-place.ts';
 import type { Space } from './space.ts';
+import { namespaceGroups } from '../translate/namespace-groups.ts';
 
 /** What comes along, or not, as one: a mount with its data, or all policies. */
 export interface Part {
@@ -46,14 +47,14 @@ const BUILT_IN = new Set(['system', 'ns_system', 'token', 'ns_token', 'cubbyhole
 /** Why what lies in others that are always there stays. */
 const STAYS: Readonly<Record<string, string>> = {
   ns_cubbyhole: 'tokens of child namespaces are not imported, so neither are their cubbyholes',
-  ns_identity: 'entities and groups of child namespaces are not imported: logins create new entities',
+  ns_identity: 'of the identity store of a child namespace, only groups are imported',
 };
 
 async function* nothing(): AsyncGenerator<Found> {}
 
 /** All parts of a namespace, in the order in which they need each other. @throws SourceError `unreadable` */
 export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
-  const { path, entries: all, client, here, toBeMade } = space;
+  const { path, entries: all, client, here, toBeMade, ancestors = [] } = space;
   const isRoot = path === '';
   const named = (name: string): string => (isRoot ? name : `${path}: ${name}`);
   const core = (translators: typeof FIRST): readonly Part[] =>
@@ -96,8 +97,9 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
   const restrictions = [
     ...methods,
     ...core(POLICIES),
+    ...core(isRoot ? [] : [namespaceGroups(ancestors)]),
     ...ofMounts(isIdentity).map((part) => ({ ...part, access: 'restricts' as const })),
-    ...core(isRoot ? RESTRICTIONS : [namespaceRestrictions]),
+    ...core(isRoot ? RESTRICTIONS : [namespaceRestrictions(ancestors)]),
   ];
   const logins = ofMounts(isLogin).map((part) => ({ ...part, access: 'grants' as const }));
   const parts = [...(made ? [made] : []), ...core(FIRST), ...engines, ...restrictions, ...logins, ...core(LAST)];

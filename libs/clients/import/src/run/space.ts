@@ -13,6 +13,8 @@ export interface Space {
   /** '' for the root; others end with `/`. */
   readonly path: string;
   readonly entries: Entries;
+  /** The entries of the namespaces above, from the root down. */
+  readonly ancestors?: readonly Entries[];
   /** Speaks to the namespace, whether it is there yet or not. */
   readonly client: ApiClient;
   readonly here: Here;
@@ -32,9 +34,10 @@ const SEAL = 'core/seal-config';
 /** A space with all below it, the upper ones first. @param all the whole source @throws SourceError `unreadable` */
 export async function* spacesFrom(all: Entries, space: Space): AsyncGenerator<Space> {
   yield space;
+  const ancestors = [...(space.ancestors ?? []), space.entries];
   for await (const [, old] of space.entries.each<OldNamespace>(NAMESPACES)) {
     const entries = all.within(`namespaces/${old.uuid}/`);
-    if (!entries.has(SEAL)) yield* spacesFrom(all, await spaceOf(old, entries, space));
+    if (!entries.has(SEAL)) yield* spacesFrom(all, { ...(await spaceOf(old, entries, space)), ancestors });
   }
 }
 

@@ -30,6 +30,8 @@ export interface Step {
   readonly policyName?: string;
   /** Without it, somebody could get more access than in the source: see `AccessGuard`. */
   readonly restricts?: true;
+  /** It may grant access to an ancestor's tokens, which are imported already: any missing policy holds it back. */
+  readonly needsAllPolicies?: boolean;
   /**
    * Identifies the object from one snapshot to the next, and names it in reports, so it holds no secret. Default:
    * `seen.path` or `path`, with the values of `seen.body`. Needed only where that is the same for several objects.

@@ -9,6 +9,12 @@ import { factorKeys } from './second-factors.ts';
 
 const timeText = (milliseconds: number): string => new Date(milliseconds).toISOString();
 
+const FOREIGN_GROUP: Found = {
+  left: 'groups of child namespaces',
+  why: 'the source stores them with those of the root namespace, so their members lose their policies',
+  remedy: 'create them again in their namespaces',
+};
+
 /** Entities and groups keep their ids: policies, tokens and secrets name them. */
 export const identity: MountTranslator = {
   table: 'mounts',
@@ -21,7 +27,11 @@ export const identity: MountTranslator = {
       yield* entityOf(entity, local.get(entity.text(2)) ?? [], moved, server);
     }
     const groups: ProtobufMessage[] = [];
-    for await (const group of itemsIn(entries, GROUPS)) groups.push(group);
+    for await (const group of itemsIn(entries, GROUPS)) {
+      // Its policy names mean something else in the root.
+      if (['', 'root'].includes(group.text(13))) groups.push(group);
+      else yield FOREIGN_GROUP;
+    }
     const members = membersOf(groups);
     for (const group of membersFirst(groups, members)) yield* groupOf(group, members, entityIds, moved);
     yield* openid(entries);
@@ -32,14 +42,14 @@ export const identity: MountTranslator = {
 };
 
 /** An alias of an entity or group. */
-const aliasOf = (alias: ProtobufMessage, moved: Moved): Readonly<Record<string, unknown>> => ({
+export const aliasOf = (alias: ProtobufMessage, moved: Moved): Readonly<Record<string, unknown>> => ({
   ...(alias.text(1) !== '' && { id: alias.text(1) }),
   mount_accessor: moved.idOf(alias.text(4)),
   name: alias.text(7),
   creation_time: timeText(alias.milliseconds(8)),
 });
 
-const leftAlias = (owners: string): Found => ({
+export const leftAlias = (owners: string): Found => ({
   left: `aliases of ${owners}`,
   why: 'their auth method was disabled, or is not imported, so nobody logs in through them',
   remedy: 'create them again for the auth method that replaces it',
@@ -124,7 +134,7 @@ function* groupOf(
 const ENTITY_ACTIVITY = ['last_update_time', 'group_ids', 'direct_group_ids', 'inherited_group_ids'].concat(
   ['last_update_time', 'metadata', 'mount_path', 'mount_type'].map((field) => `aliases.${field}`),
 );
-const GROUP_ACTIVITY = ['last_update_time', 'modify_index', 'parent_group_ids', 'alias.mount_path', 'alias.mount_type'];
+export const GROUP_ACTIVITY = ['last_update_time', 'modify_index', 'parent_group_ids', 'alias.mount_path', 'alias.mount_type'];
 
 /** An entity that a login created, and that nobody has given anything since. */
 const isFromLogin = ({ name, aliases, policies, metadata, disabled }: Readonly<Record<string, unknown>>): boolean =>
@@ -162,9 +172,9 @@ function replacing(
 }
 
 /** The groups that are members, by the id of the group that has them. */
-type Members = ReadonlyMap<string, readonly ProtobufMessage[]>;
+export type Members = ReadonlyMap<string, readonly ProtobufMessage[]>;
 
-function membersOf(groups: readonly ProtobufMessage[]): Members {
+export function membersOf(groups: readonly ProtobufMessage[]): Members {
   const members = new Map<string, ProtobufMessage[]>();
   for (const group of groups)
     for (const parent of new Set(group.texts(4))) {
@@ -176,7 +186,7 @@ function membersOf(groups: readonly ProtobufMessage[]): Members {
 }
 
 /** A group can only have members that are there. */
-function membersFirst(groups: readonly ProtobufMessage[], members: Members): readonly ProtobufMessage[] {
+export function membersFirst(groups: readonly ProtobufMessage[], members: Members): readonly ProtobufMessage[] {
   const begun = new Set<string>();
   const sorted: ProtobufMessage[] = [];
   const add = (group: ProtobufMessage): void => {

@@ -1,6 +1,8 @@
 import type { CoreTranslator } from './core.ts';
 import type { Step } from './found.ts';
-import { ENTITIES, GROUPS, identityEntries, itemsIn } from './identity-buckets.ts';
+import { ENTITIES, identityEntries, itemsIn } from './identity-buckets.ts';
+import { SourceGroups } from './namespace-groups.ts';
+import type { Ancestors } from './namespace-groups.ts';
 
 const unsupported = (what: string, path: string): Step => ({
   what,
@@ -10,8 +12,8 @@ const unsupported = (what: string, path: string): Step => ({
   unsupported: 'not imported in child namespaces: recreate them, then record this component as imported',
 });
 
-/** Identity and MFA of child namespaces are not imported. Where they may deny access, logins there are held back. */
-export const namespaceRestrictions: CoreTranslator = {
+/** Entities and MFA of child namespaces are not imported. Where they may deny access, logins there are held back. */
+export const namespaceRestrictions = (ancestors: Ancestors): CoreTranslator => ({
   name: 'identity restrictions',
   access: 'restricts',
   prefix: 'sys/login-mfa/enforcement/',
@@ -27,7 +29,8 @@ export const namespaceRestrictions: CoreTranslator = {
     for await (const entity of itemsIn(entries, ENTITIES))
       if (entity.flag(11) || denies(entity.texts(8)))
         yield unsupported('disabled or restricted entities', `identity/entity/name/${entity.text(3)}`);
-    for await (const group of itemsIn(entries, GROUPS))
-      if (denies(group.texts(3))) yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
+    const source = await SourceGroups.read(all, ancestors);
+    for (const group of source.own.groups)
+      if (denies(group.texts(3)) && source.losesMembers(group)) yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
   },
-};
+});

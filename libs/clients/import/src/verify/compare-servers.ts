@@ -8,7 +8,7 @@ import { ENGINE_OBJECTS, KV2 } from './engine-objects.ts';
 import { isData } from './objects.ts';
 import type { Data, MountKinds } from './objects.ts';
 import { Reader } from './reader.ts';
-import { AUTOPILOT, IDENTITY, LEASES, POLICIES, SETTINGS, mountRules } from './system-objects.ts';
+import { AUTOPILOT, CHILD_IDENTITY, IDENTITY, LEASES, POLICIES, SETTINGS, mountRules } from './system-objects.ts';
 
 export interface CompareOptions {
   /** Objects whose paths begin with one of these are counted as ignored. */
@@ -40,7 +40,7 @@ async function compareMounts(comparer: Comparer, namespace: string, table: keyof
       comparer.fail(mount, mount, 'Coffer has no mount of this type at this path');
     else if (!found) comparer.fail(mount, mount, `there is no comparison for the type "${String(source.type)}"`);
     else {
-      await comparer.compare(mount, mount, found.kinds);
+      await comparer.compare(mount, mount, (found === IDENTITY && namespace !== '' ? CHILD_IDENTITY : found).kinds);
       if (found.unreadable !== undefined) comparer.unreadable(mount, found.unreadable);
     }
   }

@@ -27,6 +27,9 @@ const isTime = (value: unknown): value is string => typeof value === 'string' &&
 
 const sorted = (list: readonly unknown[]): readonly string[] => list.map((item) => JSON.stringify(item)).sort();
 
+/** The ID of a child namespace's group ends with that of the namespace, which an import does not keep. */
+const uuids = (ids: readonly unknown[]): readonly string[] => sorted(ids.map((id) => String(id).replace(/\..*/, '')));
+
 /** Strings may be secrets. */
 const isPrintable = (value: unknown): value is number | boolean => ['number', 'boolean'].includes(typeof value);
 
@@ -35,6 +38,7 @@ function differences(name: string, at: string, source: unknown, target: unknown,
   if (rules.privateFields?.includes(name)) return isDeepStrictEqual(source, target) ? [] : [at];
   if (isMap(source) && isMap(target)) return ofMaps(`${at}.`, source, target, rules, isKeyedByData(name));
   if (Array.isArray(source) && Array.isArray(target) && source.length === target.length) {
+    if (name.endsWith('group_ids')) return isDeepStrictEqual(uuids(source), uuids(target)) ? [] : [at];
     if (UNORDERED.test(name)) return isDeepStrictEqual(sorted(source), sorted(target)) ? [] : [at];
     return source.some((item, index) => differences('', at, item, target[index], rules).length > 0) ? [at] : [];
   }

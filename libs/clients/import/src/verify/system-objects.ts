@@ -24,6 +24,18 @@ export const IDENTITY: MountKinds = {
   unreadable: "users' TOTP keys, the credentials of MFA methods, and OIDC signing keys",
 };
 
+/** Groups of a child namespace get other IDs, so they are compared by name, each with its alias. */
+export const CHILD_IDENTITY: MountKinds = {
+  ...IDENTITY,
+  kinds: [
+    each('group/name', {
+      ignore: [...IMPORT_TIMES, 'id', 'canonical_id', 'namespace_id', 'modify_index'],
+      privateFields: ['metadata'],
+    }),
+    ...IDENTITY.kinds.filter(({ path }) => !path.startsWith('group')),
+  ],
+};
+
 export const POLICIES: readonly Kind[] = [
   // Vault cannot read `root`, which has no rules.
   each('policies/acl', { tree: true, only: ['policy'], except: /^root$/ }),
