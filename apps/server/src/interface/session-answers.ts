@@ -116,8 +116,8 @@ export class SessionAnswers implements Responder {
     return this.#pipeline.saltedIdAtOnce(token);
   }
 
-  vouchFor(sender: LargeBodySender): Promise<void> {
-    return this.#pipeline.vouchFor(sender);
+  preauthorize(sender: LargeBodySender): Promise<void> {
+    return this.#pipeline.preauthorize(sender);
   }
 
   openBodyBytesMax(target: Located): Promise<number | undefined> {

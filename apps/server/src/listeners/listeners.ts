@@ -2,7 +2,7 @@ import type { ListenerOpening } from '@coffer/config';
 import { Inject, Injectable } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
-import { FrontLimits, Listener, RequestHandler } from '@coffer/gateway';
+import { GatewayLimits, Listener, RequestHandler } from '@coffer/gateway';
 import type { HandlerOptions } from '@coffer/gateway';
 import { sleep, systemClock, systemRandom } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
@@ -74,7 +74,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(RequestsInFlight) inFlight: RequestsInFlight,
     @Inject(Metrics) meter: Metrics,
     @Inject(WatchedImports) imports: WatchedImports,
-    @Inject(FrontLimits) limits: FrontLimits,
+    @Inject(GatewayLimits) limits: GatewayLimits,
   ) {
     this.opens = settings.opens ?? [];
     this.#node = lifecycle;

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { FrontLimits } from '@coffer/gateway';
+import { GatewayLimits } from '@coffer/gateway';
 import { ForwardSlots, Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
@@ -18,14 +18,14 @@ import { connectionsMax } from './connection-room.ts';
 @Module({
   imports: [NodeModule, TelemetryModule],
   providers: [
-    { provide: FrontLimits, useFactory: () => new FrontLimits(connectionsMax()) },
+    { provide: GatewayLimits, useFactory: () => new GatewayLimits(connectionsMax()) },
     {
       provide: Pipeline,
-      inject: [LOG, STORE, CofferNode, RequestsInFlight, Telemetry, Metrics, FrontLimits],
+      inject: [LOG, STORE, CofferNode, RequestsInFlight, Telemetry, Metrics, GatewayLimits],
       useFactory: makePipeline,
     },
   ],
-  exports: [Pipeline, FrontLimits],
+  exports: [Pipeline, GatewayLimits],
 })
 export class PipelineModule {}
 
@@ -37,7 +37,7 @@ function makePipeline(
   inFlight: RequestsInFlight,
   observer: Telemetry,
   meter: Metrics,
-  limits: FrontLimits,
+  limits: GatewayLimits,
 ): Pipeline {
   const streams = forward && new BodyStreams(forward, ha.self, systemClock, systemRandom);
   const forwarder = new ClusterForwarder(ha, forward, systemClock, streams);

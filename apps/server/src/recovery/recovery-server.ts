@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
-import { FrontLimits, Listener, RequestHandler, answerRefusal } from '@coffer/gateway';
+import { GatewayLimits, Listener, RequestHandler, answerRefusal } from '@coffer/gateway';
 import type { HandlerDeps, Serve } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
@@ -43,7 +43,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
     this.#log = log;
     this.#logFile = logFile;
     this.#node = new RecoveryNode({ ...store, ...means, seals, wrapsNothing, log, meter });
-    const limits = new FrontLimits(connectionsMax());
+    const limits = new GatewayLimits(connectionsMax());
     const deps: HandlerDeps = {
       ...means,
       pipeline: new RecoveryPipeline(this.#node, { inFlight, clock: systemClock, log: log.named('core') }),

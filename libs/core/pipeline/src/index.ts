@@ -9,5 +9,5 @@ export * from './render.ts';
 export * from './request-observer.ts';
 export * from './requests-in-flight.ts';
 export * from './state-tokens.ts';
-export { GUEST_BODY_BYTES_MAX, tooLargeForAnybody } from './stages/guest-body.ts';
-export type { LargeBodySender } from './vouching.ts';
+export { UNAUTHENTICATED_BODY_BYTES_MAX, tooLargeForUnauthenticatedPath } from './stages/unauthenticated-body.ts';
+export type { LargeBodySender } from './preauthorize.ts';

@@ -25,8 +25,8 @@ import { isOutcome } from './stage.ts';
 import type { StageContext, Unanswered } from './stage.ts';
 import { auditUncountedRejection } from './stages/early-rejection.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
-import { isKnown, openBodyBytesMax, saltedIdAtOnce, vouchFor } from './vouching.ts';
-import type { LargeBodySender } from './vouching.ts';
+import { isKnown, openBodyBytesMax, saltedIdAtOnce, preauthorize } from './preauthorize.ts';
+import type { LargeBodySender } from './preauthorize.ts';
 import { WaitingRoom } from './waiting-room.ts';
 
 /** Sends a request to the active node and brings its answer. */
@@ -159,9 +159,9 @@ export class Pipeline {
     return isKnown(this.#context.node.services(), token, remoteAddress);
   }
 
-  /** See `vouchFor`. */
-  vouchFor(sender: LargeBodySender): Promise<void> {
-    return vouchFor(this.#context.node, sender);
+  /** See `preauthorize`. */
+  preauthorize(sender: LargeBodySender): Promise<void> {
+    return preauthorize(this.#context.node, sender);
   }
 
   /** See `openBodyBytesMax`. */

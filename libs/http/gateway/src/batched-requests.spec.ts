@@ -6,7 +6,7 @@ import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Namespaces } from '@coffer/core-api';
 import type { Pipeline, Rendered } from '@coffer/core-pipeline';
 import type { Request } from '@coffer/sdk';
-import { FrontLimits } from './limits/front-limits.ts';
+import { GatewayLimits } from './limits/gateway-limits.ts';
 import { Listener } from './listener/listener.ts';
 import { BASE, opened } from './listener/open-listener.fixture.ts';
 import { RequestHandler } from './request-handler.ts';
@@ -15,7 +15,7 @@ const get = (path: string): string => `GET /v1/${path} HTTP/1.1\r\nHost: x\r\n\r
 
 /** A listener before a pipeline that answers with the path, and gives a token at `login`. */
 async function open() {
-  const limits = new FrontLimits();
+  const limits = new GatewayLimits();
   const served: string[] = [];
   const handle = ({ path }: Request): Rendered => {
     served.push(path);

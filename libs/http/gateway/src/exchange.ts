@@ -113,7 +113,7 @@ export class Exchange {
       response.writeHead(500, STATUS_CODES[500], { 'content-length': '0' }).end();
       return;
     }
-    bodies.answer(response, length);
+    bodies.trackResponse(response, length);
     if (this.#message.method === 'HEAD') {
       if (stream) dropStream(stream, log);
       response.end();

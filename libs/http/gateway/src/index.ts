@@ -9,7 +9,7 @@ export * from './request-handler.ts';
 export * from './request/request-path.ts';
 export * from './response/response-headers.ts';
 export * from './forward-codec.ts';
-export * from './limits/front-limits.ts';
+export * from './limits/gateway-limits.ts';
 export * from './limits/connection-gate.ts';
 export * from './listener/proxy-front.ts';
 export * from './listener/proxy-header.ts';

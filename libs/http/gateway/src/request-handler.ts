@@ -15,7 +15,7 @@ import { corsAnswer } from './response/cors.ts';
 import type { CorsRules } from './response/cors.ts';
 import { queryFields } from './request/form-fields.ts';
 import { clientCertificatesOf } from './tls/forwarded-certificates.ts';
-import { GUEST_MEMBERS_MAX, bodyTooLargeForGuest, guestBodyBytesMax, tooManyMembersForGuest } from './limits/guests.ts';
+import { UNAUTHENTICATED_MEMBERS_MAX, bodyTooLargeWithoutToken, unauthenticatedBodyBytesMax, tooManyMembersWithoutToken } from './limits/unauthenticated-bodies.ts';
 import { locateWithin } from './listener/listener-rules.ts';
 import type { ListenerRules } from './listener/listener-rules.ts';
 import { Exchange } from './exchange.ts';
@@ -63,7 +63,7 @@ export type Responder = Pick<
   | 'sealed'
   | 'isKnown'
   | 'saltedIdAtOnce'
-  | 'vouchFor'
+  | 'preauthorize'
   | 'openBodyBytesMax'
 >;
 
@@ -107,7 +107,7 @@ export class RequestHandler {
   readonly deps: HandlerDeps;
   readonly options: HandlerOptions;
   /** The senders of requests whose connections had shown no good token then. */
-  readonly #strangers = new WeakMap<Exchange, Client>();
+  readonly #unauthenticated = new WeakMap<Exchange, Client>();
 
   constructor(deps: HandlerDeps, options: HandlerOptions) {
     this.deps = deps;
@@ -144,7 +144,7 @@ export class RequestHandler {
 
   /** After an answer to who brought a token, until one was good; never in the way of a request. */
   #getToKnow(exchange: Exchange, client: Client): void {
-    this.#strangers.set(exchange, client);
+    this.#unauthenticated.set(exchange, client);
     if (tokenOf(exchange.headers) === undefined) return;
     exchange.whenAnswered((status) => {
       if (status < 400) this.#trustIfKnown(exchange);
@@ -152,7 +152,7 @@ export class RequestHandler {
   }
 
   #trustIfKnown(exchange: Exchange): void {
-    const client = this.#strangers.get(exchange);
+    const client = this.#unauthenticated.get(exchange);
     const token = tokenOf(exchange.headers);
     if (!client || client.trusted || token === undefined) return;
     const judge = async (): Promise<void> => {
@@ -230,7 +230,7 @@ export class RequestHandler {
     const form = this.deps.pipeline.bodyForm(target.namespace, target.path);
     if (form === 'streamed') {
       exchange.letFinish();
-      // Strangers' bodies come in slowly while others ask, and this one may be long.
+      // Unauthenticated bodies are throttled under load, and this one may be long.
       this.#trustIfKnown(exchange);
       return this.#run(exchange, target, operation, undefined, exchange.bodyStream());
     }
@@ -238,32 +238,32 @@ export class RequestHandler {
     if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
     const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
     const measured = measureBody(exchange, body, limits, form === 'any-patch');
-    if (measured.members > GUEST_MEMBERS_MAX) await this.#unlessGuest(exchange, tooManyMembersForGuest(), target);
+    if (measured.members > UNAUTHENTICATED_MEMBERS_MAX) await this.#requireToken(exchange, tooManyMembersWithoutToken(), target);
     return this.#run(exchange, target, operation, { bytes: body, data: await measured.parse() });
   }
 
   #collect(exchange: Exchange, target: Target): Promise<Uint8Array> {
-    const fromBytes = guestBodyBytesMax(this.deps.pipeline.sealed);
+    const fromBytes = unauthenticatedBodyBytesMax(this.deps.pipeline.sealed);
     const permit = async (): Promise<number | undefined> => {
       const openBytesMax = await this.deps.pipeline.openBodyBytesMax(target);
       // A login with a higher limit needs no token for it.
-      if ((openBytesMax ?? 0) <= fromBytes) await this.#unlessGuest(exchange, bodyTooLargeForGuest(fromBytes), target);
+      if ((openBytesMax ?? 0) <= fromBytes) await this.#requireToken(exchange, bodyTooLargeWithoutToken(fromBytes), target);
       return openBytesMax;
     };
     return exchange.body(this.options, { fromBytes, permit });
   }
 
   /**
-   * @throws the refusal where the request has no token; RequestError as `Pipeline.vouchFor` where it has one that may
+   * @throws the refusal where the request has no token; RequestError as `Pipeline.preauthorize` where it has one that may
    * not write there
    */
-  async #unlessGuest(exchange: Exchange, refusal: RequestError, { namespace, path }: Located): Promise<void> {
+  async #requireToken(exchange: Exchange, refusal: RequestError, { namespace, path }: Located): Promise<void> {
     const token = tokenOf(exchange.headers);
     if (token === undefined) throw refusal;
     try {
       const [connection, signal] = [this.#connectionOf(exchange), exchange.whileWaited()];
-      await this.deps.pipeline.vouchFor({ token: new Secret(token), namespace, path, connection, signal });
-      this.#strangers.get(exchange)?.trust();
+      await this.deps.pipeline.preauthorize({ token: new Secret(token), namespace, path, connection, signal });
+      this.#unauthenticated.get(exchange)?.trust();
     } catch (error) {
       exchange.letFinish();
       throw error;
@@ -345,7 +345,7 @@ export class RequestHandler {
         ? clientCertificatesOf(exchange, this.options.forwardedFor)
         : undefined,
       certificateSerial: this.options.verifiesCertificates ? certificateSerialOf(socket) : undefined,
-      isStranger: this.#strangers.get(exchange)?.trusted === false,
+      isStranger: this.#unauthenticated.get(exchange)?.trusted === false,
     };
   }
 
@@ -361,7 +361,7 @@ export class RequestHandler {
     const { status } = rendered;
     const body = compactBody(rendered.body);
     this.deps.meter?.count('core.response_status_code', statusLabels(status));
-    if (rendered.givesToken) this.#strangers.get(exchange)?.trust();
+    if (rendered.givesToken) this.#unauthenticated.get(exchange)?.trust();
     const streamed = isStreamed(body);
     const length =
       body === undefined || streamed ? 0 : typeof body === 'string' ? Buffer.byteLength(body) : body.length;

@@ -57,7 +57,7 @@ export async function serve(
     isKnown,
     saltedIdAtOnce: () => undefined,
     openBodyBytesMax: ({ path }: { path: string }) => Promise.resolve(path === 'login' ? 100_000 : undefined),
-    vouchFor: async ({ token }: { token: Secret<string> }) => {
+    preauthorize: async ({ token }: { token: Secret<string> }) => {
       if (!(await isKnown(token))) throw new RequestError('invalid-token');
     },
     handle: (request: Request) => {

@@ -1,7 +1,7 @@
 import { ForwardError } from '@coffer/cluster';
 import type { ForwardChannel } from '@coffer/cluster';
 import { systemClock } from '@coffer/kernel';
-import { FrontLimits, encodeAnswer, encodeRequest } from '@coffer/gateway';
+import { GatewayLimits, encodeAnswer, encodeRequest } from '@coffer/gateway';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { ForwardSlot, Request } from '@coffer/sdk';
 import type { HaCoordinator, HaState, NodeAddress } from '@coffer/storage';
@@ -115,7 +115,7 @@ describe('requests that standbys send here', () => {
       begun.push(id);
       return Promise.resolve({ status: 204, headers: {}, body: undefined });
     };
-    serveForwarded(channel, { handleForwarded }, systemClock, {} as BodyStreams, new FrontLimits());
+    serveForwarded(channel, { handleForwarded }, systemClock, {} as BodyStreams, new GatewayLimits());
     const ask = (id: string, isStranger: boolean, signal = NEVER_ABORTED): Promise<unknown> => {
       const connection = { remoteAddress: '10.0.0.1', remotePort: 1, isStranger };
       const payload = encodeRequest({ ...requestWith(undefined), id, connection }, systemClock.monotonicMs());

@@ -5,7 +5,7 @@ import type { ForwardChannel, ForwardErrorCode } from '@coffer/cluster';
 import { ForwardFailure } from '@coffer/core-pipeline';
 import type { ForwardFailureKind, Pipeline, Rendered, RequestForwarder } from '@coffer/core-pipeline';
 import { decodeAnswer, encodeAnswer, encodeRequest, openRequest } from '@coffer/gateway';
-import type { FrontLimits, StreamExchange } from '@coffer/gateway';
+import type { GatewayLimits, StreamExchange } from '@coffer/gateway';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
@@ -122,7 +122,7 @@ export function serveForwarded(
   pipeline: Pick<Pipeline, 'handleForwarded'>,
   clock: Clock,
   streams: BodyStreams,
-  { admission, batches }: Pick<FrontLimits, 'admission' | 'batches'>,
+  { admission, batches }: Pick<GatewayLimits, 'admission' | 'batches'>,
 ): void {
   const serve = async (payload: Uint8Array, from: string, signal: AbortSignal): Promise<Uint8Array> => {
     const arrived = openRequest(payload, clock.monotonicMs());

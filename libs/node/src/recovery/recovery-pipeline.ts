@@ -28,7 +28,7 @@ export class RecoveryPipeline extends Pipeline {
     return Promise.resolve(this.#node.isToken(token));
   }
 
-  override vouchFor({ token }: LargeBodySender): Promise<void> {
+  override preauthorize({ token }: LargeBodySender): Promise<void> {
     return this.#node.isToken(token) ? Promise.resolve() : Promise.reject(new RequestError('invalid-token'));
   }
 }

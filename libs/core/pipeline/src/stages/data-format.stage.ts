@@ -3,7 +3,7 @@ import { newestFeatureOf } from '../format-features.ts';
 import type { UsedFeature } from '../format-features.ts';
 import type { UnsealedRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
-import { vouchFor } from '../vouching.ts';
+import { preauthorize } from '../preauthorize.ts';
 
 const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
 
@@ -29,7 +29,7 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;
   if (!token) throw new RequestError('permission-denied');
-  await vouchFor(node, { ...run.request, token });
+  await preauthorize(node, { ...run.request, token });
   await node.formats?.require(feature.name, feature.format);
 }
 

@@ -10,7 +10,7 @@ import { StorageError } from '@coffer/storage';
 import type { StageContext } from '../stage.ts';
 import { ExternalEffects } from '../serve/external-effects.ts';
 import { Reauthorization } from '../serve/reauthorization.ts';
-import { refuseLargeForAnybody } from './guest-body.ts';
+import { limitUnauthenticatedBody } from './unauthenticated-body.ts';
 import { homeOfNamed } from './home.ts';
 import { isOpened } from './opened-path.stage.ts';
 
@@ -85,7 +85,7 @@ function checkPath({ request, services, route, path }: LocatedRun, router: Route
   if (isClosed && path.legacySudo && services?.isLegacy('error-statuses'))
     throw new RequestError('unsupported-operation');
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
-  if (path?.unauthenticated && services) refuseLargeForAnybody(request, path.bodyBytesMax);
+  if (path?.unauthenticated && services) limitUnauthenticatedBody(request, path.bodyBytesMax);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { RequestError } from '@coffer/sdk';
 import type { ListenerOpening, Request } from '@coffer/sdk';
 import type { CallerRun } from '../run.ts';
-import { refuseLargeForAnybody } from './guest-body.ts';
+import { limitUnauthenticatedBody } from './unauthenticated-body.ts';
 
 /** Whether the listener that took a request opens a path to clients without a token. */
 export function isOpened(opening: ListenerOpening | undefined, { connection }: Request): boolean {
@@ -22,7 +22,7 @@ export async function unlessOpened(run: CallerRun, stage: (run: CallerRun) => Pr
     await stage(run);
   } catch (error) {
     if (!isOpen || !(error instanceof RequestError)) throw error;
-    refuseLargeForAnybody(run.request);
+    limitUnauthenticatedBody(run.request);
     run.token = run.acl = run.decision = undefined;
   }
 }

@@ -5,7 +5,7 @@ import type { Place } from '@coffer/kernel';
 import { AbandonedRequests } from './abandoned-requests.ts';
 import type { AbandonedLimits } from './abandoned-requests.ts';
 
-/** How many bytes a node holds for clients: requests that are not answered yet, and answers that are not taken yet. */
+/** How many bytes a node holds for clients: pending requests and unread responses. */
 const BYTES_MAX = 256 * 1024 * 1024;
 /**
  * Clients that hold no more than this are not counted: the number of connections bounds them. So small requests always
@@ -15,62 +15,62 @@ export const SMALL_BYTES = 16 * 1024;
 
 /**
  * The bytes that a node holds for its clients, together. Each message is bounded by its listener; without a bound on
- * the sum, a flood of connections would still fill the memory. When it is full, the one gives way that its client has
- * kept waiting for longest, of the address that has the most; strangers first. What is being worked on stays.
+ * the sum, a flood of connections would still fill the memory. When it is full, the longest-stalled message of the
+ * address that holds the most is evicted, unauthenticated ones first. Requests that are being served stay.
  */
 export class BodyBudget {
   /** What is still held for clients that are gone. */
   readonly abandoned: AbandonedRequests;
-  readonly #room: FairRoom;
+  readonly #capacity: FairRoom;
   readonly #trusted = new WeakSet<Socket>();
 
   constructor(bytesMax = BYTES_MAX, abandoned?: AbandonedLimits) {
     this.abandoned = new AbandonedRequests(abandoned);
-    this.#room = new FairRoom(bytesMax);
+    this.#capacity = new FairRoom(bytesMax);
   }
 
   get bytes(): number {
-    return this.#room.used;
+    return this.#capacity.used;
   }
 
   /**
-   * For one body; what it takes is given back when the request's answer is sent or its client gone.
+   * For one body; what it takes is given back when the response is sent or its client gone.
    *
-   * @param giveWay drops the body; called at most once
+   * @param onEvict drops the body; called at most once
    */
-  body(response: ServerResponse, giveWay: () => void): Holding {
-    const holding = new Holding(this.#room, this.#trusted, response.req.socket, giveWay);
-    response.once('close', () => holding.leave());
-    return holding;
+  body(response: ServerResponse, onEvict: () => void): Reservation {
+    const reservation = new Reservation(this.#capacity, this.#trusted, response.req.socket, onEvict);
+    response.once('close', () => reservation.release());
+    return reservation;
   }
 
-  /** Counts an answer until it is taken; who does not take it loses it where others need the room. */
-  answer(response: ServerResponse, bytes: number): void {
-    if (bytes > SMALL_BYTES) this.body(response, () => response.destroy()).change(bytes);
+  /** Counts a response until the client has read it. It may be evicted meanwhile. */
+  trackResponse(response: ServerResponse, bytes: number): void {
+    if (bytes > SMALL_BYTES) this.body(response, () => response.destroy()).resize(bytes);
   }
 
   /** For what a connection has sent beside bodies: heads, and what is no request yet. */
-  backlog(socket: Socket): Holding {
-    return new Holding(this.#room, this.#trusted, socket, () => socket.destroy());
+  backlog(socket: Socket): Reservation {
+    return new Reservation(this.#capacity, this.#trusted, socket, () => socket.destroy());
   }
 }
 
 /** What one message, or the beginning of one, has of the budget. */
-export class Holding {
-  readonly #room: FairRoom;
+export class Reservation {
+  readonly #capacity: FairRoom;
   readonly #trusted: WeakSet<Socket>;
   readonly #socket: Socket;
-  readonly #giveWay: () => void;
+  readonly #onEvict: () => void;
   #bytes = 0;
   #place: Place | undefined;
-  #gone = false;
+  #isReleased = false;
 
   /** @param trusted connections that have shown a good token */
-  constructor(room: FairRoom, trusted: WeakSet<Socket>, socket: Socket, giveWay: () => void) {
-    this.#room = room;
+  constructor(capacity: FairRoom, trusted: WeakSet<Socket>, socket: Socket, onEvict: () => void) {
+    this.#capacity = capacity;
     this.#trusted = trusted;
     this.#socket = socket;
-    this.#giveWay = giveWay;
+    this.#onEvict = onEvict;
   }
 
   get bytes(): number {
@@ -78,8 +78,8 @@ export class Holding {
   }
 
   /** Holds so many bytes from now on. */
-  change(bytes: number): void {
-    if (this.#gone) return;
+  resize(bytes: number): void {
+    if (this.#isReleased) return;
     const more = bytes - this.#bytes;
     this.#bytes = bytes;
     if (bytes <= SMALL_BYTES) {
@@ -88,9 +88,9 @@ export class Holding {
       return;
     }
     const isNew = this.#place === undefined;
-    this.#place ??= this.#room.enter(this.#socket.remoteAddress ?? '', () => {
-      this.#gone = true;
-      this.#giveWay();
+    this.#place ??= this.#capacity.enter(this.#socket.remoteAddress ?? '', () => {
+      this.#isReleased = true;
+      this.#onEvict();
     });
     if (this.#trusted.has(this.#socket)) this.#place.trust();
     this.#place.take(isNew ? bytes : more);
@@ -107,8 +107,8 @@ export class Holding {
     this.#place?.work();
   }
 
-  leave(): void {
-    this.#gone = true;
+  release(): void {
+    this.#isReleased = true;
     this.#place?.leave();
   }
 }

@@ -4,18 +4,18 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { PassThrough, finished } from 'node:stream';
 import { jest } from '@jest/globals';
-import { FrontLimits } from './front-limits.ts';
+import { GatewayLimits } from './gateway-limits.ts';
 import { Listener } from '../listener/listener.ts';
 import type { RequestHandler } from '../request-handler.ts';
 import { ConnectionGate } from './connection-gate.ts';
-import type { Client, Serve, ConnectionGateMeans } from './connection-gate.ts';
+import type { Client, Serve, ConnectionGateDeps } from './connection-gate.ts';
 
 const listeners: Listener[] = [];
 afterEach(async () => {
   await Promise.all(listeners.splice(0).map((listener) => listener.close(0)));
 });
 
-async function open(handle: Serve, limits = new FrontLimits()): Promise<number> {
+async function open(handle: Serve, limits = new GatewayLimits()): Promise<number> {
   const options = { host: '127.0.0.1', port: 0, headerTimeoutMs: 10_000, writeTimeoutMs: 0, idleTimeoutMs: 10_000 };
   const listener = new Listener({ handle } as unknown as RequestHandler, handle, options, limits);
   await listener.open();
@@ -163,9 +163,9 @@ describe('messages on one connection', () => {
       enqueue: (_: boolean, __: string, next: () => void) => void (go = next),
     };
     const place = { household: 'a', wait: () => undefined, work: () => undefined };
-    const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
-    const intake = { took: () => undefined, open: true };
-    const means = { admission, intake, place, backlog, refuse: () => undefined } as unknown as ConnectionGateMeans;
+    const backlog = { bytes: 0, resize: () => undefined, trust: () => undefined };
+    const readThrottle = { charge: () => undefined, open: true };
+    const means = { admission, readThrottle, place, backlog, refuse: () => undefined } as unknown as ConnectionGateDeps;
     new ConnectionGate(socket as unknown as Socket, means);
     const last = Buffer.from('key-share');
     socket.emit(
@@ -234,7 +234,7 @@ describe('connections', () => {
     const port = await open((incoming, response) => {
       if (incoming.url === '/v1/slow') finishes.push(() => response.end('<slow>'));
       else response.end('<quick>');
-    }, new FrontLimits(3));
+    }, new GatewayLimits(3));
     const slow = dial(port);
     slow.socket.write(message('slow', true));
     while (finishes.length === 0) await soon();
@@ -250,7 +250,7 @@ describe('connections', () => {
   });
 
   it('count what they have begun to send: large heads, and requests that wait', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const port = await open(() => undefined, limits);
     const heads = Array.from({ length: 10 }, () => dial(port));
     for (const { socket } of heads) socket.write(`GET /v1/a HTTP/1.1\r\nA: ${'a'.repeat(60_000)}`);
@@ -264,7 +264,7 @@ describe('connections', () => {
   });
 
   it('count the head of a request until it is answered, and its trailers', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const answers: (() => void)[] = [];
     const port = await open((_, response) => void answers.push(() => response.end('<>')), limits);
     const fields = `A: ${'a'.repeat(60_000)}\r\n`;
@@ -306,7 +306,7 @@ describe('strangers with large bodies', () => {
   });
 
   it('are made to wait while others ask, and small requests are served meanwhile', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const port = await open((incoming, response) => {
       incoming.resume();
       if (incoming.url !== '/v1/drained') response.end('<>');
@@ -330,8 +330,8 @@ describe('strangers with large bodies', () => {
   });
 
   it('are heard without delay as soon as they are trusted', async () => {
-    const limits = new FrontLimits();
-    const waits = jest.spyOn(limits.intake, 'wait');
+    const limits = new GatewayLimits();
+    const waits = jest.spyOn(limits.readThrottle, 'wait');
     const port = await open((incoming, response, ...[client]: Client[]) => {
       incoming.once('data', () => {
         client?.trust();
@@ -351,15 +351,15 @@ describe('strangers with large bodies', () => {
 
   it('are heard at once when they are trusted while they wait', () => {
     const socket = Object.assign(new PassThrough(), { bytesRead: 100_000 });
-    const intake = { took: () => undefined, open: false, wait: () => undefined };
+    const readThrottle = { charge: () => undefined, open: false, wait: () => undefined };
     const place = { household: 'a', trust: () => undefined };
     const admission = {
       tryAdmit: () => true,
       clientAuthenticated: () => undefined,
       time: (_: boolean, work: () => void) => work(),
     };
-    const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
-    const means = { admission, intake, place, backlog } as unknown as ConnectionGateMeans;
+    const backlog = { bytes: 0, resize: () => undefined, trust: () => undefined };
+    const means = { admission, readThrottle, place, backlog } as unknown as ConnectionGateDeps;
     const gate = new ConnectionGate(socket as unknown as Socket, means);
     socket.emit('data', Buffer.from('POST /v1/a HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n'));
     expect(socket.isPaused()).toBe(true);
@@ -368,10 +368,10 @@ describe('strangers with large bodies', () => {
   });
 
   it('are not even read on new connections before the last are paid for', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const port = await open((_, response) => response.end('<>'), limits);
     limits.admission.tryAdmit(true);
-    limits.intake.took(1e9);
+    limits.readThrottle.charge(1e9);
     const beganMs = performance.now();
     const talk = dial(port);
     talk.socket.write(message('a', true));

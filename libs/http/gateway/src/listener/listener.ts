@@ -7,14 +7,14 @@ import type { Server as NetServer, Socket } from 'node:net';
 import { Handshakes, ONE_PIECE } from '@coffer/handshakes';
 import { LONGEST_TIMER_MS, clientNetwork, systemClock } from '@coffer/kernel';
 import { Arrivals } from './arrivals.ts';
-import { FrontLimits } from '../limits/front-limits.ts';
+import { GatewayLimits } from '../limits/gateway-limits.ts';
 import { drain } from '../request/incoming-body.ts';
 import { HEAD_BYTES_MAX } from '@coffer/kernel/message-framer';
 import type { Doubt } from '@coffer/kernel/message-framer';
 import { listen } from './listen.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import { OpenConnections } from './open-connections.ts';
-import { writePiecewise } from '../limits/piecewise-writes.ts';
+import { writeInChunks } from '../limits/chunked-writes.ts';
 import { ProxyFront } from './proxy-front.ts';
 import { MISSING_HOST, UNKNOWN_EXPECTATION, answerRefusal, refusal } from '../response/refusals.ts';
 import type { RequestHandler } from '../request-handler.ts';
@@ -38,20 +38,20 @@ export class Listener {
   /** The same, but that it asks clients for certificates; undefined where that is never, or always, done. */
   readonly #asking: Server | undefined;
   readonly #options: ListenerOptions;
-  /** Accepts connections, and reads nothing: the HTTP server gets them when strangers may be read. */
+  /** Accepts connections, and reads nothing: the HTTP server gets them when the read throttle allows. */
   readonly #acceptor: NetServer;
   /** Undefined: plain HTTP. */
   readonly #handshakes: Handshakes | undefined;
   readonly #arrivals: Arrivals;
   readonly #connections = new OpenConnections();
-  readonly #limits: FrontLimits;
+  readonly #limits: GatewayLimits;
   readonly #handler: RequestHandler;
 
   /**
    * @param fallback answers what is not below `/v1/` (UI, documentation)
    * @param limits those that all listeners of the node share
    */
-  constructor(handler: RequestHandler, fallback: ServeClient, options: ListenerOptions, limits = new FrontLimits()) {
+  constructor(handler: RequestHandler, fallback: ServeClient, options: ListenerOptions, limits = new GatewayLimits()) {
     this.#options = options;
     this.#handler = handler;
     this.#limits = limits;
@@ -69,7 +69,7 @@ export class Listener {
         response.once('finish', () => {
           if (!message.complete) drain(message, systemClock);
         });
-        response.once('prefinish', () => limits.bodies.answer(response, response.writableLength));
+        response.once('prefinish', () => limits.bodies.trackResponse(response, response.writableLength));
         if (message.method === 'OPTIONS' && message.url === '*') response.end();
         else fallback(message, response, client);
       }
@@ -134,7 +134,7 @@ export class Listener {
     server.timeout = SILENCE_MS_MAX;
     server.on('timeout', (socket: Socket) => {
       // While an answer is worked on, the client is silent with good reason.
-      if (!this.#connections.of(socket)?.answer || socket.writableLength > 0) socket.destroy();
+      if (!this.#connections.of(socket)?.response || socket.writableLength > 0) socket.destroy();
     });
     const upgrade = this.#connections.upgraded((message, response, gate) => {
       normalizeRequest(message);
@@ -175,13 +175,13 @@ export class Listener {
   }
 
   /**
-   * Before a connection is read, strangers have to have paid for what they sent: its first piece may be a large one.
+   * Before a connection is read, the read throttle must be open: its first chunk may be large.
    */
   #whenHeard(socket: Socket, go: () => void): void {
-    const { intake } = this.#limits;
-    if (intake.open) go();
+    const { readThrottle } = this.#limits;
+    if (readThrottle.open) go();
     else
-      intake.wait(clientNetwork(socket.remoteAddress ?? ''), () => {
+      readThrottle.wait(clientNetwork(socket.remoteAddress ?? ''), () => {
         if (!socket.destroyed) go();
       });
   }
@@ -209,12 +209,12 @@ export class Listener {
     this.#handshakes?.finish(socket);
     const refuse = (doubt: Doubt): void =>
       this.#refuse(socket, doubt === 'head-too-large' ? 'HPE_HEADER_OVERFLOW' : doubt);
-    const { admission, intake, bodies } = this.#limits;
+    const { admission, readThrottle, bodies } = this.#limits;
     const backlog = bodies.backlog(socket);
-    socket.once('close', () => backlog.leave());
-    if (this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
+    socket.once('close', () => backlog.release());
+    if (this.#options.tls) writeInChunks(socket, bodies.backlog(socket));
     const { place } = arrival;
-    this.#connections.add(new ConnectionGate(socket, { admission, intake, place, backlog, refuse }));
+    this.#connections.add(new ConnectionGate(socket, { admission, readThrottle, place, backlog, refuse }));
     // A client that half-closes counts as gone: only what is served in this tick still gets a response.
     socket.once('end', () => setImmediate(() => socket.end()));
     socket.setNoDelay(true);
@@ -227,7 +227,7 @@ export class Listener {
     // There is none after a failed or timed-out TLS handshake.
     const gate = this.#connections.of(socket);
     // An answer that has begun would go on with this one.
-    const canRespond = gate !== undefined && socket.writable && gate.answer?.headersSent !== true;
+    const canRespond = gate !== undefined && socket.writable && gate.response?.headersSent !== true;
     const isTimeout = code === 'ERR_HTTP_REQUEST_TIMEOUT';
     // A client that is late with its first request retries after a closed connection, but not after a 408.
     if (canRespond && !(isTimeout && socket.bytesRead === 0))

@@ -39,7 +39,7 @@ export class OpenConnections {
       if (!gate?.admit(response)) return;
       if (this.#leaving) response.shouldKeepAlive = false;
       response.on('prefinish', () => gate.sending());
-      response.on('close', () => gate.over());
+      response.on('close', () => gate.responseClosed());
       serve(message, response, gate);
     };
   }
@@ -70,7 +70,7 @@ export class OpenConnections {
 
   /** Ends connections on which nothing is asked. */
   closeResting(): void {
-    for (const { rests, socket } of this.#bySocket.values()) if (rests) socket.destroy();
+    for (const { isIdle, socket } of this.#bySocket.values()) if (isIdle) socket.destroy();
   }
 
   /**
@@ -83,9 +83,9 @@ export class OpenConnections {
   sendAway(waitMs: number): Promise<void> {
     this.#leaving = true;
     for (const gate of this.#bySocket.values()) {
-      const { answer } = gate;
-      if (answer && !answer.headersSent) answer.shouldKeepAlive = false;
-      gate.sendAway();
+      const { response } = gate;
+      if (response && !response.headersSent) response.shouldKeepAlive = false;
+      gate.drain();
     }
     if (this.#bySocket.size === 0) return Promise.resolve();
     return new Promise((resolve) => {

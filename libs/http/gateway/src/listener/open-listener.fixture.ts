@@ -5,7 +5,7 @@ import { Listener } from './listener.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import type { RequestHandler } from '../request-handler.ts';
 import type { Serve } from '../limits/connection-gate.ts';
-import type { FrontLimits } from '../limits/front-limits.ts';
+import type { GatewayLimits } from '../limits/gateway-limits.ts';
 
 export const BASE = { host: '127.0.0.1', port: 0, headerTimeoutMs: 10_000, writeTimeoutMs: 0, idleTimeoutMs: 10_000 };
 
@@ -30,7 +30,7 @@ export async function open(
   options: Partial<ListenerOptions> = {},
   handle = tell,
   fallback: Serve = (_, response) => response.end('fallback'),
-  limits?: FrontLimits,
+  limits?: GatewayLimits,
 ): Promise<number> {
   const listener = new Listener(
     { handle } as unknown as RequestHandler,

@@ -4,7 +4,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises';
 import { jest } from '@jest/globals';
 import { RecordWriter, recordHello } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
-import { FrontLimits } from '../limits/front-limits.ts';
+import { GatewayLimits } from '../limits/gateway-limits.ts';
 import { GET, open, talk, tell } from './open-listener.fixture.ts';
 
 const { certPem: cert, keyPem: key } = await certify('CN=server');
@@ -12,7 +12,7 @@ const tls = { cert, key };
 
 describe('an overloaded listener', () => {
   it('responds 503 with Retry-After where the header timeout ends in its own queue', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     jest.spyOn(limits.admission, 'tryAdmit').mockReturnValue(false);
     jest.spyOn(limits.admission, 'enqueue').mockReturnValue();
     const port = await open({ headerTimeoutMs: 1500 }, tell, tell, limits);
@@ -25,7 +25,7 @@ describe('an overloaded listener', () => {
   });
 
   it('resets none of 300 slow handshakes from one address', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const port = await open({ tls, headerTimeoutMs: 300_000 }, tell, tell, limits);
     const hello = await recordHello('a', 'X25519');
     const sockets = Array.from({ length: 300 }, () => connect(port, '127.0.0.1'));
@@ -36,7 +36,7 @@ describe('an overloaded listener', () => {
   });
 
   it('learns the addresses of health probes', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const probeReceived = jest.spyOn(limits.admission, 'probeReceived');
     const port = await open({}, tell, tell, limits);
     for (const path of ['/v1/sys/health?standbyok=true', '/health/ready', '/v1/sys/seal-status', '/v1/kv/health/a'])
@@ -45,7 +45,7 @@ describe('an overloaded listener', () => {
   });
 
   it('begins no batch while it drains the accept backlog', async () => {
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const isDraining = jest.spyOn(limits.admission.accepts, 'isDraining', 'get').mockReturnValue(true);
     const begin = jest.fn();
     limits.batches.join('a', begin);

@@ -62,7 +62,7 @@ async function open(
     sealed: false,
     isKnown,
     saltedIdAtOnce: () => undefined,
-    vouchFor: () => Promise.resolve(),
+    preauthorize: () => Promise.resolve(),
     openBodyBytesMax: () => Promise.resolve(undefined),
     handle,
   } as unknown as Pipeline;

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { concatSharing, discard } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { tooLargeForAnybody } from '@coffer/core-pipeline';
+import { tooLargeForUnauthenticatedPath } from '@coffer/core-pipeline';
 import { RequestError } from '@coffer/sdk';
 import { SMALL_BYTES } from '../limits/body-budget.ts';
 import type { BodyBudget } from '../limits/body-budget.ts';
@@ -91,25 +91,25 @@ function collect(
       message.pause();
       large.permit().then((bytesMax = openBytesMax) => {
         openBytesMax = bytesMax;
-        if (Math.max(announced, size) > bytesMax) refuse(tooLargeForAnybody(bytesMax));
+        if (Math.max(announced, size) > bytesMax) refuse(tooLargeForUnauthenticatedPath(bytesMax));
         else message.resume();
       }, refuse);
     };
-    const holding = bodies.body(response, () => refuse(noRoom()));
+    const reservation = bodies.body(response, () => refuse(noRoom()));
     message.on('data', (chunk: Uint8Array) => {
       size += chunk.length;
       if (size > bodyBytesMax || size > openBytesMax) {
-        refuse(size > bodyBytesMax ? tooLarge(bodyBytesMax) : tooLargeForAnybody(openBytesMax));
+        refuse(size > bodyBytesMax ? tooLarge(bodyBytesMax) : tooLargeForUnauthenticatedPath(openBytesMax));
         return;
       }
       chunks.push(chunk);
-      holding.change(size + (chunks.length - 1) * PIECE_BYTES);
+      reservation.resize(size + (chunks.length - 1) * PIECE_BYTES);
       if (size > large.fromBytes && !asked) ask();
     });
     message.on('end', () => {
       cancelTimeout?.();
-      holding.change(size);
-      holding.work();
+      reservation.resize(size);
+      reservation.work();
       const pieces = chunks.splice(0);
       resolve(pieces.length > 1 ? concatSharing(pieces) : (pieces[0] ?? NOTHING));
     });

@@ -47,7 +47,7 @@ export class UpgradeExchange extends Exchange {
     const form = type === 'application/json' ? 'text' : 'binary';
     sendMessages(this.#message, socket, body, form, this.#means.log, {
       accepted: (leave) => {
-        this.#gate.surrender(leave);
+        this.#gate.upgrade(leave);
         this.#whenAnswered?.(status);
       },
       waitsForClient: (waits) => (waits ? this.#gate.sending() : this.#gate.working()),

@@ -9,7 +9,7 @@ import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import { WebSocket } from 'ws';
-import { FrontLimits } from '../limits/front-limits.ts';
+import { GatewayLimits } from '../limits/gateway-limits.ts';
 import { Listener } from '../listener/listener.ts';
 import { BASE, opened } from '../listener/open-listener.fixture.ts';
 import { RequestHandler } from '../request-handler.ts';
@@ -50,7 +50,7 @@ function messagesOf(...first: readonly string[]) {
   return { body, end, closed: closed.promise };
 }
 
-async function serve(handle: (request: Request) => MaybePromise<Rendered>, limits?: FrontLimits) {
+async function serve(handle: (request: Request) => MaybePromise<Rendered>, limits?: GatewayLimits) {
   const pipeline = {
     handle,
     isKnown: () => Promise.resolve(true),
@@ -117,7 +117,7 @@ describe('a WebSocket', () => {
   ])('on a full node %s', async (_, isOver) => {
     const all = Array.from({ length: 4 }, () => messagesOf('one'));
     const bodies = all.map(({ body }) => body);
-    const listener = await serve(() => ({ status: 101, headers: JSON_TYPE, body: bodies.pop() }), new FrontLimits(4));
+    const listener = await serve(() => ({ status: 101, headers: JSON_TYPE, body: bodies.pop() }), new GatewayLimits(4));
     const sockets = all.map(() => socketAt(listener));
     await Promise.all(sockets.map(next));
     for (const socket of sockets) socket.pause();
@@ -138,7 +138,7 @@ describe('a WebSocket', () => {
   });
 
   it('is counted with its head for as long as it lasts, and outlasts what strangers hold', async () => {
-    const [{ body }, limits] = [messagesOf('one'), new FrontLimits()];
+    const [{ body }, limits] = [messagesOf('one'), new GatewayLimits()];
     const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), limits);
     const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events?a=${'b'.repeat(10_000)}`, {
       headers: { 'x-vault-token': 't' },
@@ -146,7 +146,7 @@ describe('a WebSocket', () => {
     await next(socket);
     expect(limits.bodies.bytes).toBeGreaterThan(40_000);
     const stranger = { remoteAddress: '127.0.0.1', destroy: () => undefined } as unknown as Socket;
-    for (let count = 0; count < 10; count++) limits.bodies.backlog(stranger).change(64 << 20);
+    for (let count = 0; count < 10; count++) limits.bodies.backlog(stranger).resize(64 << 20);
     socket.ping();
     await once(socket, 'pong');
     socket.terminate();

@@ -1,7 +1,7 @@
 import { CertificateGate } from '@coffer/handshakes';
 import { FairRoom, systemClock } from '@coffer/kernel';
 import { BodyBudget } from './body-budget.ts';
-import { Intake } from './intake.ts';
+import { ReadThrottle } from './read-throttle.ts';
 import { AdmissionScheduler } from './admission-scheduler.ts';
 import { RequestBatches } from '../request-batches.ts';
 
@@ -9,13 +9,13 @@ import { RequestBatches } from '../request-batches.ts';
 export const CONNECTIONS_MAX = 10_000;
 
 /** What clients share, and have no more of by using several listeners of a node, or other nodes. */
-export class FrontLimits {
+export class GatewayLimits {
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
   readonly admission = new AdmissionScheduler();
   readonly batches = new RequestBatches(systemClock, () => this.admission.accepts.isDraining);
   readonly certificates = new CertificateGate(this.admission);
-  readonly intake = new Intake(() => this.admission.hasActiveClients);
+  readonly readThrottle = new ReadThrottle(() => this.admission.hasActiveClients);
 
   constructor(connectionsMax = CONNECTIONS_MAX) {
     this.connections = new FairRoom(connectionsMax);

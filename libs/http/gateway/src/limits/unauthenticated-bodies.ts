@@ -1,4 +1,4 @@
-import { GUEST_BODY_BYTES_MAX } from '@coffer/core-pipeline';
+import { UNAUTHENTICATED_BODY_BYTES_MAX } from '@coffer/core-pipeline';
 import { RequestError, badRequest } from '@coffer/sdk';
 
 /*
@@ -11,19 +11,19 @@ import { RequestError, badRequest } from '@coffer/sdk';
 const BODY_BYTES_MAX_WHILE_SEALED = 1024 * 1024;
 
 /** Members of all objects and items of all lists together, or fields of a form. */
-export const GUEST_MEMBERS_MAX = 1000;
+export const UNAUTHENTICATED_MEMBERS_MAX = 1000;
 
 /** Bytes of a body. */
-export const guestBodyBytesMax = (sealed: boolean): number =>
-  sealed ? BODY_BYTES_MAX_WHILE_SEALED : GUEST_BODY_BYTES_MAX;
+export const unauthenticatedBodyBytesMax = (sealed: boolean): number =>
+  sealed ? BODY_BYTES_MAX_WHILE_SEALED : UNAUTHENTICATED_BODY_BYTES_MAX;
 
-export function bodyTooLargeForGuest(bytesMax: number): RequestError {
+export function bodyTooLargeWithoutToken(bytesMax: number): RequestError {
   return new RequestError(
     'too-large',
     `http: request body too large: at most ${String(bytesMax)} bytes are accepted without a valid token`,
   );
 }
 
-export function tooManyMembersForGuest(): RequestError {
-  return badRequest(`a request body with more than ${String(GUEST_MEMBERS_MAX)} members requires a valid token`);
+export function tooManyMembersWithoutToken(): RequestError {
+  return badRequest(`a request body with more than ${String(UNAUTHENTICATED_MEMBERS_MAX)} members requires a valid token`);
 }

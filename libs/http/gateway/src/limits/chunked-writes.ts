@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Holding } from './body-budget.ts';
+import type { Reservation } from './body-budget.ts';
 
 /** Smaller pieces would slow down snapshots: each takes a turn of the event loop. */
 const PIECE_BYTES = 64 * 1024;
@@ -18,14 +18,14 @@ interface Written {
  * For TLS sockets, which copy all that they are given. From now on this one gets a
  * piece of a large write when its client has taken the last one.
  *
- * @param holding counts the copies of the piece that is under way
+ * @param reservation counts the copies of the piece that is under way
  */
-export function writePiecewise(socket: Socket, holding: Holding): void {
+export function writeInChunks(socket: Socket, reservation: Reservation): void {
   const [write, writeMany] = [socket._write.bind(socket), socket._writev?.bind(socket)];
   const counted = (bytes: number, done: Done): Done => {
-    holding.change(bytes * COPIES);
+    reservation.resize(bytes * COPIES);
     return (error) => {
-      holding.change(0);
+      reservation.resize(0);
       done(error);
     };
   };
@@ -44,7 +44,7 @@ export function writePiecewise(socket: Socket, holding: Holding): void {
     if (writeMany && length <= PIECE_BYTES) writeMany(all, counted(length, done));
     else send(piecesOf(all.map(bytesOf)), done);
   };
-  socket.once('close', () => holding.leave());
+  socket.once('close', () => reservation.release());
 }
 
 const bytesOf = ({ chunk, encoding }: Written): Uint8Array =>

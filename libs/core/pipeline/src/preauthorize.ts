@@ -6,7 +6,7 @@ import type { Capability, Credentials, Located, TokenEntry } from '@coffer/core-
 import { classify, timeUnknown } from './classify-error.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';
 import type { StageContext } from './stage.ts';
-import { GUEST_BODY_BYTES_MAX } from './stages/guest-body.ts';
+import { UNAUTHENTICATED_BODY_BYTES_MAX } from './stages/unauthenticated-body.ts';
 import { DENIED } from './stages/which-write.ts';
 
 /** A request whose body has not been read or parsed yet. */
@@ -62,7 +62,7 @@ export async function openBodyBytesMax(node: NodeStatus, target: Located): Promi
   if (!services) return undefined;
   try {
     const { declared } = await routeOf(services, target);
-    return declared?.unauthenticated ? (declared.bodyBytesMax ?? GUEST_BODY_BYTES_MAX) : undefined;
+    return declared?.unauthenticated ? (declared.bodyBytesMax ?? UNAUTHENTICATED_BODY_BYTES_MAX) : undefined;
   } catch (error) {
     throw classify(error);
   }
@@ -78,7 +78,7 @@ const ASKING_MS_MAX = 10_000;
  *
  * @throws RequestError what any write there with this token gets, so that programs log in again, or try another node
  */
-export async function vouchFor(node: NodeStatus, sender: LargeBodySender): Promise<void> {
+export async function preauthorize(node: NodeStatus, sender: LargeBodySender): Promise<void> {
   const services = node.services();
   if (!services) throw new RequestError('sealed');
   try {

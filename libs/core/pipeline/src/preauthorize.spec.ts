@@ -6,7 +6,7 @@ import type { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { HaState } from '@coffer/storage';
 import type { NodeStatus } from './node-status.ts';
-import { isKnown, saltedIdAtOnce, vouchFor } from './vouching.ts';
+import { isKnown, saltedIdAtOnce, preauthorize } from './preauthorize.ts';
 
 /** A node that hears of the token `new`, and of a right to `granted`, when it asks for the newest state. */
 function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
@@ -41,7 +41,7 @@ function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
 }
 /** @returns the status of the refusal */
 const ask = (node: NodeStatus, token: string, remoteAddress = '10.1.1.1', path = 'kv/a'): Promise<number | undefined> =>
-  vouchFor(node, {
+  preauthorize(node, {
     token: new Secret(token),
     namespace: ROOT_NAMESPACE,
     path,

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { certify } from '@coffer/testing/certificates';
-import { FrontLimits } from './front-limits.ts';
+import { GatewayLimits } from './gateway-limits.ts';
 import { Listener } from '../listener/listener.ts';
 import { BASE, opened } from '../listener/open-listener.fixture.ts';
 import type { RequestHandler } from '../request-handler.ts';
@@ -20,7 +20,7 @@ describe.each([
 ])('a large page, %s', (_, isSecure) => {
   async function open() {
     const { certPem: cert, keyPem: key } = await certify('CN=localhost');
-    const limits = new FrontLimits();
+    const limits = new GatewayLimits();
     const options = { ...BASE, ...(isSecure && { tls: { cert, key } }) };
     const listener = new Listener({} as RequestHandler, (_, response) => response.end(FILE), options, limits);
     await listener.open();
