@@ -5,6 +5,7 @@ import { it } from 'node:test';
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { git, hasCommit } from '../../tools/git.mjs';
+import { groupOrder } from '../../tools/tidy/group-order.mjs';
 import { BASELINE, newFileRules } from '../../tools/tidy/new-files.mjs';
 import { root } from '../program.mjs';
 import { ScratchRepository } from './scratch-repository.mjs';
@@ -53,4 +54,15 @@ it('is part of this checkout’s configuration', { skip: !hasCommit(root, BASELI
   assert.equal(await severity('tools/build.mjs', 'no-undef'), undefined);
   assert.equal(await severity('libs/base/kernel/src/product-version.ts', FLOATING), 2);
   assert.equal(await severity('libs/base/kernel/src/index.ts', FLOATING), undefined);
+});
+
+it('rejects imports from a higher group of libraries', async () => {
+  const overrideConfig = { plugins: { tidy: { rules: { groupOrder } } }, rules: { 'tidy/groupOrder': 'error' } };
+  const eslint = new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig });
+  const text = `import '@coffer/http-client'; import '@coffer/core-api'; export const own = 1;
+    import '@coffer/ldap-client';
+    export * from '@coffer/gateway';
+    await import('@coffer/auth-userpass/login');`;
+  const [{ messages }] = await eslint.lintText(text, { filePath: 'libs/core/identity/src/sample.mjs' });
+  assert.deepEqual(messages.map(({ line }) => line), [2, 3, 4]);
 });

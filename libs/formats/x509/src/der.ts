@@ -1,4 +1,7 @@
+import { derHeader } from '@coffer/kernel';
 import { X509Error } from './x509-error.ts';
+
+const LENGTH_BYTES_MAX = 4;
 
 /** One element of DER: where it begins and ends in its bytes, with its head, and what it holds. */
 export interface DerElement {
@@ -17,16 +20,11 @@ export function derElements(bytes: Uint8Array, countMax = Number.POSITIVE_INFINI
   const found: DerElement[] = [];
   for (let at = 0; at < bytes.length;) {
     if (found.length >= countMax) throw new X509Error('malformed DER: too many elements');
-    const tag = bytes[at] ?? 0;
-    const first = bytes[at + 1] ?? 0x80;
-    const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
-    if ((tag & 0x1f) === 0x1f || first === 0x80 || lengthBytes > 4) throw new X509Error('malformed DER');
-    let length = first < 0x80 ? first : 0;
-    for (let index = 0; index < lengthBytes; index++) length = length * 256 + (bytes[at + 2 + index] ?? 0);
-    const begin = at + 2 + lengthBytes;
-    const end = begin + length;
+    const header = derHeader(bytes, at, LENGTH_BYTES_MAX);
+    if (!header) throw new X509Error('malformed DER');
+    const { tag, start, end } = header;
     if (end > bytes.length) throw new X509Error('malformed DER: an element is truncated');
-    found.push({ tag, whole: bytes.subarray(at, end), content: bytes.subarray(begin, end) });
+    found.push({ tag, whole: bytes.subarray(at, end), content: bytes.subarray(start, end) });
     at = end;
   }
   return found;

@@ -51,8 +51,6 @@ function withSha2(name: string, hash: string, keyBytes: number, tagBytes: number
 /** `aes256-cts-hmac-sha1-96`, or its number where it is not supported. */
 export const typeName = (type: number): string => TYPES.get(type)?.name ?? `of type ${String(type)}`;
 
-export const isSupported = (type: number): boolean => TYPES.has(type);
-
 function typeOf({ type, value }: Key): EncryptionType {
   const found = TYPES.get(type);
   if (!found)
