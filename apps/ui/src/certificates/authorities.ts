@@ -1,6 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
 import { askData, askList } from '../api/ask.ts';
-import { factsOf } from './certificate.ts';
 import type { CertificateFacts } from './certificate.ts';
 
 /** An issuer of a PKI mount. */
@@ -35,6 +34,8 @@ async function readAuthorities(pki: string, signal: AbortSignal): Promise<readon
       const asked = { pki, issuer_ref: id };
       const { certificate } = await askData('GET {pki}/issuer/{issuer_ref}/json', asked, { signal });
       const { issuer_name: ownName = '', is_default: isDefault = false, serial_number: serial = '' } = info[id] ?? {};
+      // The overview loads the parser only if there is an issuer.
+      const { factsOf } = await import('./certificate.ts');
       return { ...factsOf(certificate), mount: pki, id, ownName, isDefault, serial, certificate };
     }),
   );
