@@ -13,7 +13,7 @@ interface EffectivePoliciesProps {
 
 /** The policies of an entity or a group and of all its groups, each with its sources. */
 export function EffectivePolicies({ kind, id, access }: EffectivePoliciesProps): ReactElement {
-  const { policies, groups = [] } = access.query.data ?? {};
+  const { policies, groups = [], namespaces } = access.query.data ?? {};
   const link = useLinks('group', groups);
   const { may } = useCapabilities(['', ...(policies ?? []).map(({ name }) => name)].map(policyPath));
   const { data: existing } = usePolicyNames(may(policyPath(''), 'list'));
@@ -45,6 +45,17 @@ export function EffectivePolicies({ kind, id, access }: EffectivePoliciesProps):
               </tr>
             ))}
           </Table>
+          {namespaces && (
+            <Table columns={['Child namespace', 'Groups', 'Policies']} empty="No groups in child namespaces.">
+              {namespaces.map((child) => (
+                <tr key={child.namespace_path}>
+                  <th scope="row">{child.namespace_path}</th>
+                  <td>{child.groups.map(({ name }) => name).join(', ')}</td>
+                  <td>{child.policies.map(({ name }) => name).join(', ')}</td>
+                </tr>
+              ))}
+            </Table>
+          )}
           <p className="foot">A token also has the policies that its auth method gave it at login.</p>
         </>
       )}

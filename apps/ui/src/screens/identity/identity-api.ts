@@ -57,6 +57,7 @@ export interface Access {
     readonly name: string;
     readonly sources: readonly (Named & { readonly type: Kind })[];
   }[];
+  readonly namespaces?: readonly (Pick<Access, 'groups' | 'policies'> & { readonly namespace_path: string })[];
   readonly enrolled_mfa_method_ids?: readonly string[];
 }
 

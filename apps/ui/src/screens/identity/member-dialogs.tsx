@@ -7,6 +7,8 @@ import { Dialog } from './dialogs.tsx';
 import { readGroup, recordPath } from './identity-api.ts';
 import type { Group, Kind, Named } from './identity-api.ts';
 import { Picker } from './picker.tsx';
+import { TextField } from './fields.tsx';
+import { namespace } from '../../api/namespace.ts';
 
 export const membersOf = (group: Group, kind: Kind): readonly string[] =>
   (kind === 'entity' ? group.member_entity_ids : group.member_group_ids) ?? [];
@@ -29,7 +31,9 @@ async function changeMembers(
 }
 
 export function AddMembers({ kind, group }: { readonly kind: Kind; readonly group: Group }): ReactElement {
-  const [ids, setIds] = useState<readonly string[]>([]);
+  const [picked, setIds] = useState<readonly string[]>([]);
+  const [typed, setTyped] = useState('');
+  const ids = [...picked, ...typed.split(/[\s,]+/).filter((id) => id !== '')];
   const noun = kind === 'entity' ? 'members' : 'subgroups';
   return (
     <Dialog
@@ -43,9 +47,10 @@ export function AddMembers({ kind, group }: { readonly kind: Kind; readonly grou
         kind={kind}
         label={kind === 'entity' ? 'Entities' : 'Groups'}
         accepts={({ id }) => id !== group.id}
-        value={ids}
+        value={picked}
         set={setIds}
       />
+      {namespace() !== '' && <TextField label="IDs from a parent namespace" hint="Separated by commas." value={typed} set={setTyped} />}
     </Dialog>
   );
 }

@@ -35,6 +35,7 @@ export function RecordList({ source, noun = PLURAL[source.kind], action }: Recor
   const rows = query.data?.slice(0, PAGE_SIZE) ?? [];
   const last = (query.data?.length ?? 0) > PAGE_SIZE ? rows.at(-1) : undefined;
   const link = useLinks(source.kind, rows);
+  const Cells = source.kind === 'entity' ? EntityCells : GroupCells;
   const turn = (to: readonly string[]): void => {
     if (!query.isPlaceholderData) setPaging({ search, cursors: to });
   };
@@ -53,8 +54,8 @@ export function RecordList({ source, noun = PLURAL[source.kind], action }: Recor
         >
           {rows.map((row) => (
             <tr key={row.id}>
-              <th scope="row">{link(row)}</th>
-              {source.kind === 'entity' ? <EntityCells row={row} /> : <GroupCells row={row} />}
+              <th scope="row">{row.namespace_id ? row.name : link(row)}</th>
+              {row.namespace_id ? <td colSpan={2}>In a parent namespace</td> : <Cells row={row} />}
               {action && (
                 <td>
                   <span className="row">{action(row)}</span>

@@ -9,6 +9,8 @@ import type { Alias, Kind, Named } from './identity-api.ts';
 /** An entity or a group in a list. */
 export interface Row extends Named {
   readonly aliases?: readonly Alias[];
+  /** Of a group's member from an ancestor namespace, which has no other details. */
+  readonly namespace_id?: string;
   readonly disabled?: boolean;
   readonly alias?: Alias;
   readonly type?: string;

@@ -4,6 +4,7 @@ import { askData } from '../../api/ask.ts';
 import { commandOf, curlOf, quoted } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
 import type { Requests } from '../../api/requests.ts';
+import { namespace, signInNamespace, trimNamespace } from '../../api/namespace.ts';
 
 export interface Rule {
   readonly policy: string;
@@ -25,6 +26,8 @@ export interface Explained {
   /** A policy that would grant it, tried by the server. */
   readonly grant?: string;
   readonly advice?: string;
+  /** Whose policies decided, if not those of the token's namespace. */
+  readonly policy_namespace?: string;
   /** Where the secret is, if not at the path. */
   readonly secret_path?: string;
 }
@@ -68,9 +71,20 @@ export function copiesOfQuestion(asked: Asked): Copies {
   };
 }
 
+/** The default policy grants a token its own explanation only in its own namespace. */
+async function explain(asked: Asked, signal: AbortSignal): Promise<Explained> {
+  const home = signInNamespace();
+  if (asked.accessor !== '' || asked.policies !== '' || namespace() === home)
+    return askData('POST sys/internal/explain', requestOf(asked), { signal });
+  const path = asked.path.replace(/^\/+(v1\/+)?/, '');
+  const request = requestOf({ ...asked, path: `${trimNamespace(namespace().slice(home.length))}/${path}` });
+  const explained = await askData('POST sys/internal/explain', request, { signal, namespace: home });
+  return { ...explained, path, policy_namespace: explained.policy_namespace ?? home };
+}
+
 export const useExplained = (asked: Asked): UseQueryResult<Explained> =>
   useQuery({
     queryKey: ['explained', asked],
     enabled: asked.path !== '',
-    queryFn: ({ signal }) => askData('POST sys/internal/explain', requestOf(asked), { signal }),
+    queryFn: ({ signal }) => explain(asked, signal),
   });

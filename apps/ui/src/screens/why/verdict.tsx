@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { copy } from '../../parts/copy.ts';
 import type { Explained, Rule } from './explained.ts';
+import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
 
 /** The answer as a sentence, the rules behind it, and the smallest grant. */
 export function Verdict({ explained }: { readonly explained: Explained }): ReactElement {
@@ -45,7 +46,7 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
             <td className="wide" />
           </tr>
           {rules.map((rule) => (
-            <RuleRow key={`${rule.policy} ${String(rule.line)}`} rule={rule} />
+            <RuleRow key={`${rule.policy} ${String(rule.line)}`} rule={rule} owner={trimNamespace(explained.policy_namespace ?? namespace())} />
           ))}
         </tbody>
       </table>
@@ -55,7 +56,7 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
 }
 
 /** The part of a rule's path before its first wildcard is underlined: the longer one decides. */
-function RuleRow({ rule }: { readonly rule: Rule }): ReactElement {
+function RuleRow({ rule, owner }: { readonly rule: Rule; readonly owner: string }): ReactElement {
   const { path, policy, line, capabilities, decides, why } = rule;
   const wildcard = path.search(/[+*]/);
   const exact = wildcard < 0 ? path.length : wildcard;
@@ -70,9 +71,9 @@ function RuleRow({ rule }: { readonly rule: Rule }): ReactElement {
       </td>
       <td>{capabilities.join(', ')}</td>
       <td>
-        <Link to="/policies/$" params={{ _splat: policy }}>
+        {owner === namespace() ? <Link to="/policies/$" params={{ _splat: policy }}>
           {policy}, line {line}
-        </Link>
+        </Link> : <a href={pageUrl(owner, `policies/${encodeURIComponent(policy)}`)}>{policy} in {owner || 'root'}, line {line}</a>}
       </td>
       <td className="wide">{why}</td>
     </tr>
