@@ -104,7 +104,12 @@ const hasAncestorMember: NonNullable<Feature['when']> = ({ namespace, data }) =>
     .some((id) => id.trim() !== '' && !id.includes(`.${namespace.id}`));
 
 const FORMAT_5: readonly Feature[] = [
-  { types: ['identity'], path: /^group(?:\/|$)/, fields: ['member_entity_ids', 'member_group_ids'], when: hasAncestorMember },
+  {
+    types: ['identity'],
+    path: /^group(?:\/|$)/,
+    fields: ['member_entity_ids', 'member_group_ids'],
+    when: hasAncestorMember,
+  },
   { types: ['identity'], path: /^group\/import$/, when: ({ namespace }) => namespace.path !== '' },
   { types: ['identity'], path: /^group\/import\// },
   { types: SYSTEM, path: /^config\/group-policy-application$/ },

@@ -135,5 +135,7 @@ it.each([
   ['duo/new', { mount_accessor: 'unknown' }, 'mount_accessor'],
   ['duo/phone', {}, 'of type totp'],
 ])('rejects a write to %s with %j', async (path, body, text) => {
-  expect(await server.call({ method: 'POST', path: `sys/mfa/method/${path}`, body })).toMatchObject(rejection(text, 400));
+  expect(await server.call({ method: 'POST', path: `sys/mfa/method/${path}`, body })).toMatchObject(
+    rejection(text, 400),
+  );
 });

@@ -133,8 +133,7 @@ export function decide(
   if (!namespace.path.startsWith(connection.chrootNamespace ?? ''))
     return denied(decision, "the namespace is outside of the listener's chroot_namespace");
   if (!router || !route?.path || decision.root) return decision;
-  if (wantsSudo && !decision.sudo)
-    return denied(decision, 'the path needs the capability "sudo"');
+  if (wantsSudo && !decision.sudo) return denied(decision, 'the path needs the capability "sudo"');
   const reason = ordinaryAccessDenial(acl, access, route, router);
   return reason === undefined ? decision : denied(decision, reason);
 }

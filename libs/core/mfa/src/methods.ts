@@ -27,7 +27,12 @@ export function putMethod(config: MfaConfig, before: Method | undefined, sent: M
   writeConfig(coreContext(context).transaction, context.request.namespace, withMethods(config, methods));
 }
 
-export async function removeMethod(service: MfaService, type: string, id: string, context: RequestContext): Promise<undefined> {
+export async function removeMethod(
+  service: MfaService,
+  type: string,
+  id: string,
+  context: RequestContext,
+): Promise<undefined> {
   const config = await configOf(context);
   const method = allMethods(config).find((known) => known.id === id);
   requireType(method, type);

@@ -20,7 +20,12 @@ const nameField = field.name('Name of the MFA method, as in mfa_methods of a pol
  *
  * @param below the rest of that path, after the type
  */
-function denialOf(method: Method, operation: Operation, context: RequestContext, below = method.id): string | undefined {
+function denialOf(
+  method: Method,
+  operation: Operation,
+  context: RequestContext,
+  below = method.id,
+): string | undefined {
   if (method.isStepUp) return undefined;
   const { namespace, data, wrapTtlSeconds } = context.request;
   const path = `identity/mfa/method/${typeOf(method)}/${below}`;
@@ -47,7 +52,12 @@ function methodPath<F extends Fields>(
   type: string,
   title: string,
   fields: F,
-  build: (service: MfaService, sent: FieldValues<F>, base: Pick<Method, 'id' | 'name'>, context: RequestContext) => Method,
+  build: (
+    service: MfaService,
+    sent: FieldValues<F>,
+    base: Pick<Method, 'id' | 'name'>,
+    context: RequestContext,
+  ) => Method,
 ): PathDeclaration<MfaService> {
   const named: { readonly name: typeof nameField } = { ...fields, name: nameField };
   return definePath(`mfa/method/${type}/:name`, {
@@ -102,7 +112,12 @@ function providerPath(provider: Provider): PathDeclaration<MfaService> {
 }
 
 /** Users enroll in their own namespace, also for the method of an ancestor. */
-async function totpMethod(service: MfaService, name: string, action: string, context: RequestContext): Promise<TotpMethod> {
+async function totpMethod(
+  service: MfaService,
+  name: string,
+  action: string,
+  context: RequestContext,
+): Promise<TotpMethod> {
   const config = await service.inForce(coreContext(context).transaction, context.request.namespace);
   const method = nearestMethod(config, name);
   if (!method) throw badRequest(`name: the MFA method "${name}" does not exist`);

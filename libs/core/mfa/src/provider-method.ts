@@ -26,12 +26,24 @@ export const fieldsOf = ({ fields }: Provider): ProviderFields => ({ ...fields, 
 export function providerMethodOf(
   provider: Provider,
   sent: FieldValues<ProviderFields>,
-  { id, name, usernameFormat: before = '', mountAccessor }: Pick<ProviderMethod, 'id' | 'name'> & Partial<ProviderMethod>,
+  {
+    id,
+    name,
+    usernameFormat: before = '',
+    mountAccessor,
+  }: Pick<ProviderMethod, 'id' | 'name'> & Partial<ProviderMethod>,
   warn: (text: string) => void,
 ): ProviderMethod {
   const settings = provider.settingsOf(sent as FieldValues<Fields>);
   const usernameFormat = sent.username_format ?? before;
-  const method = { type: provider.type, id, name, usernameFormat, settings, ...(mountAccessor ? { mountAccessor } : {}) };
+  const method = {
+    type: provider.type,
+    id,
+    name,
+    usernameFormat,
+    settings,
+    ...(mountAccessor ? { mountAccessor } : {}),
+  };
   if (!isUsableFormat(usernameFormatOf(method)))
     warn(
       'username_format has an unknown or unclosed placeholder, so this method rejects every login: use one such as {{identity.entity.name}}',

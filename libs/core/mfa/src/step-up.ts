@@ -29,7 +29,9 @@ export function nearestMethod(inForce: MfaConfig, wanted: string): Method | unde
   const isWanted = ({ id, name, namespacePath = '' }: Method): boolean =>
     id === wanted || (name !== '' && [name, namespacePath + name].includes(wanted));
   const depthOf = ({ namespacePath = '' }: Method): number => namespacePath.length;
-  return allMethods(inForce).filter(isWanted).sort((a, b) => depthOf(b) - depthOf(a))[0];
+  return allMethods(inForce)
+    .filter(isWanted)
+    .sort((a, b) => depthOf(b) - depthOf(a))[0];
 }
 
 /**

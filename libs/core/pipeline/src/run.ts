@@ -1,4 +1,14 @@
-import type { Acl, Authorization, Decision, HeldRequest, LoginAttempt, RequiredMfa, Route, Subrequest, TokenEntry } from '@coffer/core-api';
+import type {
+  Acl,
+  Authorization,
+  Decision,
+  HeldRequest,
+  LoginAttempt,
+  RequiredMfa,
+  Route,
+  Subrequest,
+  TokenEntry,
+} from '@coffer/core-api';
 import type {
   FieldValues,
   Fields,

@@ -387,8 +387,10 @@ export function capabilityFault(
 }
 
 /** Whether a rule lets hear of events of a type: it has to name it, too. */
-const letsHear = ({ denied, requiredMfa, capabilities, subscribeEventTypes = [] }: Permission, eventType: string): boolean =>
-  !denied && !requiredMfa && capabilities.has('subscribe') && matchesAny(subscribeEventTypes, eventType);
+const letsHear = (
+  { denied, requiredMfa, capabilities, subscribeEventTypes = [] }: Permission,
+  eventType: string,
+): boolean => !denied && !requiredMfa && capabilities.has('subscribe') && matchesAny(subscribeEventTypes, eventType);
 
 const requiredMfaOf = ({ requiredMfa }: Permission, bare: Permission | undefined): Decision['mfaMethods'] =>
   bare?.requiredMfa ? [...(requiredMfa ?? []), ...bare.requiredMfa] : requiredMfa;

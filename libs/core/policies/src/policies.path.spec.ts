@@ -16,7 +16,13 @@ async function world() {
   const policies = new PolicyService({
     backend: store,
     transactor,
-    identity: { entityOf: () => undefined, isBarred: () => false, descendantPoliciesOf: () => [], policiesOf: () => [], versionOf: () => '1' },
+    identity: {
+      entityOf: () => undefined,
+      isBarred: () => false,
+      descendantPoliciesOf: () => [],
+      policiesOf: () => [],
+      versionOf: () => '1',
+    },
     clock: {
       nowMs: () => time.nowMs,
       monotonicMs: () => time.nowMs,

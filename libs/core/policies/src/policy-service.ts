@@ -5,7 +5,18 @@ import type { NamespaceRef } from '@coffer/sdk';
 import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import { BarrierError } from '@coffer/barrier';
-import type { Acl, Identity, Meter, NamespacePolicies, PolicyStore, SilentRule, StoredPolicy, TokenEntry, TokenIdentity, TokenLimit } from '@coffer/core-api';
+import type {
+  Acl,
+  Identity,
+  Meter,
+  NamespacePolicies,
+  PolicyStore,
+  SilentRule,
+  StoredPolicy,
+  TokenEntry,
+  TokenIdentity,
+  TokenLimit,
+} from '@coffer/core-api';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { DEFAULT_POLICY, HIDDEN, IMMUTABLE } from './built-in-policies.ts';
 import { WRAPPING, builtIn, load, newPolicy, parseLoaded } from './loaded-policy.ts';
@@ -202,7 +213,11 @@ export class PolicyService implements PolicyStore {
     ]);
   }
 
-  #descendantPolicies({ entityId, noIdentityPolicies, namespace }: TokenEntry): MaybePromise<readonly NamespacePolicies[]> {
+  #descendantPolicies({
+    entityId,
+    noIdentityPolicies,
+    namespace,
+  }: TokenEntry): MaybePromise<readonly NamespacePolicies[]> {
     return entityId === '' || noIdentityPolicies ? [] : this.#deps.identity.descendantPoliciesOf(entityId, namespace);
   }
 
@@ -323,7 +338,9 @@ export class PolicyService implements PolicyStore {
   }
 
   async silentRules(entry: TokenEntry, namespace = entry.namespace): Promise<readonly SilentRule[]> {
-    const identity = valuesFor(entry.entityId === '' ? undefined : await this.#deps.identity.entityOf(entry, namespace));
+    const identity = valuesFor(
+      entry.entityId === '' ? undefined : await this.#deps.identity.entityOf(entry, namespace),
+    );
     const found = (await this.namesOf(entry, namespace)).map(async (name) => {
       const loaded = await this.#deps.backend.getParsed(recordKey(namespace.id, name), parseLoaded);
       if (!loaded) return [];

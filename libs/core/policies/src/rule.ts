@@ -64,7 +64,10 @@ export interface PlacedRule {
 }
 
 /** Rules for one path, of all policies of a caller added up. */
-export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clientCidrs' | 'elsewhere' | 'line' | 'mfaMethods'> {
+export interface Permission extends Omit<
+  PathRule,
+  'expiresMs' | 'reach' | 'clientCidrs' | 'elsewhere' | 'line' | 'mfaMethods'
+> {
   readonly denied: boolean;
   readonly policies: readonly RuleSource[];
   /** Of all its rules, also those for clients elsewhere: no rule lifts the MFA of another. */

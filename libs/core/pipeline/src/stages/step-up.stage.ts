@@ -43,7 +43,8 @@ async function decideAgain(run: CallerRun): Promise<Decision> {
   await authorizer.requireOpenTo(run, access);
   const principal = await authorizer.principalOf(await authorizer.authenticate(run), run.request);
   const decision = decide(principal, access, router);
-  if (!decision.allowed || missingMfa(decision, run.verifiedMfa).length > 0) throw new RequestError('permission-denied');
+  if (!decision.allowed || missingMfa(decision, run.verifiedMfa).length > 0)
+    throw new RequestError('permission-denied');
   run.acl = principal.acl;
   return decision;
 }

@@ -54,7 +54,13 @@ export interface Explanation {
  *
  * @param whole the token's rules of all namespaces, of which `acl` decides
  */
-export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowMs: number, whole: Acl = acl): Explanation {
+export function explain(
+  acl: CompiledAcl,
+  asked: Asked,
+  router: NameRouter,
+  nowMs: number,
+  whole: Acl = acl,
+): Explanation {
   const deciding = acl.deciding(asked.namespace, asked.path, asked.operation);
   const matching = matchingRules(acl, deciding);
   const rules = matching
