@@ -61,7 +61,8 @@ describe('a developer in a namespace', () => {
     await must(server, 'POST', 'secret/data/dev', { data: { key: 'value-of-root' } });
     await must(server, 'POST', 'sys/namespaces/team', {});
     await write('sys/mounts/secret', { type: 'kv-v2' });
-    for (const name of ['dev', 'prod', 'audit', 'bank']) await write(`secret/data/${name}`, { data: { key: `value-of-${name}` } });
+    for (const name of ['dev', 'prod', 'audit', 'bank'])
+      await write(`secret/data/${name}`, { data: { key: `value-of-${name}` } });
     await write('sys/mounts/ssh', { type: 'ssh' });
     await write('ssh/roles/app', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
     await write('identity/mfa/method/totp', { issuer: 'e2e', method_name: 'phone', period: 300 });
@@ -90,7 +91,10 @@ describe('a developer in a namespace', () => {
     await reveal(tab, 'value-of-dev');
     assert.equal(tab.url(), urlOf('secret/secret/dev'));
     const links = await tab.locator('a[href^="/ui"]').evaluateAll((all) => all.map(({ href }) => href));
-    assert.deepEqual(links.filter((href) => !href.endsWith('namespace=team')), [`${server.url}/ui/docs/`]);
+    assert.deepEqual(
+      links.filter((href) => !href.endsWith('namespace=team')),
+      [`${server.url}/ui/docs/`],
+    );
     await tab.goto(urlOf('secret/secret/dev', 'root'));
     await see(tab, 'This page is in the namespace root.');
     await tab.close();

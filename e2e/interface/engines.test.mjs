@@ -168,7 +168,7 @@ describe('the pages of engines', () => {
     assert.match(readFileSync(file, 'utf8'), /PRIVATE KEY[^]*BEGIN CERTIFICATE/);
     assert.match(execFileSync('openssl', ['verify', '-CAfile', root, file], { encoding: 'utf8' }), /OK/);
     await button('Clear it now').click();
-      await confirm('Revoke');
+    await confirm('Revoke');
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).waitFor();
     assert.equal(await page.getByRole('button', { name: /^Revoke Example CA/ }).count(), 0);
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).click();

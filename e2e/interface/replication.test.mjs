@@ -74,9 +74,7 @@ describe('the Replication page', () => {
     await a.keyboard.press('Enable');
     await a.page.getByText('There is no secondary yet.').waitFor();
     await enableSecondary('<b>wrong</b>');
-    await b.page
-      .getByText(/The request failed.*token/)
-      .waitFor();
+    await b.page.getByText(/The request failed.*token/).waitFor();
     await enableSecondary(await activationToken());
     await isReady();
     await a.page.getByRole('row', { name: /^dr .* connected/ }).waitFor();

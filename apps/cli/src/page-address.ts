@@ -64,7 +64,10 @@ export function shownPath(argument: string): ShownPath | undefined {
   const { origin, pathname, searchParams } = url;
   const page = {
     origin,
-    namespace: pathname.startsWith('/ui/vault/') || (pathname.startsWith('/ui/') && searchParams.has('namespace')) ? barely(searchParams.get('namespace') ?? '') : undefined,
+    namespace:
+      pathname.startsWith('/ui/vault/') || (pathname.startsWith('/ui/') && searchParams.has('namespace'))
+        ? barely(searchParams.get('namespace') ?? '')
+        : undefined,
   };
   for (const [pattern, kind] of PAGES) {
     const found = pattern.exec(pathname);

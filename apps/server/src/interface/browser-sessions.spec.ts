@@ -64,10 +64,13 @@ beforeAll(async () => {
   await server.write('team/kv/a', { key: 'value' });
   await server.write('team/ssh/roles/app', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
   await server.write('team/sys/auth/userpass', { type: 'userpass' });
-  for (const [name, policy] of Object.entries(POLICIES)) await server.write(`team/sys/policies/acl/${name}`, { policy });
+  for (const [name, policy] of Object.entries(POLICIES))
+    await server.write(`team/sys/policies/acl/${name}`, { policy });
   for (const [name, user] of Object.entries(USERS))
     await server.write(`team/auth/userpass/users/${name}`, { password: 'p', ...user });
-  await server.write('team/identity/group/name/managers', { member_entity_ids: [(await signIn('bob')).auth.entity_id] });
+  await server.write('team/identity/group/name/managers', {
+    member_entity_ids: [(await signIn('bob')).auth.entity_id],
+  });
   const nowMs = systemClock.nowMs.bind(systemClock);
   jest.spyOn(systemClock, 'nowMs').mockImplementation(() => nowMs() + offsetMs);
 });
@@ -159,7 +162,8 @@ describe('a request that needs approval', () => {
   });
 
   it('requires its MFA again from another token, and the MFA of an approver to be rejected', async () => {
-    const withMfa = (policy: string) => policy.replace(/"(kv\/\*|sys\/control-group\/authorize)" \{/, '$& mfa_methods = ["phone"]\n');
+    const withMfa = (policy: string) =>
+      policy.replace(/"(kv\/\*|sys\/control-group\/authorize)" \{/, '$& mfa_methods = ["phone"]\n');
     const mfa = server.node.services()?.mfa;
     assert(mfa !== undefined, 'the node is unsealed');
     await server.write('team/identity/mfa/method/totp', { issuer: 'test', method_name: 'phone' });
@@ -172,7 +176,8 @@ describe('a request that needs approval', () => {
     expect((await act(bob, 'reject')).text).toContain('MFA required');
     expect((await act(await signIn('ann'), 'run')).text).toContain('MFA required');
     expect((await act(ann, 'run')).data).toEqual({ key: 'value' });
-    for (const [name, policy] of Object.entries(POLICIES)) await server.write(`team/sys/policies/acl/${name}`, { policy });
+    for (const [name, policy] of Object.entries(POLICIES))
+      await server.write(`team/sys/policies/acl/${name}`, { policy });
   });
 
   it('needs its wrapping token unless it was bound to the entity', async () => {

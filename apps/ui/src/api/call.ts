@@ -76,7 +76,8 @@ export async function call(method: Method, path: string, options: CallOptions): 
   if (session) return sendOnce(method, url, content, options);
   const target = options.namespace ?? namespace();
   const subject = `${query?.list ? 'list' : OPERATIONS[method]} ${target && `${target}/`}${path}`;
-  const isDryRun = (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true && path === 'sys/secrets/move';
+  const isDryRun =
+    (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true && path === 'sys/secrets/move';
   if (!isDryRun) await confirmConsequence(`${method} ${template}`, subject);
   return sendAuthorized({
     key: JSON.stringify([method, target, url, content, options.headers]),
@@ -100,7 +101,12 @@ export async function runApproved({ accessor, subject }: OwnRequest): Promise<Re
   return response;
 }
 
-async function sendOnce(method: Method, url: string, body: Blob | string | undefined, options: CallOptions): Promise<Response> {
+async function sendOnce(
+  method: Method,
+  url: string,
+  body: Blob | string | undefined,
+  options: CallOptions,
+): Promise<Response> {
   const { signal, headers, session } = options;
   const sent = fetch(`/ui/v1/${url}`, {
     method,

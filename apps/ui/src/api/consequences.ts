@@ -32,7 +32,10 @@ const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
   ],
   [
     /^POST sys\/replication\/dr\/resume$/,
-    harmful('Resume', 'This cluster will revoke and rotate credentials, which breaks any other primary that uses them.'),
+    harmful(
+      'Resume',
+      'This cluster will revoke and rotate credentials, which breaks any other primary that uses them.',
+    ),
   ],
   [
     /^POST sys\/(?:replication|storage\/raft)\/(?:.+\/)?(?:promote|demote|remove-peer|update-primary|recover)$/,
@@ -41,8 +44,14 @@ const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
   [/^POST sys\/seal$/, harmful('Seal', 'The node serves no client until it is unsealed.')],
   [/^POST sys\/step-down$/, harmful('Step down', 'Requests wait or fail until another node is active.')],
   [/^POST sys\/namespaces\/api-lock\/lock(?:\/|$)/, harmful('Lock', 'The namespace serves no client until unlocked.')],
-  [/^POST sys\/(?:remount|secrets\/move)$/, harmful('Move', 'Clients and policies that use the old path stop working.')],
-  [/^POST sys\/import-cut-over$/, harmful('Cut over', 'This cluster starts to revoke and rotate imported credentials.')],
+  [
+    /^POST sys\/(?:remount|secrets\/move)$/,
+    harmful('Move', 'Clients and policies that use the old path stop working.'),
+  ],
+  [
+    /^POST sys\/import-cut-over$/,
+    harmful('Cut over', 'This cluster starts to revoke and rotate imported credentials.'),
+  ],
   [/^POST identity\/entity\/merge$/, harmful('Merge', 'Merged entities cannot be separated again.')],
   [
     /^POST (?:sys\/incidents\/respond$|.+\/(?:revoke(?:-[a-z-]+)?|retire)(?:\/|$))/,

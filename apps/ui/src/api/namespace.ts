@@ -67,7 +67,8 @@ export function pinNamespace(): void {
 export const isPageWithinSignIn = (): boolean => ofPage === undefined || isWithin(ofPage, signInNamespace());
 
 /** A page in any namespace; by default the overview. */
-export const pageUrl = (path: string, page = ''): string => `/ui/${page}?${PARAMETER}=${encodeURIComponent(path || 'root')}`;
+export const pageUrl = (path: string, page = ''): string =>
+  `/ui/${page}?${PARAMETER}=${encodeURIComponent(path || 'root')}`;
 
 /** For the router: routes do not see the namespace, and every link has it. */
 export const namespaceRewrite = {

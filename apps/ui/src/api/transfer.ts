@@ -37,7 +37,12 @@ export async function receive(path: string, { signal, progress }: TransferOption
 export const send = (path: string, file: Blob, options: TransferOptions): Promise<readonly string[]> =>
   withStepUp(`update ${path}`, (headers) => upload(path, file, { ...sessionHeaders(), ...headers }, options));
 
-function upload(path: string, file: Blob, headers: Readonly<Record<string, string>>, { signal, progress }: TransferOptions): Promise<readonly string[]> {
+function upload(
+  path: string,
+  file: Blob,
+  headers: Readonly<Record<string, string>>,
+  { signal, progress }: TransferOptions,
+): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     request.open('POST', `/ui/v1/${encodePath(path)}`);

@@ -30,8 +30,7 @@ export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
   };
   return (
     <p className="read">
-      <Expiry ttlSeconds={lease.lease_duration} /> Lease ID:{' '}
-      <code>{lease.lease_id}</code>.{' '}
+      <Expiry ttlSeconds={lease.lease_duration} /> Lease ID: <code>{lease.lease_id}</code>.{' '}
       {may(REVOKE, 'update') && (
         <button
           type="button"

@@ -7,4 +7,6 @@ export const isInDoubt = (error: unknown): boolean => error instanceof ApiError 
 export const notDone = (what: string, error: unknown): string =>
   isInDoubt(error)
     ? `${sentenceOf(error)} The change may have been applied: check before you try again.`
-    : error instanceof Cancelled ? sentenceOf(error) : `${what} ${sentenceOf(error)}`;
+    : error instanceof Cancelled
+      ? sentenceOf(error)
+      : `${what} ${sentenceOf(error)}`;

@@ -118,12 +118,20 @@ export async function learnOutline(place: Place): Promise<Outline> {
 }
 
 /** @param version 0 for the newest @throws ApiError */
-export async function readValues(place: Place, version = 0, options: Partial<typeof FOR_DISPLAY> = {}): Promise<Values> {
+export async function readValues(
+  place: Place,
+  version = 0,
+  options: Partial<typeof FOR_DISPLAY> = {},
+): Promise<Values> {
   if (!keepsVersions(place.mount)) {
     const text = await askText('GET {kv1}/{path}', plain(place), options);
     return (parseExact(text) as Answers['GET {kv1}/{path}']).data;
   }
-  const text = await askText('GET {kv}/data/{path}', { ...versioned(place), ...(version === 0 ? {} : { version }) }, options);
+  const text = await askText(
+    'GET {kv}/data/{path}',
+    { ...versioned(place), ...(version === 0 ? {} : { version }) },
+    options,
+  );
   return (parseExact(text) as Answers['GET {kv}/data/{path}']).data.data ?? {};
 }
 

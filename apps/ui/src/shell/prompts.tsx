@@ -35,7 +35,11 @@ export function Prompts(): ReactElement {
     <>
       {open.map((prompt) => {
         if (prompt.kind === 'confirm') return <Confirm key={prompt.id} prompt={prompt} />;
-        return prompt.kind === 'mfa' ? <StepUp key={prompt.id} prompt={prompt} /> : <Pending key={prompt.id} prompt={prompt} />;
+        return prompt.kind === 'mfa' ? (
+          <StepUp key={prompt.id} prompt={prompt} />
+        ) : (
+          <Pending key={prompt.id} prompt={prompt} />
+        );
       })}
     </>
   );
@@ -51,8 +55,12 @@ function Confirm({ prompt }: Props<'confirm'>): ReactElement {
   const { may } = useCapabilities(offersSnapshot ? [SNAPSHOT] : []);
   return (
     <Question title={title} action={action} takesAway={takesAway} {...settling(prompt, '')}>
-      <p><code>{subject}</code></p>
-      <p>{text} {offersSnapshot && 'Save a snapshot first.'}</p>
+      <p>
+        <code>{subject}</code>
+      </p>
+      <p>
+        {text} {offersSnapshot && 'Save a snapshot first.'}
+      </p>
       {may(SNAPSHOT, 'read') && <SaveSnapshot path={SNAPSHOT} isPrimary={false} />}
     </Question>
   );
@@ -64,7 +72,9 @@ function StepUp({ prompt }: Props<'mfa'>): ReactElement {
   const header = methods.map(({ name }, at) => (codes[at] ? `${name}:${codes[at]}` : name)).join(', ');
   return (
     <Question title="MFA required" action="Verify" {...settling(prompt, header)}>
-      <p><code>{subject}</code></p>
+      <p>
+        <code>{subject}</code>
+      </p>
       {methods.map(({ name, type }, at) => (
         <label key={name} className="field">
           MFA code: {name}
@@ -78,7 +88,11 @@ function StepUp({ prompt }: Props<'mfa'>): ReactElement {
           />
         </label>
       ))}
-      {failure !== undefined && <p className="refused" role="alert">{failure}</p>}
+      {failure !== undefined && (
+        <p className="refused" role="alert">
+          {failure}
+        </p>
+      )}
     </Question>
   );
 }
@@ -97,8 +111,12 @@ function Pending({ prompt }: Props<'pending'>): ReactElement {
       closeLabel="Close"
       {...settling(prompt, isGone ? 'again' : 'run')}
     >
-      <p><code>{subject}</code></p>
-      <p role="status"><b>{text}</b></p>
+      <p>
+        <code>{subject}</code>
+      </p>
+      <p role="status">
+        <b>{text}</b>
+      </p>
       {!isGone && (
         <p>
           You can close this and return later, here or under Approvals. Approvers find the request in their inbox, or by
@@ -122,7 +140,10 @@ export function BlockedReads(): ReactElement {
             type="button"
             className="link"
             onClick={() =>
-              void unblock(read).then(() => queries.invalidateQueries(), (error: unknown) => say(sentenceOf(error)))
+              void unblock(read).then(
+                () => queries.invalidateQueries(),
+                (error: unknown) => say(sentenceOf(error)),
+              )
             }
           >
             Continue

@@ -85,7 +85,8 @@ const SCREENS: readonly Screen[] = [
     to: '/approvals',
     icon: 'approvals',
     name: 'Approvals',
-    isShown: ({ may, hasRequests }) => hasRequests || may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
+    isShown: ({ may, hasRequests }) =>
+      hasRequests || may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
   },
   {
     group: 'Monitoring',

@@ -73,7 +73,9 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
         <BlockedReads />
         {namespace() !== '' && <Breadcrumb />}
         <Suspense fallback={<Wait />}>
-          <LockContext value={lock}><Outlet /></LockContext>
+          <LockContext value={lock}>
+            <Outlet />
+          </LockContext>
         </Suspense>
       </main>
       {isFinding && <Palette lock={lock} close={() => setFinding(false)} />}

@@ -100,7 +100,9 @@ function Where({ session, navigated }: Pick<SideProps, 'session'> & { readonly n
       <div>
         <dt>User</dt>
         <dd>
-          <Link to="/account" title="Your account" onClick={navigated}>{session?.display_name || 'Account'}</Link>
+          <Link to="/account" title="Your account" onClick={navigated}>
+            {session?.display_name || 'Account'}
+          </Link>
         </dd>
       </div>
       <div>

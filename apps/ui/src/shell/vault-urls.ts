@@ -10,7 +10,10 @@ const joined = (...parts: string[]): string => parts.join('/').replaceAll(/%2F/g
 const PAGES: readonly (readonly [RegExp, Target])[] = [
   [/^(?:tools|secrets\/cubbyhole|settings\/seal)(?:\/|$)/, 'tools'],
   [/^secrets\/([^/]+)\/kv(?:\/create)?$/, (mount) => `secrets${query('folder', `${mount}/`)}`],
-  [/^secrets\/([^/]+)\/(?:kv\/list|list(?=\/))(\/.*|)$/, (mount, path) => `secrets${query('folder', `${mount}${path}/`)}`],
+  [
+    /^secrets\/([^/]+)\/(?:kv\/list|list(?=\/))(\/.*|)$/,
+    (mount, path) => `secrets${query('folder', `${mount}${path}/`)}`,
+  ],
   [/^secrets\/([^/]+)\/kv\/(?!configuration$)([^/]+)/, (...parts) => `secret/${joined(...parts)}`],
   [/^secrets\/([^/]+)\/(?:show|edit)\/(.+)$/, (...parts) => `secret/${joined(...parts)}`],
   [/^secrets\/([^/]+)/, (mount) => `engine/${joined(mount)}`],

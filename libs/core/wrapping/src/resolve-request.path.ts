@@ -29,7 +29,13 @@ interface Found {
 }
 
 const decisionOn = (context: RequestContext, namespace: NamespaceRef, path: string): Decision | undefined =>
-  coreContext(context).acl?.decide(namespace, path, 'update', path === AUTHORIZE ? context.request.data : {}, undefined);
+  coreContext(context).acl?.decide(
+    namespace,
+    path,
+    'update',
+    path === AUTHORIZE ? context.request.data : {},
+    undefined,
+  );
 
 /** Apart from MFA, which `requireMfa` validates. */
 function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: string): boolean {
@@ -94,10 +100,15 @@ export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
       handler: async (deps: ResolveDeps, { accessor }, context): Promise<undefined> => {
         const found = await find(deps, accessor, context);
         if (!isRequester(found.caller, found.wrapped.held, context)) {
- if (!(await isApprover(deps, found, context)))
-          throw new RequestError('permission-denied', 'only an approver of the request can reject it');
-await requireMfa(deps, found.caller, context, decisionOn(context, context.request.namespace, AUTHORIZE)?.mfaMethods);
-}
+          if (!(await isApprover(deps, found, context)))
+            throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+          await requireMfa(
+            deps,
+            found.caller,
+            context,
+            decisionOn(context, context.request.namespace, AUTHORIZE)?.mfaMethods,
+          );
+        }
         deps.wrapping.discard(coreContext(context).transaction, found);
       },
     },

@@ -15,7 +15,12 @@ import { corsAnswer } from './response/cors.ts';
 import type { CorsRules } from './response/cors.ts';
 import { queryFields } from './request/form-fields.ts';
 import { clientCertificatesOf } from './tls/forwarded-certificates.ts';
-import { UNAUTHENTICATED_MEMBERS_MAX, bodyTooLargeWithoutToken, unauthenticatedBodyBytesMax, tooManyMembersWithoutToken } from './limits/unauthenticated-bodies.ts';
+import {
+  UNAUTHENTICATED_MEMBERS_MAX,
+  bodyTooLargeWithoutToken,
+  unauthenticatedBodyBytesMax,
+  tooManyMembersWithoutToken,
+} from './limits/unauthenticated-bodies.ts';
 import { locateWithin } from './listener/listener-rules.ts';
 import type { ListenerRules } from './listener/listener-rules.ts';
 import { Exchange } from './exchange.ts';
@@ -238,7 +243,8 @@ export class RequestHandler {
     if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
     const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
     const measured = measureBody(exchange, body, limits, form === 'any-patch');
-    if (measured.members > UNAUTHENTICATED_MEMBERS_MAX) await this.#requireToken(exchange, tooManyMembersWithoutToken(), target);
+    if (measured.members > UNAUTHENTICATED_MEMBERS_MAX)
+      await this.#requireToken(exchange, tooManyMembersWithoutToken(), target);
     return this.#run(exchange, target, operation, { bytes: body, data: await measured.parse() });
   }
 
@@ -247,7 +253,8 @@ export class RequestHandler {
     const permit = async (): Promise<number | undefined> => {
       const openBytesMax = await this.deps.pipeline.openBodyBytesMax(target);
       // A login with a higher limit needs no token for it.
-      if ((openBytesMax ?? 0) <= fromBytes) await this.#requireToken(exchange, bodyTooLargeWithoutToken(fromBytes), target);
+      if ((openBytesMax ?? 0) <= fromBytes)
+        await this.#requireToken(exchange, bodyTooLargeWithoutToken(fromBytes), target);
       return openBytesMax;
     };
     return exchange.body(this.options, { fromBytes, permit });

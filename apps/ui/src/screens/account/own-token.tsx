@@ -50,8 +50,8 @@ export function OwnToken({ session }: { readonly session: Session }): ReactEleme
         />
       )}
       <p className="read">
-        Lock ends this browser&apos;s access, and leaves the credentials that you generated valid. Revoking the token ends
-        them too.
+        Lock ends this browser&apos;s access, and leaves the credentials that you generated valid. Revoking the token
+        ends them too.
       </p>
       <p className="row">
         {session.renewable && may(RENEW, 'update') && (

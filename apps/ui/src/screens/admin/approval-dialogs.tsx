@@ -75,8 +75,12 @@ export function Reject({
 }: DialogProps & { readonly revokeIn?: string | undefined }): ReactElement {
   const done = useDone('approvals');
   const reject = async (): Promise<void> => {
-    const response = revokeIn === undefined ? await askText('POST sys/control-group/reject', { accessor }) : await askText('POST auth/token/revoke-accessor', { accessor }, { namespace: revokeIn });
-    if (response.includes('No token found')) throw new ApiError(404, 'The request has already run, expired or been rejected');
+    const response =
+      revokeIn === undefined
+        ? await askText('POST sys/control-group/reject', { accessor })
+        : await askText('POST auth/token/revoke-accessor', { accessor }, { namespace: revokeIn });
+    if (response.includes('No token found'))
+      throw new ApiError(404, 'The request has already run, expired or been rejected');
     done('Rejected the request.');
   };
   return (

@@ -62,23 +62,24 @@ export function Approvals(): ReactElement {
         <p>Requests that a control group in a policy holds until other people approve them.</p>
       </PageHead>
       <OwnRequests open={open} />
-      <section><h2>Inbox</h2>
-      {!known ? (
-        <Wait />
-      ) : may(PENDING, 'list') ? (
-        <Inbox may={may} open={open} />
-      ) : (
-        <p className="read">
-          The inbox needs the <code>list</code> capability on <code>{PENDING}</code>, which your token does not have.{' '}
-          {may(STATUS, 'update') ? (
-            'Ask the requester for the accessor of the wrapping token, and enter it below.'
-          ) : (
-            <>
-              Finding a request by its accessor needs <code>update</code> on <code>{STATUS}</code>.
-            </>
-          )}
-        </p>
-      )}
+      <section>
+        <h2>Inbox</h2>
+        {!known ? (
+          <Wait />
+        ) : may(PENDING, 'list') ? (
+          <Inbox may={may} open={open} />
+        ) : (
+          <p className="read">
+            The inbox needs the <code>list</code> capability on <code>{PENDING}</code>, which your token does not have.{' '}
+            {may(STATUS, 'update') ? (
+              'Ask the requester for the accessor of the wrapping token, and enter it below.'
+            ) : (
+              <>
+                Finding a request by its accessor needs <code>update</code> on <code>{STATUS}</code>.
+              </>
+            )}
+          </p>
+        )}
       </section>
       {may(STATUS, 'update') && <Lookup may={may} open={open} />}
       {dialog}
@@ -158,7 +159,12 @@ function Inbox({ may, open }: SectionProps): ReactElement {
             isDestructive
             run={() =>
               open((close) => (
-                <Reject revokeIn={isApprover ? undefined : request.namespace_path} accessor={accessor} request={request} close={close} />
+                <Reject
+                  revokeIn={isApprover ? undefined : request.namespace_path}
+                  accessor={accessor}
+                  request={request}
+                  close={close}
+                />
               ))
             }
           />
@@ -212,10 +218,18 @@ function Lookup({ may, open }: SectionProps): ReactElement {
           <>
             <RequestFacts request={found.request} />
             <p>{found.request.approved ? 'It has all approvals.' : 'It needs further approvals.'}</p>
-{may(AUTHORIZE, 'update') && (<p className="row">
-{!found.request.approved && <button type="button" className="button" onClick={() => decide(Approve)}>Approve…</button>}
-<button type="button" className="button" onClick={() => decide(Reject)}>Reject…</button>
-</p>)}
+            {may(AUTHORIZE, 'update') && (
+              <p className="row">
+                {!found.request.approved && (
+                  <button type="button" className="button" onClick={() => decide(Approve)}>
+                    Approve…
+                  </button>
+                )}
+                <button type="button" className="button" onClick={() => decide(Reject)}>
+                  Reject…
+                </button>
+              </p>
+            )}
           </>
         )}
       </div>

@@ -40,7 +40,10 @@ async function resultOf({ subject }: OwnRequest, response: Response): Promise<Re
     return undefined;
   }
   const { data, auth, wrap_info, lease_id, lease_duration = 0 } = parseExact(await response.text()) as Envelope;
-  const isVersionedSecret = Object.keys(data ?? {}).sort().join() === 'data,metadata' && typeof data?.data === 'object';
+  const isVersionedSecret =
+    Object.keys(data ?? {})
+      .sort()
+      .join() === 'data,metadata' && typeof data?.data === 'object';
   const fields = wrap_info ?? auth ?? (isVersionedSecret ? (data?.data as Fields | null) : data);
   return fields ? { subject, fields, lease: lease_id ? { lease_id, lease_duration } : undefined } : undefined;
 }
@@ -70,7 +73,9 @@ export function OwnRequests({ open }: { readonly open: Open }): ReactElement | u
       />
       {result && (
         <>
-          <h2>Response to <code>{result.subject}</code></h2>
+          <h2>
+            Response to <code>{result.subject}</code>
+          </h2>
           <Answer key={result.subject} data={result.fields} fields={[]} lease={result.lease} close={clear} />
         </>
       )}
@@ -105,7 +110,9 @@ function Actions({ request, open, show }: ActionsProps): ReactElement {
       run={() =>
         open((close) => (
           <Question title={`${verb} this request?`} action={verb} act={act} close={close}>
-            <p><code>{subject}</code></p>
+            <p>
+              <code>{subject}</code>
+            </p>
             <p>{text}</p>
           </Question>
         ))

@@ -49,7 +49,12 @@ export function SignIn({ signedIn }: { readonly signedIn: () => Promise<void> })
     <Gate title={`Sign in to ${seal?.cluster_name ?? 'Coffer'}`} foot={seal && `Version ${seal.version}`}>
       <p>
         You are at <code>{location.host}</code>
-        {place !== '' && (<>, in the namespace <code>{place}</code></>)}.
+        {place !== '' && (
+          <>
+            , in the namespace <code>{place}</code>
+          </>
+        )}
+        .
       </p>
       {factor ? (
         <CodeForm factor={factor} run={run} isBusy={isBusy} back={() => setFactor(undefined)} />

@@ -12,7 +12,13 @@ const fileName = (): string =>
   `coffer-${new Date(nowMs()).toISOString().slice(0, 16).replace('T', '-').replace(':', '')}.snap`;
 
 /** Takes a snapshot, and has the browser save it once it is whole. */
-export function SaveSnapshot({ path, isPrimary = true }: { readonly path: string; readonly isPrimary?: boolean }): ReactElement {
+export function SaveSnapshot({
+  path,
+  isPrimary = true,
+}: {
+  readonly path: string;
+  readonly isPrimary?: boolean;
+}): ReactElement {
   const [bytes, setBytes] = useState<number>();
   const [failure, setFailure] = useState('');
   const running = useRef<AbortController>(undefined);
@@ -34,7 +40,12 @@ export function SaveSnapshot({ path, isPrimary = true }: { readonly path: string
   return (
     <section>
       <p className="row">
-        <button type="button" className={isPrimary ? 'button primary' : 'button'} disabled={bytes !== undefined} onClick={() => void take()}>
+        <button
+          type="button"
+          className={isPrimary ? 'button primary' : 'button'}
+          disabled={bytes !== undefined}
+          onClick={() => void take()}
+        >
           Take a snapshot
         </button>
         {bytes !== undefined && (
