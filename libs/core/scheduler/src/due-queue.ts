@@ -3,7 +3,7 @@ import type { AppliedBatch, Reader } from '@coffer/storage';
 import { dueTime } from './due-index.ts';
 import type { DueIndex } from './due-index.ts';
 import { DueLane } from './due-lane.ts';
-import { changedBelow } from '../changed-folders.ts';
+import { changedBelow } from '@coffer/core-records';
 
 export interface DueQueueDeps {
   readonly reader: Reader;
