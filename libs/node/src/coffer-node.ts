@@ -4,7 +4,7 @@ import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
 import type { Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
-import type { CoreServices, FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
+import type { FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
 import type { HaNode, LeaderStatus, NodeOperations, RestoreResult, StorageTrouble } from '@coffer/core-system';
@@ -204,7 +204,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return status.initialized;
   }
 
-  services(): CoreServices | undefined {
+  services(): NodeServices | undefined {
     return this.#life.current;
   }
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { commandOf, copiesOf, copiesOfWrite, quoted } from './copies.ts';
 
 let namespace: string | null = null;
-Object.assign(globalThis, { sessionStorage: { getItem: () => namespace } });
+Object.assign(globalThis, { localStorage: { getItem: () => namespace ?? '' } });
 
 /** The words that a program gets, when a shell runs the text. */
 const wordsOf = (text: string): readonly string[] => {

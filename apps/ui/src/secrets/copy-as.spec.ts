@@ -1,7 +1,7 @@
 import { copiesOfSecret } from './copy-as.ts';
 
 const mount = { path: 'secret/', type: 'kv', description: '', options: { version: '2' } };
-Object.assign(globalThis, { sessionStorage: { getItem: () => null } });
+Object.assign(globalThis, { localStorage: { getItem: () => '' } });
 
 it('names the secret in each form', () => {
   const copies = copiesOfSecret({ mount, path: 'prod/shop/stripe' });
