@@ -45,13 +45,7 @@ const boundaries = [
   { sourceTag: 'scope:core-service', onlyDependOnLibsWithTags: [...core, 'scope:plugin-lib'] },
   {
     sourceTag: 'scope:core-parts',
-    onlyDependOnLibsWithTags: [
-      'scope:kernel',
-      'scope:sdk',
-      'scope:core-api',
-      'scope:core-service',
-      'scope:core-lib',
-    ],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk', 'scope:core-api', 'scope:core-service', 'scope:core-lib'],
   },
   { sourceTag: 'scope:pipeline', onlyDependOnLibsWithTags: [...core, 'scope:core-service'] },
   { sourceTag: 'scope:plugin', onlyDependOnLibsWithTags: [...plugins, 'scope:handshakes', 'scope:plugin-lib'] },
@@ -66,7 +60,15 @@ const boundaries = [
   },
   {
     sourceTag: 'scope:gateway',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:handshakes', 'scope:sdk', 'scope:metrics', 'scope:core-api', 'scope:core-lib', 'scope:pipeline'],
+    onlyDependOnLibsWithTags: [
+      'scope:kernel',
+      'scope:handshakes',
+      'scope:sdk',
+      'scope:metrics',
+      'scope:core-api',
+      'scope:core-lib',
+      'scope:pipeline',
+    ],
   },
   { sourceTag: 'scope:client', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound'] },
   { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:plugin-lib'] },

@@ -10,9 +10,7 @@ import { root } from '../program.mjs';
 import { randomTemplate } from './random-templates.mjs';
 
 const { COFFER_TEMPLATES: count = '3000', COFFER_TEMPLATES_SEED: seed = '1' } = process.env;
-const { data, vectors } = JSON.parse(
-  readFileSync(join(root, 'libs/base/go-template/testdata/vectors.json'), 'utf8'),
-);
+const { data, vectors } = JSON.parse(readFileSync(join(root, 'libs/base/go-template/testdata/vectors.json'), 'utf8'));
 
 /** @returns {(string | null)[]} in base64; null where a template fails */
 function byGo(templates) {

@@ -387,5 +387,29 @@ describe('identity and MFA in the web UI', () => {
     assert.deepEqual([await actions(), denied], [[], []]);
   });
 
+  it("serves a user of the root through a namespace's group", async () => {
+    const [auth, id] = [await logIn('visitor'), await create('group', { name: 'visitors' })];
+    await api('POST', 'sys/namespaces/tenant', {});
+    await api('POST', 'tenant/sys/policies/acl/admin', { policy: POLICIES.admin });
+    const group = await api('POST', 'tenant/identity/group', {
+      name: 'hosts',
+      policies: ['admin'],
+      member_entity_ids: [auth.entity_id],
+    });
+    const { page: own } = await openPage(browser);
+    own.setDefaultTimeout(120_000);
+    await signInByToken(own, `${server.url}/ui/`, auth.client_token);
+    await own.getByRole('button', { name: 'Namespace root' }).click();
+    await own.getByRole('button', { name: 'tenant', exact: true }).click();
+    await own.getByRole('button', { name: 'Namespace tenant' }).waitFor();
+    await own.goto(`${server.url}/ui/identity?group=${group.id}&namespace=tenant`);
+    await own.getByRole('button', { name: 'Add subgroups' }).click();
+    await own.getByLabel('IDs from a parent namespace').fill(id);
+    await own.getByRole('button', { name: 'Add', exact: true }).click();
+    await own.getByRole('rowheader', { name: 'root/visitors' }).waitFor();
+    await own.goto(`${server.url}/ui/why?path=sys/auth&namespace=tenant`);
+    await own.getByText(/through its group .?hosts/).waitFor();
+  });
+
   it('caused no error in the browser', () => assert.deepEqual(complaints, []));
 });

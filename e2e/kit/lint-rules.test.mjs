@@ -64,5 +64,8 @@ it('rejects imports from a higher group of libraries', async () => {
     export * from '@coffer/gateway';
     await import('@coffer/auth-userpass/login');`;
   const [{ messages }] = await eslint.lintText(text, { filePath: 'libs/core/identity/src/sample.mjs' });
-  assert.deepEqual(messages.map(({ line }) => line), [2, 3, 4]);
+  assert.deepEqual(
+    messages.map(({ line }) => line),
+    [2, 3, 4],
+  );
 });

@@ -22,7 +22,15 @@ const OBJECTS = {
 };
 
 /** Repeating these could grant access or destroy data, so the report only names them. */
-const MANUAL = ['narrow-policy', 'delete-entity', 'leave-group', 'leave-child-group', 'delete-group', 'delete-namespace', 'change-password'];
+const MANUAL = [
+  'narrow-policy',
+  'delete-entity',
+  'leave-group',
+  'leave-child-group',
+  'delete-group',
+  'delete-namespace',
+  'change-password',
+];
 
 function names(object, entry) {
   const { kind, namespace, name, handle } = entry;

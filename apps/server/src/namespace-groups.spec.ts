@@ -13,7 +13,8 @@ const read = (namespace: string, path: string) => made(namespace, path, {}, 'rea
 async function user(name: string, namespace = '') {
   await made(namespace, `auth/userpass/users/${name}`, { password: 'p' });
   const auth = await made(namespace, `auth/userpass/login/${name}`, { password: 'p' });
-  const send = (operation: Operation, path: string, data?: Data) => ask('', String(auth.client_token), operation, path, data);
+  const send = (operation: Operation, path: string, data?: Data) =>
+    ask('', String(auth.client_token), operation, path, data);
   return {
     id: String(auth.entity_id),
     accessor: auth.accessor,
@@ -44,7 +45,8 @@ beforeAll(async () => {
   await made('', 'sys/auth/userpass', { type: 'userpass' });
   await made('blue', 'sys/namespaces/dev');
   for (const namespace of ['', 'blue/dev']) await made(namespace, 'sys/mounts/kv', { type: 'kv' });
-  for (const namespace of ['', 'red', 'blue', 'blue/dev']) for (const key of ['a', 'b']) await made(namespace, `kv/${key}`, { key });
+  for (const namespace of ['', 'red', 'blue', 'blue/dev'])
+    for (const key of ['a', 'b']) await made(namespace, `kv/${key}`, { key });
 });
 
 describe('policies of groups in other namespaces', () => {
@@ -80,13 +82,21 @@ describe('policies of groups in other namespaces', () => {
     const blue = rule('*', 'deny') + rule('kv/a', 'list') + rule('kv/b', 'read', 'mfa_methods = ["none"]');
     const ann = await member('operators', { root: rule('blue/kv/*', 'read') + rule('sys/namespaces/*', 'scan'), blue });
     expect(await read('blue', 'identity/group/name/operators')).toMatchObject({ member_group_ids: [ann.groupId] });
-    expect(await Promise.all(['a', 'b', 'c'].map((key) => ann.status('read', `blue/kv/${key}`)))).toEqual([200, 200, 404]);
+    expect(await Promise.all(['a', 'b', 'c'].map((key) => ann.status('read', `blue/kv/${key}`)))).toEqual([
+      200, 200, 404,
+    ]);
     expect((await ann.data('scan', 'sys/namespaces/'))?.keys).toContain('blue/dev/');
-    expect(await ann.data('update', 'sys/capabilities-self', { paths: ['blue/kv/a', 'blue/kv/c'] })).toEqual({ 'blue/kv/a': ['list', 'read'], 'blue/kv/c': ['read'] });
+    expect(await ann.data('update', 'sys/capabilities-self', { paths: ['blue/kv/a', 'blue/kv/c'] })).toEqual({
+      'blue/kv/a': ['list', 'read'],
+      'blue/kv/c': ['read'],
+    });
   });
 
   it("cannot lift an ancestor's deny or conditions, but add capabilities and sudo", async () => {
-    const root = rule('blue/kv/a', 'deny') + rule('blue/kv/new', 'create', 'required_parameters = ["ticket"]') + rule('blue/*', 'read');
+    const root =
+      rule('blue/kv/a', 'deny') +
+      rule('blue/kv/new', 'create', 'required_parameters = ["ticket"]') +
+      rule('blue/*', 'read');
     const ann = await member('contractors', { root, blue: ADMIN });
     expect(await ann.status('read', 'blue/kv/a')).toBe(403);
     expect(await ann.status('update', 'blue/kv/new', { a: 1 })).toBe(403);
@@ -96,7 +106,11 @@ describe('policies of groups in other namespaces', () => {
   });
 
   it('give no sudo past their own conditions', async () => {
-    const ann = await member('creators', { root: rule('+/auth/token/create', 'update'), red: rule('auth/token/create', 'update sudo'), blue: rule('auth/token/create', 'update sudo', 'mfa_methods = ["none"]') });
+    const ann = await member('creators', {
+      root: rule('+/auth/token/create', 'update'),
+      red: rule('auth/token/create', 'update sudo'),
+      blue: rule('auth/token/create', 'update sudo', 'mfa_methods = ["none"]'),
+    });
     expect(await ann.status('update', 'red/auth/token/create', { policies: ['admin'] })).toBe(200);
     expect(await ann.status('update', 'blue/auth/token/create', { policies: ['admin'] })).toBe(400);
   });
@@ -125,7 +139,12 @@ describe('members', () => {
     const ann = await member('imported', {});
     const [outer, inner] = [randomUUID(), randomUUID()];
     await made('blue', 'identity/group/import', { id: inner, name: 'inner', member_group_ids: [ann.groupId] });
-    await made('blue', 'identity/group/import', { id: outer, name: 'outer', policies: ['admin'], member_group_ids: [inner] });
+    await made('blue', 'identity/group/import', {
+      id: outer,
+      name: 'outer',
+      policies: ['admin'],
+      member_group_ids: [inner],
+    });
     expect(await ann.status('read', 'blue/kv/a')).toBe(200);
     expect(await ann.status('read', `blue/identity/group/import/${inner}`)).toBe(400);
     await made('blue', `identity/group/import/${inner}`, {}, 'delete');
@@ -134,7 +153,10 @@ describe('members', () => {
 
   it('do not pass the lock of the namespace that grants their access', async () => {
     await made('', 'sys/namespaces/locked');
-    const [ann, bob] = [await member('inside', { locked: ADMIN }), await member('above', { root: ADMIN, locked: ADMIN })];
+    const [ann, bob] = [
+      await member('inside', { locked: ADMIN }),
+      await member('above', { root: ADMIN, locked: ADMIN }),
+    ];
     const key = await ann.data('update', 'locked/sys/namespaces/api-lock/lock');
     expect(await ann.status('read', 'locked/sys/mounts')).toBe(503);
     expect(await ann.status('update', 'locked/sys/leases/revoke-prefix/kv')).toBe(503);
@@ -162,7 +184,10 @@ describe('groups of one name', () => {
   it('fill the templates of their own namespace', async () => {
     const policy = rule('kv/{{identity.groups.names.team.metadata.key}}', 'read');
     const ann = await member('templated', { root: policy, red: policy, blue: policy });
-    const statuses = () => Promise.all(['kv/a', 'kv/b', 'red/kv/a', 'red/kv/b', 'blue/kv/a', 'blue/kv/b'].map((path) => ann.status('read', path)));
+    const statuses = () =>
+      Promise.all(
+        ['kv/a', 'kv/b', 'red/kv/a', 'red/kv/b', 'blue/kv/a', 'blue/kv/b'].map((path) => ann.status('read', path)),
+      );
     await group('red', 'team', '', { metadata: { key: 'a' }, member_entity_ids: [ann.id] });
     expect(await statuses()).toEqual([403, 403, 200, 403, 403, 403]);
     await group('', 'team', '', { metadata: { key: 'b' }, member_entity_ids: [ann.id] });
@@ -176,7 +201,10 @@ describe('groups of one name', () => {
     await group('red', 'root-admins', '', { member_entity_ids: [ann.id] });
     const claimed = async (prefix: string): Promise<unknown> => {
       await made(prefix, 'identity/oidc/key/k', { algorithm: 'ES256', allowed_client_ids: '*' });
-      await made(prefix, 'identity/oidc/role/r', { key: 'k', template: '{"groups": {{identity.entity.groups.names}}}' });
+      await made(prefix, 'identity/oidc/role/r', {
+        key: 'k',
+        template: '{"groups": {{identity.entity.groups.names}}}',
+      });
       const [, claims = ''] = String((await ann.data('read', `${prefix}identity/oidc/token/r`))?.token).split('.');
       return (JSON.parse(Buffer.from(claims, 'base64url').toString()) as Data).groups;
     };
@@ -186,7 +214,10 @@ describe('groups of one name', () => {
 
   it('approve only what the policies of their namespace ask for', async () => {
     const approval = 'control_group = { factor "f" { identity { group_names = ["managers"] } } }';
-    const ann = await member('asking', { root: rule('blue/kv/a', 'read', approval), blue: rule('kv/b', 'read', approval) });
+    const ann = await member('asking', {
+      root: rule('blue/kv/a', 'read', approval),
+      blue: rule('kv/b', 'read', approval),
+    });
     const managers: Record<string, Awaited<ReturnType<typeof member>>> = {};
     for (const namespace of ['', 'red', 'blue']) {
       const manager = await member(`manager${namespace}`, { blue: rule('sys/control-group/authorize', 'update') });
@@ -197,7 +228,9 @@ describe('groups of one name', () => {
       const { accessor, token } = (JSON.parse((await ann.send('read', path)).text) as { wrap_info: Data }).wrap_info;
       const results = [];
       for (const namespace of order)
-        results.push((await managers[namespace]?.data('update', 'blue/sys/control-group/authorize', { accessor }))?.approved);
+        results.push(
+          (await managers[namespace]?.data('update', 'blue/sys/control-group/authorize', { accessor }))?.approved,
+        );
       expect(results).toEqual([false, false, true]);
       return async () => (await ask('blue', String(token), 'update', 'sys/wrapping/unwrap')).body.data;
     };
@@ -223,18 +256,36 @@ describe('groups of one name', () => {
 it('reports access through groups of other namespaces', async () => {
   const ann = await member('shown', { 'blue/dev': rule('kv/a', 'read') });
   const { id } = await read('blue', 'sys/namespaces/dev');
-  expect(await ann.data('read', 'auth/token/lookup-self')).toMatchObject({ identity_policies: ['shown'], external_namespace_policies: { [String(id)]: ['shown'] } });
+  expect(await ann.data('read', 'auth/token/lookup-self')).toMatchObject({
+    identity_policies: ['shown'],
+    external_namespace_policies: { [String(id)]: ['shown'] },
+  });
   expect(await ann.data('read', 'sys/internal/ui/namespaces')).toEqual({ keys: ['', 'blue/'] });
   expect(await ann.data('read', 'blue/sys/internal/ui/namespaces')).toEqual({ keys: ['', 'dev/'] });
   expect(Object.keys((await ann.data('read', 'blue/dev/sys/internal/ui/mounts'))?.secret ?? {})).toEqual(['kv/']);
-  expect(await ann.data('read', 'sys/internal/ui/resultant-acl')).toMatchObject({ exact_paths: { 'blue/dev/kv/a': { capabilities: ['read'] } } });
-  expect(await made('', 'sys/internal/explain', { path: 'blue/dev/kv/a', accessor: ann.accessor })).toMatchObject({ allowed: true, policy_namespace: 'blue/dev/', groups: ['shown'], rules: [{ policy: 'shown', path: 'blue/dev/kv/a' }] });
-  expect(await ann.data('update', 'sys/internal/explain', { path: 'blue/dev/kv/b' })).toMatchObject({ reason: 'no-rule', policy_namespace: 'blue/dev/', grant: expect.stringContaining('path "kv/b"') });
+  expect(await ann.data('read', 'sys/internal/ui/resultant-acl')).toMatchObject({
+    exact_paths: { 'blue/dev/kv/a': { capabilities: ['read'] } },
+  });
+  expect(await made('', 'sys/internal/explain', { path: 'blue/dev/kv/a', accessor: ann.accessor })).toMatchObject({
+    allowed: true,
+    policy_namespace: 'blue/dev/',
+    groups: ['shown'],
+    rules: [{ policy: 'shown', path: 'blue/dev/kv/a' }],
+  });
+  expect(await ann.data('update', 'sys/internal/explain', { path: 'blue/dev/kv/b' })).toMatchObject({
+    reason: 'no-rule',
+    policy_namespace: 'blue/dev/',
+    grant: expect.stringContaining('path "kv/b"'),
+  });
   expect(await read('', `identity/entity/id/${ann.id}/access`)).toMatchObject({
     policies: [{ name: 'shown', sources: [{ id: ann.groupId }] }],
-    namespaces: [{ namespace_path: 'blue/dev/', groups: [{ via: [{ id: ann.groupId }] }], policies: [{ name: 'shown' }] }],
+    namespaces: [
+      { namespace_path: 'blue/dev/', groups: [{ via: [{ id: ann.groupId }] }], policies: [{ name: 'shown' }] },
+    ],
   });
-  expect(await made('blue/dev', 'sys/policies/trial/acl/shown', { policy: '# nothing' })).toMatchObject({ holders: [{ name: 'shown', changes: [{ path: 'kv/a', lost: ['read'] }] }] });
+  expect(await made('blue/dev', 'sys/policies/trial/acl/shown', { policy: '# nothing' })).toMatchObject({
+    holders: [{ name: 'shown', changes: [{ path: 'kv/a', lost: ['read'] }] }],
+  });
 });
 
 it('applies group policies within the namespace hierarchy only', async () => {
@@ -242,5 +293,7 @@ it('applies group policies within the namespace hierarchy only', async () => {
   const config = await read('', path);
   expect(config).toEqual({ group_policy_application_mode: 'within_namespace_hierarchy' });
   await made('', path, config);
-  await expect(made('', path, { group_policy_application_mode: 'any' })).rejects.toThrow(/400.*group_policy_application_mode/);
+  await expect(made('', path, { group_policy_application_mode: 'any' })).rejects.toThrow(
+    /400.*group_policy_application_mode/,
+  );
 });

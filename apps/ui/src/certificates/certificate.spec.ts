@@ -27,10 +27,16 @@ function authority(constraints: string): string {
 }
 
 it('reads alternative names and constraints', () => {
-  const pem = authority('nameConstraints=permitted;DNS:a.example,permitted;IP:10.0.0.0/255.0.0.0,excluded;IP:fd00::/ff00::');
+  const pem = authority(
+    'nameConstraints=permitted;DNS:a.example,permitted;IP:10.0.0.0/255.0.0.0,excluded;IP:fd00::/ff00::',
+  );
   expect(factsOf(pem).name).toBe('ca.example');
   expect(constraintsOf(pem)).toEqual({
-    names: { permitted_dns_domains: ['a.example'], permitted_ip_ranges: ['10.0.0.0/8'], excluded_ip_ranges: ['fd00::/8'] },
+    names: {
+      permitted_dns_domains: ['a.example'],
+      permitted_ip_ranges: ['10.0.0.0/8'],
+      excluded_ip_ranges: ['fd00::/8'],
+    },
     pathLength: 0,
     hasOthers: false,
   });

@@ -1,5 +1,13 @@
 import { AsnConvert } from '@peculiar/asn1-schema';
-import { BasicConstraints, Certificate, NameConstraints, SubjectAlternativeName, id_ce_basicConstraints, id_ce_nameConstraints, id_ce_subjectAltName } from '@peculiar/asn1-x509';
+import {
+  BasicConstraints,
+  Certificate,
+  NameConstraints,
+  SubjectAlternativeName,
+  id_ce_basicConstraints,
+  id_ce_nameConstraints,
+  id_ce_subjectAltName,
+} from '@peculiar/asn1-x509';
 import type { Name, TBSCertificate } from '@peculiar/asn1-x509';
 
 /** What a certificate says of itself (RFC 5280), as far as a list shows it. */
@@ -19,7 +27,10 @@ function parse(pem: string): TBSCertificate {
 }
 
 const commonName = (name: Name): string =>
-  [...name].flatMap((set) => [...set]).find(({ type }) => type === COMMON_NAME)?.value.toString() ?? '';
+  [...name]
+    .flatMap((set) => [...set])
+    .find(({ type }) => type === COMMON_NAME)
+    ?.value.toString() ?? '';
 
 const extensionOf = ({ extensions }: TBSCertificate, oid: string): ArrayBuffer | undefined =>
   extensions?.find(({ extnID }) => extnID === oid)?.extnValue.buffer;

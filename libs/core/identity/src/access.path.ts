@@ -56,7 +56,11 @@ const entityAccessResponse = returns.data({
 });
 
 /** Its groups and policies by namespace, each with where it comes from. */
-async function describeAccess({ namespaces }: IdentityService, reader: ParsedReader, subject: Subject): Promise<Infer<typeof accessShape>> {
+async function describeAccess(
+  { namespaces }: IdentityService,
+  reader: ParsedReader,
+  subject: Subject,
+): Promise<Infer<typeof accessShape>> {
   const membership = await membershipOf(reader, subject);
   const direct = new Set(membership.direct);
   const all = [...membership.direct.toSorted(byName), ...membership.inherited.toSorted(byName)];

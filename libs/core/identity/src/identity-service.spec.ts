@@ -48,8 +48,8 @@ describe('entities of logins', () => {
     await claim('role', 'approle_1', { env: 'dev' });
     expect((await service.entity(id))?.aliases).toMatchObject([{ metadata: { env: 'dev' } }]);
     const seen = async (mountAccessor: string, env: string) =>
-      (await service.entityOf({ entityId: id, loginAlias: { mountAccessor, metadata: { env } } }, ROOT_NAMESPACE))?.aliases[0]
-        ?.metadata;
+      (await service.entityOf({ entityId: id, loginAlias: { mountAccessor, metadata: { env } } }, ROOT_NAMESPACE))
+        ?.aliases[0]?.metadata;
     expect(await seen('approle_1', 'prod')).toEqual({ env: 'prod' });
     expect(await seen('other_1', 'prod')).toEqual({});
     expect((await service.entityOf({ entityId: id }, ROOT_NAMESPACE))?.aliases[0]?.metadata).toEqual({});

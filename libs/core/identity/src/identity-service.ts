@@ -3,7 +3,20 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { idIn } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
-import type { EntityIds, Identity, LoginEntity, Meter, MountEntry, NamespacePolicies, OffLoop, Router, SecondFactor, ShownBy, TokenEntry, TokenIdentity } from '@coffer/core-api';
+import type {
+  EntityIds,
+  Identity,
+  LoginEntity,
+  Meter,
+  MountEntry,
+  NamespacePolicies,
+  OffLoop,
+  Router,
+  SecondFactor,
+  ShownBy,
+  TokenEntry,
+  TokenIdentity,
+} from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
 import { issuerProfiles } from './agents/records.ts';

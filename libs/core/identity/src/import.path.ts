@@ -7,7 +7,15 @@ import { checkCustomMetadata } from './check-metadata.ts';
 import { entityByAliasId, entityById, putEntity, putGroupIds, redirectEntity } from './entities.ts';
 import { refuseMount } from './entity-alias.path.ts';
 import { changedEntity, entityFields } from './entity.path.ts';
-import { deleteGroup, groupByAlias, groupByAliasId, groupById, groupsById, putGroup, withoutAlias } from './group/groups.ts';
+import {
+  deleteGroup,
+  groupByAlias,
+  groupByAliasId,
+  groupById,
+  groupsById,
+  putGroup,
+  withoutAlias,
+} from './group/groups.ts';
 import { addMember } from './group/members.ts';
 import type { StoredGroup, StoredGroupAlias } from './group/records.ts';
 import { saveGroup } from './group/save-group.ts';
@@ -214,7 +222,11 @@ function importedId(uuid: string, context: RequestContext): string {
 }
 
 /** The IDs of imported groups, each in the nearest namespace that has it. An unknown one stays as it is. */
-async function importedGroupIds(deps: IdentityPathDeps, uuids: readonly string[], context: RequestContext): Promise<readonly string[]> {
+async function importedGroupIds(
+  deps: IdentityPathDeps,
+  uuids: readonly string[],
+  context: RequestContext,
+): Promise<readonly string[]> {
   const { namespace } = context.request;
   const lineage = [...(await deps.service().ancestorMembers.ancestorsOf(namespace)), namespace];
   return mapInSlices(uuids, async (uuid) => {
@@ -273,7 +285,8 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     },
     help: {
       synopsis: 'Imports a group with its ID.',
-      description: 'An existing group is changed only with "replace". In a child namespace, IDs are sent without their namespace suffix.',
+      description:
+        'An existing group is changed only with "replace". In a child namespace, IDs are sent without their namespace suffix.',
     },
     sudo: true,
     update: {
@@ -284,7 +297,10 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         context,
       ): Promise<undefined> => {
         const id = importedId(uuid, context);
-        const sent = { ...fields, member_group_ids: fields.member_group_ids && await importedGroupIds(deps, fields.member_group_ids, context) };
+        const sent = {
+          ...fields,
+          member_group_ids: fields.member_group_ids && (await importedGroupIds(deps, fields.member_group_ids, context)),
+        };
         const tx = transactionOf(context);
         if (replace) await freeGroupName(deps.service(), id, sent.name ?? '', context);
         const before = await groupById(tx, id);
@@ -298,7 +314,12 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         const isExternal = sent.type === 'external';
         if (alias && !isExternal) throw badRequest("alias can't be set on an internal group");
         const change = isExternal ? { ...sent, member_entity_ids: undefined } : sent;
-        const saved = await saveGroup({ newGroup, ancestorMembers: deps.service().ancestorMembers }, change, before, context);
+        const saved = await saveGroup(
+          { newGroup, ancestorMembers: deps.service().ancestorMembers },
+          change,
+          before,
+          context,
+        );
         const group = saved.alias ? withoutAlias(saved) : saved;
         if (saved.alias) await putGroup(tx, group, saved);
         if (alias) await putGroup(tx, { ...group, alias: await groupAliasOf(deps, alias, replace, context) }, group);

@@ -45,7 +45,9 @@ async function load<T extends Registered>(
   ids: readonly string[],
   namespaceId: string | undefined,
 ): Promise<readonly T[]> {
-  return (await mapInSlices(ids, byId)).filter((record): record is T => record !== undefined && (namespaceId === undefined || record.namespaceId === namespaceId));
+  return (await mapInSlices(ids, byId)).filter(
+    (record): record is T => record !== undefined && (namespaceId === undefined || record.namespaceId === namespaceId),
+  );
 }
 
 /** In the order of the indexes, whose keys are compared as UTF-8. */
@@ -96,7 +98,10 @@ export async function searchList<T extends Registered>(
   const text = foldName(query.search ?? '');
   // A group's members may be of an ancestor namespace, which reveals only their names.
   const isLocal = ({ namespaceId }: T): boolean => namespaceId === request.namespace.id;
-  const describe = (record: T) => isLocal(record) ? source.describe(record, query.detailed ?? false) : { name: record.name, namespace_id: record.namespaceId };
+  const describe = (record: T) =>
+    isLocal(record)
+      ? source.describe(record, query.detailed ?? false)
+      : { name: record.name, namespace_id: record.namespaceId };
   const matches = (record: T): boolean =>
     text === '' ||
     record.id === query.search ||
@@ -108,10 +113,7 @@ export async function searchList<T extends Registered>(
     await setImmediate();
     request.signal.throwIfAborted();
   }
-  const entries = await mapInSlices(
-    found,
-    async (record) => [record.id, await describe(record)] as const,
-  );
+  const entries = await mapInSlices(found, async (record) => [record.id, await describe(record)] as const);
   return listResponse(
     found.map(({ id }) => id),
     Object.fromEntries(entries),

@@ -135,7 +135,10 @@ export class LayeredAcl implements Acl {
       const effective = this.downTo(layer.source?.namespace ?? ROOT_NAMESPACE);
       for (const kind of ['exactPaths', 'globPaths'] as const)
         for (const [path, rule] of Object.entries(own[kind])) {
-          const capabilities = effective.capabilities(ROOT_NAMESPACE, kind === 'globPaths' && !path.includes('+') ? `${path}*` : path);
+          const capabilities = effective.capabilities(
+            ROOT_NAMESPACE,
+            kind === 'globPaths' && !path.includes('+') ? `${path}*` : path,
+          );
           merged[kind][path] = Object.assign({}, merged[kind][path] ?? rule, { capabilities });
         }
     }
@@ -147,5 +150,8 @@ const decideBy = ({ acl }: Layer, [namespace, path, operation, data, wrapTtlSeco
   acl.decide(namespace, path, operation, data, wrapTtlSeconds);
 
 /** The rules of the one namespace that decides a request. */
-export const decidingLayer = (acl: Acl, ...question: Question): { readonly acl: Acl; readonly source?: NamespacePolicies } =>
+export const decidingLayer = (
+  acl: Acl,
+  ...question: Question
+): { readonly acl: Acl; readonly source?: NamespacePolicies } =>
   acl instanceof LayeredAcl ? acl.layerFor(...question) : { acl };

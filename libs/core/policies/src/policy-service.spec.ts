@@ -48,7 +48,8 @@ function world() {
           return entity && loginAlias ? { ...entity, metadata: loginAlias.metadata } : entity;
         },
         isBarred: (id) => barred.has(id),
-        descendantPoliciesOf: () => [], policiesOf: (id) => identityPolicies.get(id) ?? [],
+        descendantPoliciesOf: () => [],
+        policiesOf: (id) => identityPolicies.get(id) ?? [],
         versionOf: (id) => versions.get(id) ?? '1',
       },
       clock,

@@ -65,7 +65,9 @@ export class PolicySet {
     const { identity } = this.#deps;
     return whenReady(identity.versionOf(entityId, this.namespace), (version) => {
       const key = JSON.stringify([entityId, version, loginAlias]);
-      return this.#cached(key) ?? whenReady(identity.entityOf(token, this.namespace), (entity) => this.#compile(key, entity));
+      return (
+        this.#cached(key) ?? whenReady(identity.entityOf(token, this.namespace), (entity) => this.#compile(key, entity))
+      );
     });
   }
 

@@ -1,4 +1,3 @@
-import { StorageError } from './backend.ts';
 import type { AppliedListener } from './backend.ts';
 import { OptimisticTransactor } from './optimistic-transactor.ts';
 import type { Transaction } from './transaction.ts';

@@ -50,7 +50,9 @@ export function AddMembers({ kind, group }: { readonly kind: Kind; readonly grou
         value={picked}
         set={setIds}
       />
-      {namespace() !== '' && <TextField label="IDs from a parent namespace" hint="Separated by commas." value={typed} set={setTyped} />}
+      {namespace() !== '' && (
+        <TextField label="IDs from a parent namespace" hint="Separated by commas." value={typed} set={setTyped} />
+      )}
     </Dialog>
   );
 }

@@ -46,7 +46,11 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
             <td className="wide" />
           </tr>
           {rules.map((rule) => (
-            <RuleRow key={`${rule.policy} ${String(rule.line)}`} rule={rule} owner={trimNamespace(explained.policy_namespace ?? namespace())} />
+            <RuleRow
+              key={`${rule.policy} ${String(rule.line)}`}
+              rule={rule}
+              owner={trimNamespace(explained.policy_namespace ?? namespace())}
+            />
           ))}
         </tbody>
       </table>
@@ -71,9 +75,15 @@ function RuleRow({ rule, owner }: { readonly rule: Rule; readonly owner: string 
       </td>
       <td>{capabilities.join(', ')}</td>
       <td>
-        {owner === namespace() ? <Link to="/policies/$" params={{ _splat: policy }}>
-          {policy}, line {line}
-        </Link> : <a href={pageUrl(owner, `policies/${encodeURIComponent(policy)}`)}>{policy} in {owner || 'root'}, line {line}</a>}
+        {owner === namespace() ? (
+          <Link to="/policies/$" params={{ _splat: policy }}>
+            {policy}, line {line}
+          </Link>
+        ) : (
+          <a href={pageUrl(owner, `policies/${encodeURIComponent(policy)}`)}>
+            {policy} in {owner || 'root'}, line {line}
+          </a>
+        )}
       </td>
       <td className="wide">{why}</td>
     </tr>

@@ -57,7 +57,10 @@ export class AccessGuard {
     if (!missing) return undefined;
     const named = policiesOf(step);
     // A templated name may stand for any policy.
-    const name = step.needsAllPolicies || named.some((each) => each.includes('{{')) ? [...missing][0] : named.find((each) => missing.has(each));
+    const name =
+      step.needsAllPolicies || named.some((each) => each.includes('{{'))
+        ? [...missing][0]
+        : named.find((each) => missing.has(each));
     return name && `the policy "${name}"`;
   }
 }

@@ -134,7 +134,13 @@ function* groupOf(
 const ENTITY_ACTIVITY = ['last_update_time', 'group_ids', 'direct_group_ids', 'inherited_group_ids'].concat(
   ['last_update_time', 'metadata', 'mount_path', 'mount_type'].map((field) => `aliases.${field}`),
 );
-export const GROUP_ACTIVITY = ['last_update_time', 'modify_index', 'parent_group_ids', 'alias.mount_path', 'alias.mount_type'];
+export const GROUP_ACTIVITY = [
+  'last_update_time',
+  'modify_index',
+  'parent_group_ids',
+  'alias.mount_path',
+  'alias.mount_type',
+];
 
 /** An entity that a login created, and that nobody has given anything since. */
 const isFromLogin = ({ name, aliases, policies, metadata, disabled }: Readonly<Record<string, unknown>>): boolean =>

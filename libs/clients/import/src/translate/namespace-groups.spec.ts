@@ -9,7 +9,8 @@ import { namespaceRestrictions } from './namespace-restrictions.ts';
 type Item = Parameters<typeof message>[0];
 
 function namespace(entityId: string, groups: readonly Item[]): Entries {
-  const bucket = (items: readonly Item[]) => message({ 2: items.map((item) => message({ 2: message({ 2: message(item) }) })) });
+  const bucket = (items: readonly Item[]) =>
+    message({ 2: items.map((item) => message({ 2: message({ 2: message(item) }) })) });
   const json = (value: object) => Buffer.from(JSON.stringify(value));
   const stored: Record<string, Uint8Array> = {
     'core/mounts': json({ entries: [{ type: 'identity', path: 'identity/', uuid: 'i', accessor: 'i', config: {} }] }),
@@ -17,7 +18,11 @@ function namespace(entityId: string, groups: readonly Item[]): Entries {
     'logical/i/packer/group/buckets/1': bucket(groups),
     'sys/policy/limited': json({ Raw: 'path "a" { capabilities = ["deny"] }' }),
   };
-  return new Entries({ keys: Object.keys(stored), get: (key) => Promise.resolve(stored[key]), close: () => Promise.resolve() });
+  return new Entries({
+    keys: Object.keys(stored),
+    get: (key) => Promise.resolve(stored[key]),
+    close: () => Promise.resolve(),
+  });
 }
 
 const root = namespace('ann', [{ 1: 'staff', 2: 'admins', 4: ['admins.red', 'admins.blue'], 12: 'external' }]);

@@ -112,7 +112,10 @@ function* groupOf(group: ProtobufMessage, source: SourceGroups, moved: Moved): G
     inTurn: true,
     path,
     body,
-    seen: { path: `${path}/${body.id}`, ignore: [...GROUP_ACTIVITY, ...(isExternal(group) ? ['member_entity_ids'] : [])] },
+    seen: {
+      path: `${path}/${body.id}`,
+      ignore: [...GROUP_ACTIVITY, ...(isExternal(group) ? ['member_entity_ids'] : [])],
+    },
     replace: [{ path, body: { ...body, replace: true } }],
     dependsOn: moved.mountIds(hasAlias ? [alias.text(4)] : []),
   };

@@ -31,6 +31,7 @@ export const namespaceRestrictions = (ancestors: Ancestors): CoreTranslator => (
         yield unsupported('disabled or restricted entities', `identity/entity/name/${entity.text(3)}`);
     const source = await SourceGroups.read(all, ancestors);
     for (const group of source.own.groups)
-      if (denies(group.texts(3)) && source.losesMembers(group)) yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
+      if (denies(group.texts(3)) && source.losesMembers(group))
+        yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
   },
 });

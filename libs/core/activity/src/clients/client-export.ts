@@ -68,7 +68,8 @@ export class ClientExport {
   async #describe(client: ClientRecord, first: MonthOfUse, place: NamedPlace): Promise<ExportedClient> {
     const entity = client.kind === 'entity' ? await this.#deps.identity().entity(client.id) : undefined;
     // Not the groups of other tenants.
-    const isVisible = (id: string): boolean => [client.namespaceId, namespaceIdOf(client.id)].includes(namespaceIdOf(id));
+    const isVisible = (id: string): boolean =>
+      [client.namespaceId, namespaceIdOf(client.id)].includes(namespaceIdOf(id));
     const alias = entity?.aliases.find(({ mountAccessor }) => mountAccessor === first.mount);
     const mount = place.mount(first.mount);
     return {

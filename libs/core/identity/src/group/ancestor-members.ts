@@ -35,7 +35,12 @@ export class AncestorMembers {
    * @param groupIds the groups that it is in already
    * @throws RequestError `bad-request` before data format 5, and over the limit; `no-route` while `namespace` is deleted
    */
-  async mayJoin(tx: Transaction, namespace: NamespaceRef, member: Registered, groupIds: readonly string[]): Promise<boolean> {
+  async mayJoin(
+    tx: Transaction,
+    namespace: NamespaceRef,
+    member: Registered,
+    groupIds: readonly string[],
+  ): Promise<boolean> {
     if (member.namespaceId === namespace.id) return true;
     const namespaces = this.#deps.namespaces();
     const home = await namespaces.byId(member.namespaceId);
@@ -48,7 +53,9 @@ export class AncestorMembers {
     const child = namespace.path.slice(0, namespace.path.indexOf('/', home.path.length) + 1);
     const owners = await mapInSlices(groupIds, (id) => namespaces.byId(namespaceIdOf(id)));
     if (owners.filter((owner) => owner?.path.startsWith(child)).length < GROUPS_PER_CHILD_MAX) return true;
-    throw badRequest(`the member "${member.id}" is in ${String(GROUPS_PER_CHILD_MAX)} groups of "${child}", which is the limit`);
+    throw badRequest(
+      `the member "${member.id}" is in ${String(GROUPS_PER_CHILD_MAX)} groups of "${child}", which is the limit`,
+    );
   }
 
   /** From the root down to the parent. */
@@ -86,4 +93,3 @@ export class AncestorMembers {
       for (const group of await groupsById(backend, ids)) if (group.hadAncestorMembers) yield group.id;
   }
 }
-

@@ -12,7 +12,11 @@ import type { Searchable } from '../search.ts';
 const fields = { ...searchFields, id: field.name('ID of the group.') };
 
 /** Members of ancestor namespaces go by `<namespace>/<name>`, since pages are ordered by name. */
-function qualified<T extends Registered>(deps: IdentityPathDeps, source: Searchable<T>, group: Registered): Searchable<T> {
+function qualified<T extends Registered>(
+  deps: IdentityPathDeps,
+  source: Searchable<T>,
+  group: Registered,
+): Searchable<T> {
   const byId = async (id: string): Promise<T | undefined> => {
     const member = await source.byId(id);
     if (!member || member.namespaceId === group.namespaceId) return member;
@@ -33,7 +37,10 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
-          return group && searchList(qualified(deps, searchableEntities(deps), group), query, context, await memberIds(reader, id));
+          return (
+            group &&
+            searchList(qualified(deps, searchableEntities(deps), group), query, context, await memberIds(reader, id))
+          );
         },
       },
     }),
@@ -45,7 +52,10 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
-          return group && searchList(qualified(deps, searchableGroups(deps), group), query, context, await subgroupIds(reader, id));
+          return (
+            group &&
+            searchList(qualified(deps, searchableGroups(deps), group), query, context, await subgroupIds(reader, id))
+          );
         },
       },
     }),

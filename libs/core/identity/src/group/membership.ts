@@ -84,7 +84,8 @@ export async function descendantMemberships(
   const found: NamespacePolicies[] = [];
   for (const [id, groups] of Map.groupBy([...direct, ...inherited], ({ namespaceId }) => namespaceId)) {
     const namespace = id === member.namespaceId ? undefined : await namespaces().byId(id);
-    if (namespace) found.push({ namespace, groups, policies: policyNames(groups.flatMap(({ policies }) => policies ?? [])) });
+    if (namespace)
+      found.push({ namespace, groups, policies: policyNames(groups.flatMap(({ policies }) => policies ?? [])) });
   }
   return found.sort((a, b) => (a.namespace.path < b.namespace.path ? -1 : 1));
 }

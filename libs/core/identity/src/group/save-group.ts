@@ -51,7 +51,9 @@ export async function saveGroup(
   );
   // A directory manages only its own namespace.
   const mayJoin: MayJoin = async (member, memberOf) =>
-    sent.scim ? member.namespaceId === start.namespaceId : service.ancestorMembers.mayJoin(tx, context.request.namespace, member, memberOf);
+    sent.scim
+      ? member.namespaceId === start.namespaceId
+      : service.ancestorMembers.mayJoin(tx, context.request.namespace, member, memberOf);
   const isShared = [entityIds, groupIds].some((ids) => ids?.some((id) => namespaceIdOf(id) !== start.namespaceId));
   const entities = entityIds && (await setEntities(tx, start.id, entityIds, mayJoin));
   if (groupIds) await setSubgroups(tx, start, groupIds, mayJoin);
@@ -129,7 +131,8 @@ async function setSubgroups(
     if (id === group.id) throw badRequest(`member group ID "${id}" is same as the ID of the group`);
     if (above.has(id)) throw badRequest(`cyclic relationship detected for member group ID "${id}"`);
     const subgroup = await groupById(tx, id);
-    if (!subgroup || !(await mayJoin(subgroup, subgroup.parentIds ?? []))) throw invalidMember('member group', id, group.id);
+    if (!subgroup || !(await mayJoin(subgroup, subgroup.parentIds ?? [])))
+      throw invalidMember('member group', id, group.id);
     setSubgroup(tx, group.id, id, true);
     const parentIds = [...(subgroup.parentIds ?? []), group.id];
     await putGroup(tx, { ...toBeChanged(subgroup), parentIds }, subgroup);

@@ -66,11 +66,7 @@ async function mayMoveCredentials({ decision }: RoutedRun, transaction: Transact
   return decision.root || (decision.sudo && (await sudoMovesCredentials(transaction)));
 }
 
-function offLoop<A extends readonly unknown[], T>(
-  run: RoutedRun,
-  work: OffLoopWork<A, T>,
-  args: A,
-): Promise<T> {
+function offLoop<A extends readonly unknown[], T>(run: RoutedRun, work: OffLoopWork<A, T>, args: A): Promise<T> {
   const { services, request, token } = run;
   run.workDone ??= new WorkDone();
   const { connection, signal } = request;

@@ -58,7 +58,8 @@ async function world() {
     identity: {
       entityOf: ({ entityId }) => (entityId === 'e1' ? ANN : undefined),
       isBarred: (id) => id === 'gone',
-      descendantPoliciesOf: () => [], policiesOf: () => [],
+      descendantPoliciesOf: () => [],
+      policiesOf: () => [],
       versionOf: () => '1',
     },
     clock,

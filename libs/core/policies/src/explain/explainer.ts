@@ -168,16 +168,27 @@ export class Explainer {
     return this.#explainRules(entry, acl, sent, mayRead);
   }
 
-  #explainOne(whole: CompiledAcl | LayeredAcl, asked: Asked): Layer & { readonly asked: Asked; readonly why: Explanation } {
+  #explainOne(
+    whole: CompiledAcl | LayeredAcl,
+    asked: Asked,
+  ): Layer & { readonly asked: Asked; readonly why: Explanation } {
     const { router, clock } = this.#deps;
     const { namespace, path, operation, data, wrapTtlSeconds } = asked;
     const declared = router.route(namespace, path)?.path;
     const wantsSudo = declared !== undefined && needsSudo(declared, operation);
-    const layer = whole instanceof LayeredAcl ? whole.layerFor(namespace, path, operation, data, wrapTtlSeconds, wantsSudo) : { acl: whole };
+    const layer =
+      whole instanceof LayeredAcl
+        ? whole.layerFor(namespace, path, operation, data, wrapTtlSeconds, wantsSudo)
+        : { acl: whole };
     return { ...layer, asked, why: explain(layer.acl, asked, router, clock.nowMs(), whole) };
   }
 
-  async #explainRules(entry: TokenEntry, whole: CompiledAcl | LayeredAcl, sent: AskedOf, mayReadIn: MayRead): Promise<Told> {
+  async #explainRules(
+    entry: TokenEntry,
+    whole: CompiledAcl | LayeredAcl,
+    sent: AskedOf,
+    mayReadIn: MayRead,
+  ): Promise<Told> {
     const { router } = this.#deps;
     const { operations, ...common } = sent;
     const [first = 'read'] = operations;
@@ -228,7 +239,12 @@ export class Explainer {
   }
 
   /** Rules that would match, if they said anything to the token. */
-  async #silent(entry: TokenEntry, namespace: NamespaceRef, acl: CompiledAcl, asked: Asked): Promise<readonly ToldRule[]> {
+  async #silent(
+    entry: TokenEntry,
+    namespace: NamespaceRef,
+    acl: CompiledAcl,
+    asked: Asked,
+  ): Promise<readonly ToldRule[]> {
     const { path, spell } = acl.deciding(asked.namespace, asked.path, asked.operation);
     const pattern = (rule: SilentRule): string =>
       spell(rule.namespace.path + rule.path.replaceAll(PLACEHOLDER, ANY_TEXT));

@@ -36,7 +36,9 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
     entityOf: () => undefined,
     entity: () => ({ name: 'entity_1b6d09af', aliases: [{ name: 'ann' }] }) as unknown as EntityView,
     isBarred: () => false,
-    descendantPoliciesOf: () => [], memberNamespaces: () => [], policiesOf: () => ['dev'],
+    descendantPoliciesOf: () => [],
+    memberNamespaces: () => [],
+    policiesOf: () => ['dev'],
     versionOf: () => '1',
   };
   const policies = new PolicyService({ backend: store, transactor, identity, clock, router });

@@ -7,7 +7,10 @@ export interface TokenEngineDeps {
   readonly tokens: () => TokenService;
   readonly activity: () => Pick<Activity, 'lastUseMs'>;
   readonly policies: () => Pick<PolicyStore, 'get'>;
-  readonly identity: () => Pick<Identity, 'entityCreatedMs' | 'entityForLogin' | 'followLogin' | 'policiesOf' | 'descendantPoliciesOf'>;
+  readonly identity: () => Pick<
+    Identity,
+    'entityCreatedMs' | 'entityForLogin' | 'followLogin' | 'policiesOf' | 'descendantPoliciesOf'
+  >;
   readonly router: () => Router;
   readonly wrapping: () => WrappingImport;
   readonly log: Log;

@@ -27,7 +27,9 @@ async function describe(
       expire_time: ends ? new Date(entry.expiresMs).toISOString() : null,
       explicit_max_ttl: entry.explicitMaxTtlSeconds,
       id: text,
-      ...(identityPolicies.length + below.length > 0 ? { identity_policies: identityPolicies, external_namespace_policies: external } : {}),
+      ...(identityPolicies.length + below.length > 0
+        ? { identity_policies: identityPolicies, external_namespace_policies: external }
+        : {}),
       issue_time: issueTime(entry),
       ...(entry.lastRenewedMs > 0
         ? {

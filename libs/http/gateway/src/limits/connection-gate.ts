@@ -210,7 +210,8 @@ export class ConnectionGate implements Client {
     this.#recentBytes = 0;
     this.#updateBacklog();
     // Otherwise it waits for a turn, or for its response.
-    if (!this.#defersLastChunk && (this.#unreadBytes === 0 || this.#admissionState === 'admitted')) this.socket.resume();
+    if (!this.#defersLastChunk && (this.#unreadBytes === 0 || this.#admissionState === 'admitted'))
+      this.socket.resume();
   }
 
   #take(piece: Buffer): void {

@@ -25,5 +25,7 @@ export function bodyTooLargeWithoutToken(bytesMax: number): RequestError {
 }
 
 export function tooManyMembersWithoutToken(): RequestError {
-  return badRequest(`a request body with more than ${String(UNAUTHENTICATED_MEMBERS_MAX)} members requires a valid token`);
+  return badRequest(
+    `a request body with more than ${String(UNAUTHENTICATED_MEMBERS_MAX)} members requires a valid token`,
+  );
 }
