@@ -161,8 +161,9 @@ server:
     standby:
       enabled: true
       annotations: {}
-  replication: # DR replication: a service for the active node's cluster port alone, which the other cluster connects to
-    service:
+  replication:
+    readyWhileStale: false # keep the pods of a performance secondary ready past max_staleness, so that drains proceed
+    service: # for the active node's cluster port alone, which the other clusters connect to
       enabled: false
       type: LoadBalancer
       port: 8201

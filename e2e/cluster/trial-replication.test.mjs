@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { call, cleanEnvironment, must } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { Hopeless, coffer, eventually, freePorts } from '../program.mjs';
 
 const OFFSETS = [0, 1, 10, 11, 20, 21].flatMap((offset) => [offset, offset + 100]);
@@ -129,4 +130,23 @@ describe('two trial clusters', () => {
     await output(b, `operator replication switch -yes ${a}`);
     assert.deepEqual(await secretOn(a), { site: 'b' });
   });
+
+  it('reject two kinds of secondary', async () => {
+    const { stderr } = await cli(a, `trial-cluster -data=${data} -dr-secondary -performance-secondary`);
+    assert.match(stderr, /cannot both be set/);
+  });
+
+  if (isLong)
+    it('both serve with -performance-secondary, also after a restart', async () => {
+      await trial.stop();
+      rmSync(data, { recursive: true });
+      await start('-performance-secondary');
+      token = keys().root_token;
+      await must({ url: b, token }, 'POST', 'secret/data/kept', { data: { site: 'b' } });
+      assert.match(await output(b, 'operator replication status'), /Serving +true/);
+      await trial.stop();
+      await start();
+      assert.match(trial.output, /Performance replication: secondary/);
+      assert.deepEqual(await secretOn(b), { site: 'b' });
+    });
 });

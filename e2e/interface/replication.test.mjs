@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { openChromium } from '../chromium.mjs';
 import { Cluster, must } from '../cluster.mjs';
+import { eventually } from '../program.mjs';
 import { HANDS } from './hands.mjs';
 import { signInByToken } from './person.mjs';
 
@@ -32,11 +33,12 @@ describe('the Replication page', () => {
     return { url, page, signIn, keyboard: HANDS.keyboard(page), mouse: HANDS.mouse(page) };
   }
 
-  async function activationToken() {
-    await a.mouse.type('Secondary ID', 'dr');
+  async function activationToken(id = 'dr') {
+    await a.mouse.type('Secondary ID', id);
     const created = a.page.waitForResponse('**/secondary-token');
     await a.keyboard.press('Create activation token');
     const { token } = (await (await created).json()).wrap_info;
+    await a.page.getByText(`Replication page of ${id} within`).waitFor();
     await a.page.getByRole('button', { name: 'Reveal activation token' }).waitFor();
     await a.keyboard.press('Reveal activation token');
     assert.equal(await a.page.getByLabel('Value of activation token').textContent(), token);
@@ -136,5 +138,24 @@ describe('the Replication page', () => {
     await b.mouse.press('Disable…');
     await b.mouse.press('Disable replication');
     await b.page.getByText('It is not enabled.').waitFor();
+  });
+
+  it('links a performance secondary, works there, and shows until when a revoked one may serve', async () => {
+    sites.push(await Cluster.start({ nodes: 1, settings: 'ui = true\n' }));
+    [a, b] = [b, await open(sites[2])];
+    await a.mouse.press(/^Performance secondary/);
+    await a.page.getByLabel(/^Maximum staleness/).fill('1h');
+    await enableSecondary(await activationToken('eu'));
+    await a.page.getByRole('row', { name: /^eu performance, up to 3600 s stale .* connected/ }).waitFor();
+    await assertAccessible(a.page, 'performance-primary');
+    await eventually('it serves', async () => (await must(b, 'GET', 'sys/replication/performance/status')).data.serving);
+    await b.page.context().clearCookies();
+    await b.signIn(sites[0].token);
+    await b.page.getByRole('row', { name: /^Staleness .* of at most 3600/ }).waitFor();
+    await assertAccessible(b.page, 'performance-secondary');
+    await a.mouse.press('Revoke eu');
+    await a.mouse.press('Revoke');
+    await a.page.getByText(/"eu" may serve its copy until/).waitFor();
+    await b.page.getByText('Reason: the primary rejects it.').waitFor();
   });
 });

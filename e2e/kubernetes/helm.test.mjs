@@ -118,6 +118,12 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     assert.doesNotMatch(await renderFor('1.29.0-gke.1'), /NATIVE_SIDE_CARS/);
   });
 
+  it('keeps a stale performance secondary ready only if asked to', async () => {
+    const render = (value) => release.succeeds('template', 'vault', CHART, '--set', `server.replication.readyWhileStale=${value}`);
+    assert.match(await render(true), /readinessProbe:\s+httpGet:\s+path: \S+&stalecode=204/);
+    assert.doesNotMatch(await render(false), /stalecode/);
+  });
+
   it('makes the set-up Secret for a hook that reads it', async () => {
     const values = 'server.standalone.config=ui = true,server.postStart={printenv,COFFER_ADMIN_PASSWORD}';
     assert.match(await release.succeeds('template', 'vault', CHART, '--set', values), /^ {2}admin-password: /m);

@@ -4,6 +4,7 @@
  * @typedef {import('./world.mjs').World} World
  * @typedef {import('./tenant.mjs').Tenant} Tenant
  */
+import { linkRegion } from '../cluster/regions.mjs';
 import { DR, caughtUp } from '../cluster/sites.mjs';
 import { eventually } from '../program.mjs';
 import { ACCESS, LEAKED, tokenWorks } from './access.mjs';
@@ -119,6 +120,14 @@ export async function checkState(world) {
   await checkRoles(world);
   await Promise.all(world.tenants().map(checkTenant));
   if (world.otherRole === 'drill') await Promise.all(world.tenants(world.other).map(checkTenant));
+}
+
+/** A performance secondary serves the state that all events have left as production does. @param {World} world */
+export async function checkRegion(world) {
+  if (!world.isConnected || !(await world.supports(5))) return;
+  world.region = await world.startSite('region', world.primary.program, undefined, 1);
+  await linkRegion(world.primary, world.region, { id: 'region', local_logins: 'auth/approle' });
+  await Promise.all(world.tenants(world.region).map(checkTenant));
 }
 
 /** Kills and restores may leave gaps in the audit logs, but no event changes a line. @param {World} world */

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { serverCommand } from '../program.mjs';
 import { releaseOf, latestRelease, serverCommandOf } from '../releases/releases.mjs';
 import { incidentResponse, leakToken, logRotation } from './audit-events.mjs';
-import { checkAuditLogs, checkSeals, checkState } from './checks.mjs';
+import { checkAuditLogs, checkRegion, checkSeals, checkState } from './checks.mjs';
 import { cutLink, enableSecondary, reconnect } from './link.mjs';
 import { settled } from './nodes.mjs';
 import { UPGRADE } from './order.mjs';
@@ -106,6 +106,7 @@ export async function runLifetime(plan, { release, keepsLogs = true, onStep } = 
       onStep?.(step);
     }
     await checkAuditLogs(world);
+    await checkRegion(world);
   } catch (error) {
     failure = { error, rule: error.rule ?? error.message.split(':')[0], steps, folder: world.folder };
   }

@@ -25,7 +25,7 @@ const NO_LOCKOUT = { user_lockout_config: { lockout_disable: true } };
 export class Tenant extends Client {
   /** @param {import('./world.mjs').World} world @param {string} namespace */
   constructor(world, namespace, site = world.primary) {
-    const isProduction = site === world.primary;
+    const isProduction = site === world.primary || site === world.region;
     super(site, { namespace, mayBeUnconfirmed: isProduction && world.isStrict && !world.isConnected });
     Object.assign(this, { world, isProduction, database: world.database });
   }

@@ -25,6 +25,8 @@ export class World {
   primary;
   /** @type {Site} */
   other;
+  /** @type {Site | undefined} a performance secondary, which joins after the last event */
+  region;
   /** @type {'secondary' | 'drill' | 'lost'} */
   otherRole = 'secondary';
   isCut = false;
@@ -54,10 +56,10 @@ export class World {
   }
 
   /** @param {string} name @param {Program} program @param {string} [sealKey] without one, the seal is Shamir */
-  async startSite(name, program, sealKey) {
+  async startSite(name, program, sealKey, nodes = 3) {
     const { auditFolder } = this;
     const site = await Site.start({
-      nodes: 3,
+      nodes,
       balanced: true,
       sealKey,
       auditFolder,
@@ -122,7 +124,7 @@ export class World {
 
   /** @param {boolean} keepsLogs leaves the server and audit logs in `folder` */
   async stop(keepsLogs) {
-    for (const site of [this.primary, this.other].filter(Boolean)) {
+    for (const site of [this.primary, this.other, this.region].filter(Boolean)) {
       await site.kill();
       for (const node of keepsLogs ? site.cluster.nodes : []) {
         cpSync(node.logFile, join(this.folder, `${site.name}-${node.id}.log`));

@@ -1,10 +1,39 @@
 /** Vault's own CLI sets up DR replication, and promotes the secondary with a DR operation token. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
+import { PERFORMANCE, serving } from '../cluster/regions.mjs';
 import { DR, Site, caughtUp } from '../cluster/sites.mjs';
+import { isLong } from '../long.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
+import { Workspace } from './terraform/workspace.mjs';
+
+const CONFIGURATION = `
+resource "vault_auth_backend" "approle" { type = "approle" }
+resource "vault_policy" "app" {
+  name   = "app"
+  policy = jsonencode({ path = { "kv/*" = { capabilities = ["read"] } } })
+}
+resource "vault_approle_auth_backend_role" "app" {
+  backend           = vault_auth_backend.approle.path
+  role_name         = "app"
+  role_id           = "app"
+  bind_secret_id    = false
+  token_bound_cidrs = ["127.0.0.0/8"]
+  token_policies    = [vault_policy.app.name]
+}`;
+
+const agentConfig = (folder) => `
+auto_auth {
+  method "approle" { config = { role_id_file_path = "${folder}/role-id" } }
+}
+template {
+  contents    = "{{ with secret \\"kv/after\\" }}{{ .Data.value }}{{ end }}"
+  destination = "${folder}/rendered"
+}`;
 
 describe("Vault's CLI against two sites", { skip: skipWithout(vault) }, () => {
   let a;
@@ -60,4 +89,31 @@ describe("Vault's CLI against two sites", { skip: skipWithout(vault) }, () => {
     await run(b, `write ${DR}/secondary/promote dr_operation_token=${operationToken}`, '');
     assert.equal(await run(b, 'read -field=value kv/before'), '1');
   });
+
+  it('turns the DR secondary into a performance secondary', async () => {
+    await caughtUp(b, a);
+    await run(b, `write -f ${PERFORMANCE}/primary/enable`);
+    await caughtUp(b, a);
+    await assert.rejects(run(a, 'read kv/before'), /path disabled in replication DR secondary mode/);
+    const token = await run(b, `write -field=wrapping_token ${PERFORMANCE}/primary/secondary-token id=a`);
+    await run(a, `write ${DR}/secondary/update-primary token=${token}`);
+    await serving(a);
+    await run(a, 'kv put kv/after value=2');
+    assert.equal(await run(a, 'kv get -field=value kv/after'), '2');
+  });
+
+  if (isLong)
+    it('runs Terraform and Vault Agent against that site', async () => {
+      const { folder, token } = a.cluster;
+      writeFileSync(join(folder, 'main.tf'), CONFIGURATION);
+      const workspace = new Workspace(folder, { url: a.nodes[0].url, token });
+      await workspace.run('init');
+      await workspace.apply();
+      assert.deepEqual(await workspace.plan(), []);
+      writeFileSync(join(folder, 'role-id'), 'app');
+      writeFileSync(join(folder, 'agent.hcl'), agentConfig(folder));
+      await run(a, `agent -exit-after-auth -config=${folder}/agent.hcl`, '');
+      assert.equal(readFileSync(join(folder, 'rendered'), 'utf8'), '2');
+      await workspace.destroy();
+    });
 });

@@ -313,6 +313,8 @@ tests:
       - { series: 'vault_replication_dr_diverged{instance="b"}', values: 0x10 }
       - { series: 'vault_replication_dr_conflict{instance="a"}', values: 1x10 }
       - { series: 'vault_replication_dr_conflict{instance="b"}', values: 0x10 }
+      - { series: 'vault_replication_performance_serving{instance="a"}', values: 0x10 }
+      - { series: 'vault_replication_performance_serving{instance="b"}', values: 1x10 }
       - { series: 'vault_replication_dr_paused{instance="a"}', values: 1x10 }
       - { series: 'vault_replication_dr_paused{instance="b"}', values: 0x10 }
     alert_rule_test:
@@ -365,6 +367,13 @@ tests:
             exp_annotations:
               summary: The cluster of a is in conflict with another primary
               runbook: docs/operations/replication.md#two-primaries-are-in-conflict
+      - eval_time: 10m
+        alertname: CofferSecondaryNotServing
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: The performance secondary of a does not serve its copy
+              runbook: docs/operations/performance-replication.md#a-secondary-does-not-serve
       - eval_time: 10m
         alertname: CofferReplicationPaused
         exp_alerts:

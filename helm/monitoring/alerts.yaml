@@ -262,6 +262,14 @@ groups:
           summary: The cluster of {{ $labels.instance }} is in conflict with another primary
           runbook: docs/operations/replication.md#two-primaries-are-in-conflict
 
+      - alert: CofferSecondaryNotServing
+        expr: vault_replication_performance_serving == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The performance secondary of {{ $labels.instance }} does not serve its copy
+          runbook: docs/operations/performance-replication.md#a-secondary-does-not-serve
+
       - alert: CofferReplicationPaused
         expr: vault_replication_dr_paused == 1
         for: 5m

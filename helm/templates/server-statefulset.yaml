@@ -86,7 +86,14 @@ spec:
             {{- end }}
           {{- if $server.readinessProbe.enabled }}
           readinessProbe:
-            {{- include "vault.probeQuestion" (list . $server.readinessProbe) | nindent 12 }}
+            {{- $ready := deepCopy $server.readinessProbe }}
+            {{- if ($server.replication).readyWhileStale }}
+            {{- if or $ready.execCommand (not (contains "sys/health" (toString $ready.path))) }}
+            {{- fail "server.replication.readyWhileStale needs a server.readinessProbe.path with sys/health" }}
+            {{- end }}
+            {{- $_ := set $ready "path" (printf "%s%sstalecode=204" $ready.path (contains "?" $ready.path | ternary "&" "?")) }}
+            {{- end }}
+            {{- include "vault.probeQuestion" (list . $ready) | nindent 12 }}
           {{- end }}
           {{- if $server.livenessProbe.enabled }}
           livenessProbe:

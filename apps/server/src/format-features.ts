@@ -119,6 +119,7 @@ const FORMAT_5: readonly Feature[] = [
     path: /^replication\/dr\/secondary\/lost-writes\//,
     when: ({ operation }) => operation === 'delete',
   },
+  { types: SYSTEM, path: /^replication\/performance\// },
   { types: SYSTEM, path: /^internal\/audit\/verify$/ },
   { types: SYSTEM, path: /^config\/control-group$/, when: ({ namespace }) => namespace.path !== '' },
   { types: SYSTEM, path: /^plugins\/(?:catalog|pins)\/[^/]+\/[^/]+\/./ },

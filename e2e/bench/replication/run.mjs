@@ -1,9 +1,10 @@
-// `npm run bench:replication -- [load] [bootstrap] [--keys=100000,1000000]`
+// `npm run bench:replication -- [load] [bootstrap] [regions] [--keys=100000,1000000]`
 import { parseArgs } from 'node:util';
 import { bootstrap } from './bootstrap.mjs';
 import { load } from './load.mjs';
+import { regions } from './regions.mjs';
 
-const PARTS = { load, bootstrap };
+const PARTS = { load, bootstrap, regions };
 const { values, positionals } = parseArgs({
   options: { keys: { type: 'string', default: '100000,1000000' } },
   allowPositionals: true,

@@ -28,6 +28,8 @@ import type { ReceivedSnapshot } from './snapshots/site-restore.ts';
 import { sealedSystemMount } from './seals/sealed-mount.ts';
 import { OffLoopPools } from './off-loop-pools.ts';
 import { NodeReplication } from './replication/node-replication.ts';
+import type { SiteHandler } from './replication/node-replication.ts';
+import { REQUEST_CALL } from './replication/serving-secondary.ts';
 import { ServiceLifecycle } from './service-lifecycle.ts';
 import type { NodeServices } from './services.ts';
 import { StateReplacement } from './snapshots/state-replacement.ts';
@@ -262,6 +264,14 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return this.#replication?.mode ?? 'disabled';
   }
 
+  performanceMode(): 'disabled' | 'primary' | 'secondary' {
+    return this.#replication?.performanceMode ?? 'disabled';
+  }
+
+  isStale(): boolean {
+    return this.replicationGate()?.performance?.notServingReason() !== undefined;
+  }
+
   isDrill(): boolean {
     return this.#replication?.pause() === 'drill';
   }
@@ -288,6 +298,11 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   // ---- What the server asks
+
+  /** Sets what serves the requests that performance secondaries forward. */
+  serveSites(handler: SiteHandler): void {
+    this.#replication?.handlers.set(REQUEST_CALL, handler);
+  }
 
   /** What is wrong with the disk of this node, where a restart may help. */
   diskFault(): string | undefined {

@@ -56,7 +56,7 @@ export class ServiceLifecycle {
     const { replication, barrier } = deps;
     this.replication = replication;
     this.#servicesHa = replication ? { self: ha.self, state: () => replication.restricted(ha.state()) } : ha;
-    this.#calls = new PartCalls(this.#servicesHa, forward, cluster, clock);
+    this.#calls = new PartCalls(this.#servicesHa, forward, cluster, clock, replication);
     const peers = new PeerFormats(deps.parts);
     this.compatibility = new Compatibility({
       ...deps.parts,
@@ -203,6 +203,7 @@ export class ServiceLifecycle {
       otherNodes: this.#calls,
       sites: knownSites(() => parts.cluster?.clusterId?.(), this.replication),
       clusterId: () => this.#info?.id ?? '',
+      positionAt: this.replication?.positionAt.bind(this.replication),
       raftClusterId: () => parts.cluster?.clusterId?.(),
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });

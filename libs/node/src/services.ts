@@ -17,7 +17,7 @@ import type {
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { StateTokens } from '@coffer/core-pipeline';
-import type { CoreServices } from '@coffer/core-pipeline';
+import type { CoreServices, StatePosition } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
@@ -45,6 +45,7 @@ export interface ServiceDeps {
   readonly clusterId: () => string;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
+  readonly positionAt?: ((index: number) => StatePosition) | undefined;
   readonly raftClusterId: () => string | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -88,7 +89,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   transactor.guard(diskReserve(deps));
   const stateTokens = usingThenWipe(
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
-    (key) => new StateTokens(key, clusterId, deps.ownClusterId),
+    (key) => new StateTokens(key, clusterId, deps.ownClusterId, deps.positionAt),
   );
   const { services, stages, sequence } = makeParts({
     barrier,

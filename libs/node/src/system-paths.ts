@@ -41,6 +41,7 @@ import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeParts } from './node-parts.ts';
 import { ProcessProfiles } from './monitoring/process-profiles.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
+import { performancePaths } from './replication/performance.path.ts';
 import { primaryPaths } from './replication/primary.path.ts';
 import { secondaryPaths } from './replication/secondary.path.ts';
 import { replicationStatusPaths } from './replication/status.path.ts';
@@ -79,7 +80,8 @@ export function systemPaths(
 ): readonly PathDeclaration<unknown>[] {
   const { raft, systemTtl } = parts;
   const mounts = (): NodeServices['mounts'] => services().mounts;
-  const mountDeps = { mounts, plugins: parts.plugins, version: node.version, systemTtl };
+  const hasServingSites = (): boolean => node.performanceMode?.() === 'primary';
+  const mountDeps = { mounts, hasServingSites, plugins: parts.plugins, version: node.version, systemTtl };
   const readers = {
     router: () => services().router,
     namespaces: () => services().namespaces,
@@ -144,6 +146,7 @@ function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDecla
     ...withEffect('site', replicationStatusPaths(parts.replication)),
     ...withEffect('site', primaryPaths(parts.replication)),
     ...withEffect('site', secondaryPaths(parts.replication)),
+    ...withEffect('site', performancePaths(parts.replication)),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

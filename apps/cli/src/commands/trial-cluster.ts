@@ -22,6 +22,7 @@ export const trialClusterCommand: Command = {
       kind: 'bool',
       help: 'Also start a second cluster as a DR secondary, on ports 100 higher. Later starts include it.',
     },
+    { name: 'performance-secondary', kind: 'bool', help: 'As -dr-secondary, but the second cluster serves clients.' },
     { name: 'unseal-key', kind: 'texts', help: 'A new key share, after a rekey. Repeat it for each required share.' },
     { name: 'exit-when-ready', kind: 'bool', help: 'Stop as soon as the cluster serves requests.' },
     { name: 'program', kind: 'text', help: 'How the printed examples call this program.', hidden: true },

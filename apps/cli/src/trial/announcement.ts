@@ -41,13 +41,14 @@ export async function replicationAnnouncement(
     { site: second, mode: (await statusOf(second)).mode ?? 'unknown' },
   ];
   const [primary, secondary] = one.mode === 'secondary' ? [other, one] : [one, other];
+  const kind = (await statusOf(secondary.site)).serving === undefined ? 'DR' : 'Performance';
   return `
 Coffer is running: two clusters of three nodes, unsealed.
 
-DR replication: ${primary.mode}
+${kind} replication: ${primary.mode}
 ${nodeRows(primary.site)}
 
-DR replication: ${secondary.mode}
+${kind} replication: ${secondary.mode}
 ${nodeRows(secondary.site)}
 
 ${access(primary.site, program)}

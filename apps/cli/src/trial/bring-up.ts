@@ -111,10 +111,10 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
     const states = await Promise.all(
       nodes.map(async (node) => ({
         node,
-        ...(await node.request<{ cluster_id: string }>({ method: 'GET', path: 'sys/health' })),
+        ...(await node.request<{ cluster_id: string; replication_performance_mode: string }>({ method: 'GET', path: 'sys/health' })),
       })),
     );
-    if (states.every(({ status }) => status === DR_SECONDARY)) {
+    if (states.every(({ status, body }) => status === DR_SECONDARY || body.replication_performance_mode === 'secondary')) {
       for (const node of nodes) if (await isActive(node)) return { active: node, isSecondary: true };
       return undefined;
     }
@@ -131,7 +131,7 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
       const { status, errors } = await node.request({ method: 'GET', path: 'auth/token/lookup-self', token });
       if (status === 403 && node === active) trial.warn(`The root token in init.json is no longer valid (${errors}).`);
       // A former primary may find out only now that it was replaced.
-      return status === 200 || status === 403 || errors.includes('DR secondary');
+      return status === 200 || status === 403 || /(DR|performance) secondary/.test(errors);
     });
   }
   return active;

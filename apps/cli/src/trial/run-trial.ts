@@ -21,7 +21,9 @@ const nodesOf = (prefix: string, basePort: number, data: string): readonly Trial
 function sitesOf({ flags, print }: CommandContext): readonly [Trial] | readonly [Trial, Trial] {
   const data = resolve(flags.text('data') || 'coffer-data');
   const drData = join(data, 'dr');
-  const hasSecond = flags.bool('dr-secondary') || existsSync(drData);
+  if (flags.bool('dr-secondary') && flags.bool('performance-secondary'))
+    throw new UsageError('-dr-secondary and -performance-secondary cannot both be set');
+  const hasSecond = flags.bool('dr-secondary') || flags.bool('performance-secondary') || existsSync(drData);
   const basePort = flags.int('base-port') ?? 8200;
   const portMax = BASE_PORT_MAX - (hasSecond ? SECONDARY_PORT_OFFSET : 0);
   if (basePort < 1 || basePort > portMax) throw new UsageError(`-base-port must be between 1 and ${String(portMax)}`);
@@ -38,7 +40,8 @@ async function start(context: CommandContext, sites: ReturnType<typeof sitesOf>)
   const program = context.flags.text('program') ?? context.program;
   const [first, second] = await Promise.all([bringUp(sites[0]), sites[1] && bringUp(sites[1])]);
   if (!second) return announcement(first, program);
-  if (context.flags.bool('dr-secondary')) await linkSites(first, second);
+  if (context.flags.bool('dr-secondary')) await linkSites(first, second, 'dr');
+  if (context.flags.bool('performance-secondary')) await linkSites(first, second, 'performance');
   return replicationAnnouncement([first, second], program);
 }
 

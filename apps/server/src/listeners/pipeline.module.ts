@@ -4,7 +4,7 @@ import { ForwardSlots, Pipeline, RequestsInFlight } from '@coffer/core-pipeline'
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
-import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded } from '@coffer/node';
+import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded, siteRequestHandler } from '@coffer/node';
 import { FORMAT_FEATURES } from '../format-features.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { NodeModule } from '../node/node.module.ts';
@@ -53,5 +53,6 @@ function makePipeline(
     log: log.named('core'),
   });
   if (forward && streams) serveForwarded(forward, pipeline, systemClock, streams, limits);
+  node.serveSites(siteRequestHandler(pipeline, systemClock, limits));
   return pipeline;
 }

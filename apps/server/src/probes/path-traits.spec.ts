@@ -73,6 +73,7 @@ const type: EngineType<null> = {
     pathWith('legacy-sudo', { legacySudo: { rule: 'sudo-paths' } }),
     pathWith('client-certificates', { clientCertificates: true }),
     loginPath('login', { login: true }),
+    loginPath('local-login', { login: true, localLogin: true }),
     loginPath('no-login', {}),
     pathWith('delegated-login', { delegatedLogin: () => delegated }),
     pathWith('raw-body', { rawBody: true }),
@@ -283,6 +284,22 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     node.node.isDrill = () => false;
     expect(during).toEqual([[400, 200], [expect.stringContaining('valid in production')]]);
     expect(await outcomes()).toEqual([[200, 200], null]);
+  },
+  async localLogin() {
+    const statuses = async (isOptedIn: boolean) => {
+      const performance = {
+        notServingReason: () => undefined,
+        primaryApiAddress: () => undefined,
+        servesLogins: () => isOptedIn,
+        forward: () => Promise.resolve({ status: 202, headers: {}, body: undefined }),
+      };
+      const gate = { isSecondary: true, performance, admit: () => undefined, confirm: () => undefined };
+      const spy = jest.spyOn(node.node, 'replicationGate').mockReturnValue(gate as never);
+      const logins = ['local-login', 'login'].map((path) => node.ask('POST', `probe/${path}`, {}, nobody));
+      return (await Promise.all(logins).finally(() => spy.mockRestore())).map(({ status }) => status);
+    };
+    expect(await statuses(true)).toEqual([200, 202]);
+    expect(await statuses(false)).toEqual([202, 202]);
   },
   async neverWrapped() {
     const wrapped = async (path: string) =>

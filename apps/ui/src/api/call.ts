@@ -7,6 +7,7 @@ import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
 import { tellRefusal } from './refusals.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
+import { noteSiteWarnings } from './site-warnings.ts';
 import { utf8Bytes, withStepUp } from './step-up.ts';
 
 export interface CallOptions {
@@ -57,6 +58,7 @@ export const encodePath = (path: string): string => path.split('/').map(encodeUR
 export async function callText(method: Method, path: string, options: CallOptions = {}): Promise<string> {
   const response = await call(method, path, options);
   const text = await overNetwork(response.text(), options.signal);
+  if (method !== 'GET') noteSiteWarnings(text);
   // Only an active node of an older release holds a request unasked.
   if (options.isWrapped !== true && hasWrapInfo(text))
     throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');

@@ -56,6 +56,7 @@ export interface AuditPage {
   readonly searched_back_to?: string;
   /** Nodes that did not answer: what they recorded is missing. */
   readonly silent_nodes: readonly string[];
+  readonly unsearched_sites?: readonly string[];
 }
 
 declare module '../api/ask.ts' {

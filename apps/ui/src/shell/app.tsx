@@ -75,7 +75,7 @@ export function App(): ReactElement {
   const gate =
     seal && isNew ? (
       <NewCluster seal={seal} goOn={() => setNew(false)} />
-    ) : replication?.mode === 'secondary' && seal?.sealed === false ? (
+    ) : replication?.mode === 'secondary' && replication.serving !== true && seal?.sealed === false ? (
       <SecondaryGate status={replication} />
     ) : (
       gateOf(seal, isAway, session.isPending, isOutside, signedIn)

@@ -10,6 +10,7 @@ import { useAutoLock } from '../session/auto-lock.ts';
 import { LockContext } from '../session/lock-context.ts';
 import type { Session } from '../session/session.ts';
 import { Palette } from './palette.tsx';
+import { SiteWarning } from './site-warning.tsx';
 import { BlockedReads, Prompts } from './prompts.tsx';
 import { Side } from './side.tsx';
 
@@ -71,6 +72,7 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
           </p>
         )}
         <BlockedReads />
+        <SiteWarning />
         {namespace() !== '' && <Breadcrumb />}
         <Suspense fallback={<Wait />}>
           <LockContext value={lock}>

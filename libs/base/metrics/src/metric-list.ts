@@ -31,8 +31,8 @@ export const GAUGES = {
   },
   'core.replication.dr.primary': { help: '1 on the nodes of a disaster recovery primary.', ofCluster: true },
   'core.replication.dr.secondary': { help: '1 on the nodes of a disaster recovery secondary.', ofCluster: true },
-  'core.replication.performance.primary': { help: 'Always 0: not supported.', ofCluster: true },
-  'core.replication.performance.secondary': { help: 'Always 0: not supported.', ofCluster: true },
+  'core.replication.performance.primary': { help: '1 on the nodes of a performance primary.', ofCluster: true },
+  'core.replication.performance.secondary': { help: '1 on the nodes of a performance secondary.', ofCluster: true },
   'replication.wal.last_wal': { help: "The newest WAL number; on a replicating cluster's active node." },
   'replication.wal.last_dr_wal': { help: "The newest WAL number that a secondary has; on a primary's active node." },
   'replication.fsm.last_remote_wal': {
@@ -56,6 +56,9 @@ export const GAUGES = {
   'replication.dr.conflict': { help: '1 while an operator has to choose between this site and another primary.' },
   'replication.dr.corrupted': { help: '1 while the last hash comparison of the sites found a difference.' },
   'replication.dr.paused': { help: '1 while background work waits: in a drill, or for a secondary after a restart.' },
+  'replication.performance.serving': { help: '1 while a performance secondary serves its copy; on the active node.' },
+  'replication.performance.staleness_seconds': { help: 'The most that the copy of a performance secondary is behind.' },
+  'replication.performance.max_staleness_seconds': { help: 'The staleness at which the secondary stops serving.' },
   'core.certificate.expiration_time_epoch': {
     help: 'Expiry of the TLS certificate of a listener, as Unix time in seconds.',
     labels: ['listener'],
@@ -230,6 +233,8 @@ export const GAUGES = {
 export const COUNTERS = {
   'core.response_status_code': { help: 'Responses by HTTP status code.', labels: ['code', 'type'] },
   'replication.dr.unconfirmed_writes': { help: 'Writes that were to wait for a secondary, and that none confirmed.' },
+  'replication.performance.forwarded': { help: 'Requests that this secondary had the primary serve.' },
+  'replication.performance.unconfirmed_writes': { help: 'Changes of access that a serving secondary did not confirm.' },
   'replication.dr.snapshots': { help: 'Snapshots of the primary that this secondary installed.' },
   'core.reader_answers': { help: 'Deprecated: always 0.' },
   'core.drafted_writes': { help: 'Deprecated: always 0.' },

@@ -20,7 +20,7 @@ export interface ChainRecord {
 
 /** A period in which nodes may have served whose chains are not recorded. */
 export interface UnrecordedPeriod {
-  readonly reason: 'restore' | 'site-left' | 'site-disconnected';
+  readonly reason: 'restore' | 'site-left' | 'site-disconnected' | 'site-serving';
   readonly site: SiteRef;
   readonly fromMs: number;
   readonly toMs: number;
@@ -41,6 +41,7 @@ export interface EnrolledSite extends SiteRef {
   readonly sinceMs: number;
   /** It was the primary before, and has not pulled since. */
   readonly isReplaced: boolean;
+  readonly isServing?: true;
 }
 
 /** The record of who served when. */

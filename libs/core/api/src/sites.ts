@@ -11,6 +11,8 @@ export interface OtherSite extends SiteRef {
   readonly name: string;
   /** Changes each time the site is activated. */
   readonly enrollment: string;
+  /** It is a performance secondary, so it has audit entries of its own. */
+  readonly isServing?: boolean;
   /** When it last pulled from this node, on the monotonic clock. */
   readonly pulledMs: number | undefined;
 }

@@ -31,10 +31,11 @@ export class ForwardSlots {
   }
 
   /** @returns undefined where all places are taken: such a request is sent once */
-  take(): ForwardSlot | undefined {
+  take(siteId?: string): ForwardSlot | undefined {
     const place = this.#free.pop() ?? this.#rested() ?? (this.#places < PLACES_MAX ? this.#places++ : undefined);
     if (place === undefined) return undefined;
-    return { node: this.#node, place, session: this.#session, number: ++this.#number };
+    const node = siteId === undefined ? this.#node : `${siteId}:${this.#node}`;
+    return { node, place, session: this.#session, number: ++this.#number };
   }
 
   /** @param isOver whether no node serves the request any more, as far as this one knows */

@@ -20,6 +20,7 @@ import { forwardCreate, toActiveNode } from './stages/forward.stage.ts';
 import { identifyCaller, identifyHolder } from './stages/identify.stage.ts';
 import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
+import { deferFailure, deferPartialFailure, routeOnSecondary, towardsPrimary } from './stages/performance.stage.ts';
 import { limitRate } from './stages/rate-limit.stage.ts';
 import { recall } from './stages/recall.stage.ts';
 import { restrictSecondary } from './stages/replication.stage.ts';
@@ -35,7 +36,7 @@ import { stepUp } from './stages/step-up.stage.ts';
 export async function runLifecycle(run: Run, context: StageContext): Promise<Passage> {
   const { node } = context;
   const services = node.services();
-  const passage = await settle(run, admit(run, context));
+  const passage = towardsPrimary(run, await settle(run, admit(run, context)), node);
   // A restore stops the services as sealing does, but new ones follow: the request is tried again on those.
   const isReplaced = (): boolean => node.replacing?.() === true || (node.services() ?? services) !== services;
   if (!run.isCommitted && isSealedFailure(passage) && isReplaced())
@@ -73,6 +74,8 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     const behind = await awaitState(run, context);
     if (behind) return behind;
     restrictSecondary(run, context);
+    const forPrimary = routeOnSecondary(run, context);
+    if (forPrimary) return forPrimary;
     // 7 recall
     const former = await recall(run, context);
     if (former) return former;
@@ -120,7 +123,7 @@ async function serveCaller(
     const forMfa = run.decision?.mfaMethods && (await stepUp(run, run.decision, context));
     if (forMfa) return forMfa;
   } catch (error) {
-    throw await auditRejection(run, await run.leadership.confirmFailure(error), context);
+    throw await auditRejection(run, await run.leadership.confirmFailure(deferFailure(run, error)), context);
   }
   const forwarded = forwardCreate(run, context);
   if (forwarded) return forwarded;
@@ -136,8 +139,9 @@ async function serveCaller(
     await requireDataFormat(run, context);
     const gate = context.node.replicationGate?.();
     outcome = await (gate ? serveReplicated(run, gate, () => serveRequest(run, context)) : serveRequest(run, context));
+    deferPartialFailure(run, outcome);
   } catch (error) {
-    throw await auditFailure(run, await run.leadership.confirmFailure(error), context);
+    throw await auditFailure(run, await run.leadership.confirmFailure(deferFailure(run, error)), context);
   }
   // 15 audit-answer
   if (isAudited) await auditOutcome(run, outcome, context);

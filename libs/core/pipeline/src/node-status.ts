@@ -22,7 +22,8 @@ import type {
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { IsLegacy, WriteEffect } from '@coffer/sdk';
+import type { IsLegacy, Request, WriteEffect } from '@coffer/sdk';
+import type { Rendered } from './outcome.ts';
 import type { StateTokens } from './state-tokens.ts';
 
 /** The services of an unsealed node; made at unsealing, dropped at sealing. */
@@ -52,9 +53,32 @@ export interface CoreServices {
   readonly offLoop: OffLoop;
 }
 
-/** Disaster recovery replication, as far as serving a request is concerned. */
+/** A secondary that serves clients from its copy. Its leader counts as active, but cannot write. */
+export interface PerformanceSecondary {
+  /** Undefined while the copy may be served. */
+  notServingReason(): string | undefined;
+  /** The WAL number that this node has applied. */
+  wal(): number;
+  /** Whether the primary is known to be out of reach. Only the leader knows that. */
+  isDisconnected(): boolean;
+  /** @param mountPath of an auth method, with its namespace */
+  servesLogins(mountPath: string): boolean;
+  primaryApiAddress(): string | undefined;
+  /** Waits a few seconds at most for all that the primary has now. @returns whether this node has it */
+  catchUp(): Promise<boolean>;
+  /** On the leader. Resolves once this site has applied the request's writes. @throws ForwardFailure, RequestError */
+  forward(request: Request): Promise<Rendered>;
+}
+
+/** Replication, as far as serving a request is concerned. */
 export interface ReplicationGate {
   readonly isSecondary: boolean;
+  /** Set on a performance secondary. */
+  readonly performance?: PerformanceSecondary | undefined;
+  /** Set where several sites forward requests: their node IDs may be the same. */
+  readonly siteId?: string | undefined;
+  /** Waits until each performance secondary has all writes so far. @returns a warning for each that does not */
+  readonly confirmServingSites?: (() => Promise<readonly string[]>) | undefined;
   /** What stands for an operation token of this secondary; undefined for any other text. */
   operationToken(token: Secret<string>): TokenEntry | undefined;
   /** @throws RequestError if the response would have to wait, and no secondary is connected in strict mode */

@@ -1,18 +1,16 @@
 import { AssertionFailure, LogGate } from '@coffer/kernel';
 import type { LogFields, Secret } from '@coffer/kernel';
-import { BarrierError } from '@coffer/barrier';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
-import { StorageError } from '@coffer/storage';
 import type { HaState } from '@coffer/storage';
 import { classify } from './classify-error.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
 import { runLifecycle } from './lifecycle.ts';
 import type { Outcome, Rendered } from './outcome.ts';
-import { isRetryable } from './retryable.ts';
+import { belongsElsewhere, isRetryable } from './retryable.ts';
 import { redirectTo } from './redirect.ts';
 import { render } from './render.ts';
 import type { RequestObserver } from './request-observer.ts';
@@ -79,7 +77,12 @@ export class Pipeline {
    * sender looks for the active node again.
    */
   handleForwarded(request: Request): Promise<Rendered | undefined> {
-    return this.#through(request, (passage) => {
+    return this.#through(request, async (passage) => {
+      try {
+        if (passage.kind === 'forward' && passage.toPrimary) return await this.#forward(request, passage.toPrimary);
+      } catch (error) {
+        passage = { kind: 'failure', error };
+      }
       const isUndone = passage.kind === 'forward' || isRetryable(passage.error);
       return isUndone ? undefined : this.#failed(request, passage);
     });
@@ -189,7 +192,8 @@ export class Pipeline {
    */
   async #again(request: Request, first: Unanswered): Promise<Rendered> {
     const route = this.#context.node.services()?.router.route(request.namespace, request.path);
-    const sending = new Sending(request, isKnownAgain(request, route) ? this.#slots : undefined);
+    const siteId = this.#context.node.replicationGate?.()?.siteId;
+    const sending = new Sending(request, isKnownAgain(request, route) ? this.#slots : undefined, siteId);
     try {
       return await this.#untilAnswered(sending, first);
     } finally {
@@ -203,7 +207,16 @@ export class Pipeline {
     const giveUpMs = Math.min(deadlineMs, clock.monotonicMs() + LEADER_WAIT_MS_MAX);
     for (let passage = first; ;) {
       const ha = node.ha();
-      if (belongsElsewhere(passage) && ha.role !== 'active') {
+      if (passage.kind === 'forward' && passage.toPrimary) {
+        const { toPrimary } = passage;
+        const address = toPrimary.primaryApiAddress();
+        if (noForwarding && address) return redirectTo(address, sending.request);
+        try {
+          return await sending.send(address, (request) => this.#forward(request, toPrimary));
+        } catch (error) {
+          passage = { kind: 'failure', error };
+        }
+      } else if (belongsElsewhere(passage) && ha.role !== 'active') {
         if (noForwarding && ha.leader) return redirectTo(ha.leader.apiAddress, sending.request);
         try {
           if (!noForwarding) return await sending.send(ha.leader?.nodeId, (request) => this.#forward(request));
@@ -213,7 +226,7 @@ export class Pipeline {
       }
       const isFinal = passage.kind === 'failure' && !isRetryable(passage.error) && !isUnanswered(passage.error);
       if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted)
-        return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active'));
+        return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active' && !node.replicationGate?.()?.performance));
       if (isCutOff(node.ha())) return this.#failed(sending.request, sending.lastWord(cutOff(), false));
       try {
         if (!hasMoved(passage, ha, node.ha())) await this.#untilHaChange(sending.request, giveUpMs);
@@ -228,10 +241,10 @@ export class Pipeline {
   }
 
   /** @throws ForwardFailure; RequestError for who may not wait any longer */
-  #forward(request: Request): Promise<Rendered> {
+  #forward(request: Request, forwarder = this.#forwarder): Promise<Rendered> {
     const route = this.#context.node.services()?.router.route(request.namespace, request.path);
     const isLogin = route?.path?.login === true || route?.path?.delegatedLogin !== undefined;
-    return this.#forwardPlaces.run(request, isLogin, () => this.#forwarder.forward(request));
+    return this.#forwardPlaces.run(request, isLogin, () => forwarder.forward(request));
   }
 
   /** @throws ForwardFailure `busy` */
@@ -284,16 +297,6 @@ export class Pipeline {
 /** Those that stages add to whatever the answer is. */
 function withHeaders({ headers }: Run, rendered: Rendered): Rendered {
   return headers ? { ...rendered, headers: { ...rendered.headers, ...headers } } : rendered;
-}
-
-/**
- * Only the active node can do it: known before, or found when a read had something to write, or came to a value whose
- * key another configuration of the seal opens.
- */
-function belongsElsewhere(passage: Unanswered): boolean {
-  if (passage.kind === 'forward') return true;
-  if (passage.error instanceof BarrierError) return passage.error.code === 'unopened';
-  return passage.error instanceof StorageError && passage.error.code === 'not-active';
 }
 
 const isCutOff = (ha: HaState): boolean => ha.role === 'standby' && ha.isCutOff === true;

@@ -83,7 +83,10 @@ export async function preauthorize(node: NodeStatus, sender: LargeBodySender): P
   if (!services) throw new RequestError('sealed');
   try {
     await requireWriter(services, sender).catch(async (error: unknown) => {
-      if (!(error instanceof RequestError) || node.ha().role === 'active') throw error;
+      const secondary = node.replicationGate?.()?.performance;
+      if (!(error instanceof RequestError) || (node.ha().role === 'active' && !secondary)) throw error;
+      if (secondary && !(await secondary.catchUp()))
+        throw new RequestError('unavailable', 'this performance secondary is behind the primary', { cause: error });
       await services.barrier.readBarrier(AbortSignal.timeout(ASKING_MS_MAX));
       await requireWriter(services, sender);
     });

@@ -20,7 +20,7 @@ import type {
   RequestError,
   TokenAuth,
 } from '@coffer/sdk';
-import type { CoreServices, ReplicationGate } from './node-status.ts';
+import type { CoreServices, PerformanceSecondary, ReplicationGate } from './node-status.ts';
 import type { ExternalEffects } from './serve/external-effects.ts';
 import { Idempotency } from './serve/idempotency.ts';
 import { LeadershipCheck } from './serve/leadership-check.ts';
@@ -80,6 +80,8 @@ export interface UnsealedRun extends LocatedRun {
   readonly services: CoreServices;
   /** Set once a replication secondary has found the path to be one of its own. */
   onSecondary?: ReplicationGate | undefined;
+  /** Set on a performance secondary for all other paths: what it cannot serve goes to the primary. */
+  performance?: PerformanceSecondary | undefined;
   /** See `AuditEvent.notes`. */
   auditNotes?: unknown[];
 }

@@ -19,8 +19,8 @@ export class Sending {
   readonly #silent = new Set<string | undefined>();
 
   /** @param slots undefined for what can be sent only once */
-  constructor(request: Request, slots: ForwardSlots | undefined) {
-    const slot = slots?.take();
+  constructor(request: Request, slots: ForwardSlots | undefined, siteId?: string) {
+    const slot = slots?.take(siteId);
     this.#slots = slots;
     this.#request = slot ? { ...request, slot } : request;
   }

@@ -1,7 +1,7 @@
 import type { Clock, Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/core-api';
 import type { FormatFeature } from './format-features.ts';
-import type { NodeStatus } from './node-status.ts';
+import type { NodeStatus, PerformanceSecondary } from './node-status.ts';
 import type { Outcome } from './outcome.ts';
 
 /** What stages may look at beside the request. */
@@ -19,6 +19,8 @@ export interface Forward {
   readonly kind: 'forward';
   /** For the log, where no active node is found. */
   readonly reason: string;
+  /** Set if that node is the primary's, and this one leads a performance secondary. */
+  readonly toPrimary?: PerformanceSecondary;
 }
 
 export const forward = (reason: string): Forward => ({ kind: 'forward', reason });

@@ -101,6 +101,9 @@ export interface NodeOperations {
   starting(): boolean;
   /** The role of this cluster in disaster recovery replication, as far as an unsealed node knows. */
   replicationMode?(): 'disabled' | 'primary' | 'secondary';
+  performanceMode?(): 'disabled' | 'primary' | 'secondary';
+  /** Whether this node is of a performance secondary, and may not serve its copy. */
+  isStale?(): boolean;
   /** Whether this cluster is a former secondary in a drill, to which load balancers must send no clients. */
   isDrill?(): boolean;
   leader(): LeaderStatus;

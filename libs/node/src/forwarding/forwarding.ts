@@ -2,13 +2,14 @@ import { clientNetwork } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { ForwardError } from '@coffer/cluster';
 import type { ForwardChannel, ForwardErrorCode } from '@coffer/cluster';
-import { ForwardFailure } from '@coffer/core-pipeline';
+import { ForwardFailure, render } from '@coffer/core-pipeline';
 import type { ForwardFailureKind, Pipeline, Rendered, RequestForwarder } from '@coffer/core-pipeline';
 import { decodeAnswer, encodeAnswer, encodeRequest, openRequest } from '@coffer/gateway';
 import type { GatewayLimits, StreamExchange } from '@coffer/gateway';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, badRequest, isStreamed } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
+import type { SiteHandler } from '../replication/node-replication.ts';
 import type { BodyStreams, StreamRef } from './body-streams.ts';
 
 /** The kind of call that carries a client's request. */
@@ -113,6 +114,13 @@ export class ClusterForwarder implements RequestForwarder {
  */
 const NOT_ACTIVE = 421;
 
+/** Another site gets a streamed response in one piece, up to this size. */
+const COLLECTED_BYTES_MAX = 64 << 20;
+const SWITCHING_PROTOCOLS = 101;
+
+type Limits = Pick<GatewayLimits, 'admission' | 'batches'>;
+type Handler = (payload: Uint8Array, from: string, signal: AbortSignal, exchange?: StreamExchange) => Promise<Rendered | undefined>;
+
 /**
  * Answers requests that standbys send here. Strangers among their clients take turns with those of this node: a standby
  * on which nobody else asks lets all of them through. The others join its batches.
@@ -122,9 +130,29 @@ export function serveForwarded(
   pipeline: Pick<Pipeline, 'handleForwarded'>,
   clock: Clock,
   streams: BodyStreams,
-  { admission, batches }: Pick<GatewayLimits, 'admission' | 'batches'>,
+  limits: Limits,
 ): void {
+  const handle = handlerOf(pipeline, clock, limits);
   const serve = async (payload: Uint8Array, from: string, signal: AbortSignal): Promise<Uint8Array> => {
+    const exchange = exchangeWith(streams, from, signal);
+    const answer = await handle(payload, from, signal, exchange);
+    return encodeAnswer(answer ?? { status: NOT_ACTIVE, headers: {}, body: undefined }, exchange);
+  };
+  channel.serve(KIND, serve);
+  channel.serve(AGAIN, serve);
+}
+
+/** As `serveForwarded`, for the requests of performance secondaries. */
+export function siteRequestHandler(pipeline: Pick<Pipeline, 'handleForwarded'>, clock: Clock, limits: Limits): SiteHandler {
+  const handle = handlerOf(pipeline, clock, limits);
+  return async (payload, siteId, signal) => {
+    const response = await handle(payload, `site:${siteId}`, signal);
+    return response && encodeAnswer(await collected(response));
+  };
+}
+
+function handlerOf(pipeline: Pick<Pipeline, 'handleForwarded'>, clock: Clock, { admission, batches }: Limits): Handler {
+  return async (payload, from, signal, exchange) => {
     const arrived = openRequest(payload, clock.monotonicMs());
     const address = clientNetwork(arrived.connection.remoteAddress);
     if (!arrived.connection.isStranger) {
@@ -132,13 +160,28 @@ export function serveForwarded(
       await new Promise<void>((go) => batches.join(address, go));
     } else if (!admission.tryAdmit(false)) await new Promise<void>((go) => admission.enqueue(false, address, go));
     signal.throwIfAborted();
-    const exchange = exchangeWith(streams, from, signal);
     const answer = await pipeline.handleForwarded(await arrived.read(signal, exchange, from));
     if (arrived.connection.isStranger && answer?.givesToken) admission.clientAuthenticated(address);
-    return encodeAnswer(answer ?? { status: NOT_ACTIVE, headers: {}, body: undefined }, exchange);
+    return answer;
   };
-  channel.serve(KIND, serve);
-  channel.serve(AGAIN, serve);
+}
+
+async function collected(response: Rendered): Promise<Rendered> {
+  const { status, body } = response;
+  if (!isStreamed(body)) return response;
+  const failed = (error: RequestError): Rendered => render({ id: '', operation: 'read' }, { kind: 'failed', error });
+  if (status === SWITCHING_PROTOCOLS) {
+    await body[Symbol.asyncIterator]().return?.();
+    return failed(new RequestError('unavailable', 'subscriptions are not forwarded: try again, or use the primary'));
+  }
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > COLLECTED_BYTES_MAX) return failed(badRequest('the response is too large to forward: use the primary'));
+    chunks.push(chunk);
+  }
+  return { ...response, body: Buffer.concat(chunks) };
 }
 
 function exchangeWith(streams: BodyStreams, nodeId: string, signal: AbortSignal): StreamExchange {

@@ -6,6 +6,7 @@ import { RequestError } from '@coffer/sdk';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
 import { addressOf } from '../cluster/cluster-part.ts';
 import type { ClusterPart } from '../cluster/cluster-part.ts';
+import type { NodeReplication } from '../replication/node-replication.ts';
 
 /** Before the kinds of such calls on the channel, which carries clients' requests besides. */
 const PREFIX = 'part/';
@@ -21,6 +22,7 @@ export class PartCalls implements ActiveNode, OtherNodes {
   readonly #channel: ForwardChannel | undefined;
   readonly #cluster: Pick<ClusterPart, 'standbys'> | undefined;
   readonly #clock: Clock;
+  readonly #replication: NodeReplication | undefined;
   readonly #handlers = new Map<string, (told: Uint8Array) => Promise<Uint8Array>>();
 
   /** @param channel undefined where there can be no standbys, as `cluster` */
@@ -29,7 +31,9 @@ export class PartCalls implements ActiveNode, OtherNodes {
     channel: ForwardChannel | undefined,
     cluster: Pick<ClusterPart, 'standbys'> | undefined,
     clock: Clock,
+    replication?: NodeReplication,
   ) {
+    this.#replication = replication;
     this.#ha = ha;
     this.#channel = channel;
     this.#cluster = cluster;
@@ -60,9 +64,21 @@ export class PartCalls implements ActiveNode, OtherNodes {
 
   serve(kind: string, handler: (told: Uint8Array) => Promise<void>): void {
     this.answer(kind, async (told) => {
-      await handler(told);
+      await (this.#relay(kind, told) ?? handler(told));
       return NOTHING;
     });
+    this.#serveSites(kind);
+  }
+
+  /** Apart from `serve`, so that the closure does not keep a released handler alive. */
+  #serveSites(kind: string): void {
+    this.#replication?.handlers.set(PREFIX + kind, async (payload) => this.#handlers.get(kind)?.(payload));
+  }
+
+  /** For the leader of a performance secondary, the active node is the primary's. Undefined on any other node. */
+  #relay(kind: string, payload: Uint8Array): Promise<void> | undefined {
+    const { leader, gate, serving } = this.#replication ?? {};
+    return leader && gate?.performance ? serving?.relay({ kind: PREFIX + kind, payload }) : undefined;
   }
 
   list(): readonly NodeAddress[] {
@@ -75,6 +91,8 @@ export class PartCalls implements ActiveNode, OtherNodes {
   }
 
   async ask(kind: string, signal: AbortSignal, told = NOTHING): Promise<void> {
+    const relayed = this.#relay(kind, told);
+    if (relayed) return relayed;
     const state = this.#ha.state();
     if (state.role === 'active') {
       await this.#handlers.get(kind)?.(told);

@@ -71,6 +71,7 @@ export class NodeIntrospection implements Introspection {
       unsealed: services !== undefined,
       active: services !== undefined && this.#life.ha().role === 'active',
       replicationMode: replication?.mode,
+      performanceMode: replication?.performanceMode,
       inFlight: inFlight.size,
       cache: this.#barrier.cacheFigures,
       audit: services?.audit.figures,

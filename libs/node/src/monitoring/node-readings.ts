@@ -9,6 +9,7 @@ export interface NodeState {
   readonly unsealed: boolean;
   readonly active: boolean;
   readonly replicationMode?: string | undefined;
+  readonly performanceMode?: string | undefined;
   readonly inFlight: number;
   readonly cache: CacheFigures;
   /** Of an unsealed node. */
@@ -34,9 +35,8 @@ export function nodeReadings(state: NodeState): readonly Reading[] {
     gauge('events.webhooks_waiting', state.webhooks?.waiting ?? 0),
     gauge('core.replication.dr.primary', Number(state.replicationMode === 'primary')),
     gauge('core.replication.dr.secondary', Number(state.replicationMode === 'secondary')),
-    // Vault's dashboards ask for these.
-    gauge('core.replication.performance.primary', 0),
-    gauge('core.replication.performance.secondary', 0),
+    gauge('core.replication.performance.primary', Number(state.performanceMode === 'primary')),
+    gauge('core.replication.performance.secondary', Number(state.performanceMode === 'secondary')),
     total('cache.hit', cache.hits),
     total('cache.miss', cache.misses),
     total('cache.write', cache.writes),

@@ -17,6 +17,7 @@ export function knownSites(clusterId: () => string | undefined, replication: Nod
           id: site.clusterId,
           name: site.id,
           enrollment: hash('sha256', site.certificate, 'hex').slice(0, 16),
+          isServing: site.performance !== undefined,
           pulledMs: replication?.leader?.shipper.acknowledgements.of(site.id)?.heardMs,
         }));
     },

@@ -1,6 +1,6 @@
 import { workForCore } from '@coffer/core-engine-host';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
-import type { ReplicationGate } from '@coffer/core-pipeline';
+import type { ReplicationGate, StatePosition } from '@coffer/core-pipeline';
 import { GenerateRoot } from '@coffer/core-system';
 import { AssertionFailure, isPromise } from '@coffer/kernel';
 import {
@@ -9,10 +9,13 @@ import {
   SET_KEY,
   SITE_KEY,
   Site,
+  currentTimeline,
   enabledSite,
   isSiteLocal,
   newIdentity,
   otherSites,
+  performanceOf,
+  performanceSites,
   restored,
 } from '@coffer/replication';
 import type { Records } from '@coffer/replication';
@@ -26,12 +29,17 @@ import { RaftSiteStore } from './raft-site-store.ts';
 import type { StoreHost } from './raft-site-store.ts';
 import type { ReplicationDeps } from './replication-deps.ts';
 import { ReplicationFolder } from './replication-folder.ts';
+import { ServingSecondary } from './serving-secondary.ts';
 import { SiteKeys } from './site-keys.ts';
 import { SitePort } from './site-port.ts';
+import { confirmServingSites } from './stale-warnings.ts';
 import { NO_RECORDS, isRecordKey, readRecords } from './stored-records.ts';
 import { WriteWaits } from './write-waits.ts';
 
 const STANDBY: HaState = { role: 'standby' };
+
+/** Serves one kind of `ForwardCall`. @returns undefined if nothing was done, since this node is not active */
+export type SiteHandler = (payload: Uint8Array, siteId: string, signal: AbortSignal) => Promise<Uint8Array | undefined>;
 
 /** One term of this node as the leader of its site. */
 interface Term {
@@ -48,6 +56,9 @@ export class NodeReplication {
   readonly deps: ReplicationDeps;
   readonly waits: WriteWaits;
   readonly plugins: PluginCheck;
+  readonly serving: ServingSecondary;
+  /** What performance secondaries may ask of this node, by kind. */
+  readonly handlers = new Map<string, SiteHandler>();
   readonly #keys: SiteKeys;
   readonly #folder: ReplicationFolder;
   readonly #port: SitePort;
@@ -61,6 +72,7 @@ export class NodeReplication {
     const [records, leader] = [(): Records => this.#records, (): Site | undefined => this.leader];
     this.deps = deps;
     this.waits = new WriteWaits(deps, records, leader);
+    this.serving = new ServingSecondary(deps, records, leader);
     this.plugins = new PluginCheck(deps);
     this.#keys = new SiteKeys(deps.barrier, deps.seal);
     this.#folder = new ReplicationFolder(deps.folder, deps);
@@ -75,6 +87,20 @@ export class NodeReplication {
 
   get mode(): 'disabled' | 'primary' | 'secondary' {
     return this.#records.site?.mode ?? 'disabled';
+  }
+
+  /** A DR secondary that was promoted is the primary of the performance secondaries, too. */
+  get performanceMode(): 'disabled' | 'primary' | 'secondary' {
+    const hasSecondaries = this.mode === 'primary' && performanceSites(this.#records).length > 0;
+    return hasSecondaries || performanceOf(this.#records) ? this.mode : 'disabled';
+  }
+
+  /** For `X-Vault-Index`. @param index of this site's Raft log */
+  positionAt(index: number): StatePosition {
+    const { set, position } = this.#records;
+    const offset = set ? currentTimeline(set.history).offset : 0;
+    if (!position) return { index, wal: Math.max(0, index + offset) };
+    return { index: this.#gate?.performance ? Math.max(0, position.wal - offset) : index, wal: position.wal };
   }
 
   /** Undefined unless replication is enabled. */
@@ -146,6 +172,7 @@ export class NodeReplication {
     const site = new Site({
       store: new RaftSiteStore({ ...this.#storeHost(), allowWrites }, epoch),
       connect: (self, peer) => new LinkClient(self, peer, { clock, random }),
+      serveForwarded: async ({ kind, payload }, siteId, signal) => this.handlers.get(kind)?.(payload, siteId, signal),
       newIdentity: () => newIdentity(random),
       clock,
       random,
@@ -277,13 +304,19 @@ export class NodeReplication {
   #use(records: Records): void {
     const before = this.#records;
     this.#records = records;
+    this.serving.recordsChanged();
     if (records.site === before.site && records.set === before.set) return;
     const { raft } = this.deps;
     const site = enabledSite(records);
     const indexes = site?.followers.map(({ index }) => index) ?? [];
     const bytesMax = records.set?.config.spoolBytesMax ?? 0;
     raft.committed.retain(indexes.length === 0 ? undefined : { after: Math.min(...indexes), bytesMax });
+    const isPerformance = performanceOf(records) !== undefined;
+    const hasServingSites = performanceSites(records).length > 0 || Boolean(records.set?.formerBounds?.length);
     this.#gate = site && {
+      performance: isPerformance && site.mode === 'secondary' ? this.serving : undefined,
+      siteId: isPerformance ? site.id : undefined,
+      confirmServingSites: hasServingSites && site.mode === 'primary' ? () => confirmServingSites(this) : undefined,
       isSecondary: site.mode === 'secondary',
       operationToken: (token) => findOperationToken(site, token),
       admit: (effect) => this.waits.admitRequest(effect),

@@ -1,11 +1,13 @@
 import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
-import type { ReplicationConfig } from '@coffer/replication';
+import type { PerformanceConfig, ReplicationConfig } from '@coffer/replication';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { FieldValues, FollowUp, PathDeclaration, Response } from '@coffer/sdk';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operate, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
+import type { Operating } from './operation-path.ts';
 import { lastWal } from './site-report.ts';
+import { servingNow, stillServing } from './stale-warnings.ts';
 
 type Available = NodeReplication | undefined;
 
@@ -14,7 +16,7 @@ const WAITS: readonly ReplicationConfig['wait'][] = ['none', 'keys', 'all'];
 const DAY_SECONDS = 86_400;
 
 /** @throws RequestError `bad-request` */
-function inRange(name: string, value: number, least: number, most: number, unit = 'seconds'): number {
+export function inRange(name: string, value: number, least: number, most: number, unit = 'seconds'): number {
   if (value >= least && value <= most) return value;
   throw badRequest(`${name}: expected ${String(least)} to ${String(most)} ${unit}`);
 }
@@ -31,22 +33,19 @@ const unfencedWarning = (id: string): string =>
   'fence it: if it starts while this cluster is unreachable, it serves as a primary. Empty it, or keep it stopped ' +
   'until it can reach this cluster';
 
-const tokenPath = (available: Available): PathDeclaration<unknown> =>
-  operationPath(available, 'dr/primary/secondary-token', {
-    synopsis: 'Generates the token that activates a secondary, once.',
-    sudo: true,
-    secretAnswer: true,
-    issues: issuedActivation(available),
-    fields: {
+export const tokenFields = {
       ...idField,
       ttl: field.duration('How long the token is valid.', { default: 1800 }),
       secondary_public_key: field.string('Encrypts the token for the cluster that generated this key.'),
-    },
-    async run({ id, ttl, secondary_public_key: publicKey }, { site, context }) {
+    };
+
+/** @param performance set for a secondary that is to serve clients */
+export async function issueToken({ id, ttl, secondary_public_key: publicKey }: FieldValues<typeof tokenFields>, { site, context }: Operating, performance?: PerformanceConfig): Promise<Pick<FollowUp, 'wrapInfo' | 'warnings'>> {
       const expiresMs = context.nowMs + inRange('ttl', ttl, 1, 30 * DAY_SECONDS) * 1000;
       const [token, unfenced] = await Promise.all([
         site.invite(siteId(id), expiresMs, (invitation) =>
           encodeActivationToken(invitation, expiresMs, publicKey || undefined),
+ performance,
         ),
         site.unfencedPrimary(),
       ]);
@@ -55,7 +54,16 @@ const tokenPath = (available: Available): PathDeclaration<unknown> =>
         wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path },
         ...(unfenced !== undefined && { warnings: [unfencedWarning(unfenced)] }),
       };
-    },
+}
+
+const tokenPath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/primary/secondary-token', {
+    synopsis: 'Generates the token that activates a secondary, once.',
+    sudo: true,
+    secretAnswer: true,
+    issues: issuedActivation(available),
+    fields: tokenFields,
+    run: (fields, operating) => issueToken(fields, operating),
   });
 
 const demotePath = (available: Available): PathDeclaration<unknown> =>
@@ -131,7 +139,7 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     synopsis: 'Revokes a secondary, which stops its replication. It keeps its copy.',
     fields: idField,
     async run({ id }, { site }) {
-      if (await site.revoke(siteId(id))) return undefined;
+      if (await site.revoke(siteId(id))) return stillServing(servingNow(site).filter((other) => other.id === id));
       const known = otherSites(site.context)
         .map((peer) => `"${peer.id}"`)
         .join(', ');
@@ -143,7 +151,11 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
   operationPath(available, 'dr/primary/disable', {
     synopsis: 'Ends replication on the primary. Secondaries keep their copies.',
     fields: {},
-    run: (_, { site }) => site.disablePrimary(),
+    async run(_, { site }) {
+      const serving = servingNow(site);
+      await site.disablePrimary();
+      return stillServing(serving);
+    },
   }),
   operationPath(available, 'dr/resume', {
     synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or while no secondary responds.',

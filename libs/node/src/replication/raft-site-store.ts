@@ -52,6 +52,10 @@ export class RaftSiteStore implements SiteStore {
     return this.#deps.raft.appliedIndex();
   }
 
+  async readBarrier(): Promise<void> {
+    await this.#deps.raft.readBarrier();
+  }
+
   onApplied(listener: () => void): () => void {
     return this.#deps.barrier.subscribe(listener);
   }

@@ -1,6 +1,6 @@
 import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
-import { enabledSite } from '@coffer/replication';
+import { enabledSite, performanceOf } from '@coffer/replication';
 import type { NodeReplication } from './node-replication.ts';
 import {
   conflictingPrimaries,
@@ -19,6 +19,17 @@ const peerReadings = ({ id: peer, isConnected, lagMs, lagBytes }: PeerReport): r
   gauge('replication.dr.lag_seconds', lagMs / 1000, { peer }),
   ...(lagBytes === undefined ? [] : [gauge('replication.dr.lag_bytes', lagBytes, { peer })]),
 ];
+
+function performanceReadings({ records, serving }: NodeReplication): readonly Reading[] {
+  const config = performanceOf(records);
+  if (!config) return [];
+  const { ageMs } = serving.staleness;
+  return [
+    gauge('replication.performance.serving', Number(serving.notServingReason() === undefined)),
+    gauge('replication.performance.max_staleness_seconds', config.maxStalenessMs / 1000),
+    ...(ageMs === undefined ? [] : [gauge('replication.performance.staleness_seconds', ageMs / 1000)]),
+  ];
+}
 
 /** Those of the active node; none in a cluster that has never been replicated. */
 export function replicationReadings(replication: NodeReplication): readonly Reading[] {
@@ -48,6 +59,7 @@ export function replicationReadings(replication: NodeReplication): readonly Read
   return [
     ...common,
     ...(primary ? peerReadings(primary) : []),
+    ...performanceReadings(replication),
     gauge('replication.fsm.last_remote_wal', lastWal(replication)),
     gauge('replication.dr.ready_to_promote', Number(notReadyReasons(replication, site).length === 0)),
     gauge('replication.dr.diverged', Number(hasDiverged(replication, site))),

@@ -58,9 +58,11 @@ const enablePath = (available: Available): PathDeclaration<unknown> =>
       force: field.bool('Replace the data that this cluster holds. A snapshot is saved first.', { default: false }),
       ...apiFields,
     },
-    async run(fields, { site, replication }) {
+    async run(fields, { site, replication, context }) {
       if (replication.mode !== 'disabled') throw badRequest(`this cluster is already a DR ${replication.mode}`);
       const invitation = invitationOf(replication, fields.token);
+      const expected = `replication/${invitation.isPerformance ? 'performance' : 'dr'}/secondary/enable`;
+      if (context.relativePath !== expected) throw badRequest(`token: it is for sys/${expected}`);
       const advertised = clusterAddress('cluster_addr', fields.cluster_addr);
       const services = replication.deps.services();
       if (!services) throw new RequestError('sealed');

@@ -6,12 +6,12 @@ import {
   enabledSite,
   lacksPromotion,
 } from '@coffer/replication';
-import type { Peer, SiteRecord } from '@coffer/replication';
+import type { Member, Peer, SiteRecord } from '@coffer/replication';
 import type { NodeReplication } from './node-replication.ts';
 import { lacksSpace } from './lacks-space.ts';
 
 /** Another site, as the active node sees it. Durations in milliseconds. */
-export interface PeerReport extends Peer {
+export interface PeerReport extends Peer, Pick<Member, 'performance'> {
   readonly isConnected: boolean;
   /** Wall-clock time; undefined if this node has not heard it. */
   readonly heardMs: number | undefined;

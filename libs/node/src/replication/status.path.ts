@@ -1,4 +1,4 @@
-import { LOST_WRITES_KEY, currentTimeline, enabledSite } from '@coffer/replication';
+import { LOST_WRITES_KEY, currentTimeline, enabledSite, performanceOf } from '@coffer/replication';
 import type { SiteRecord } from '@coffer/replication';
 import { definePath } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
@@ -18,6 +18,9 @@ import {
 import type { PeerReport } from './site-report.ts';
 
 type Data = Readonly<Record<string, unknown>>;
+
+/** A performance secondary can be promoted, so the DR status has all sites. */
+type Kind = 'dr' | 'performance';
 
 const DISABLED = { mode: 'disabled' } as const;
 const STATES = {
@@ -42,8 +45,9 @@ const peerData = (peer: PeerReport): Data => ({
   replication_primary_canary_age_ms: text(peer.lagMs),
 });
 
-function primaryData(replication: NodeReplication): Data {
-  const [secondaries, spool] = [secondaryReports(replication), spoolOf(replication)];
+function primaryData(replication: NodeReplication, kind: Kind): Data {
+  const secondaries = secondaryReports(replication).filter(({ performance }) => kind === 'dr' || performance);
+  const spool = spoolOf(replication);
   const verified = [...(replication.leader?.shipper.verifications.values() ?? [])].sort((a, b) => b.wal - a.wal);
   return {
     state: 'running',
@@ -56,6 +60,7 @@ function primaryData(replication: NodeReplication): Data {
       lag_seconds: seconds(peer.lagMs),
       lag_known: peer.isLagKnown,
       lag_bytes: peer.lagBytes,
+      ...(peer.performance && { max_staleness: peer.performance.maxStalenessMs / 1000 }),
     })),
     paused: replication.pause() ?? '',
     spool_bytes: spool.bytes,
@@ -88,11 +93,25 @@ function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
     fenced: site.formerPrimary === 'fenced',
     diverged: hasDiverged(replication, site),
     has_lost_writes: replication.deps.raft.get(LOST_WRITES_KEY) !== undefined,
+    ...servingData(replication),
+  };
+}
+
+function servingData({ records, serving }: NodeReplication): Data | undefined {
+  const config = performanceOf(records);
+  if (!config) return undefined;
+  const [reason, { ageMs }] = [serving.notServingReason(), serving.staleness];
+  return {
+    serving: reason === undefined,
+    not_serving_reason: reason ?? '',
+    staleness_seconds: ageMs === undefined ? null : seconds(ageMs),
+    max_staleness: config.maxStalenessMs / 1000,
   };
 }
 
 /** @throws StorageError `not-active`, so that the request is forwarded: only the active node talks to other sites */
-async function drStatus(replication: NodeReplication | undefined): Promise<Data> {
+async function statusOf(replication: NodeReplication | undefined, kind: Kind): Promise<Data> {
+  if (kind === 'performance' && replication?.performanceMode === 'disabled') return DISABLED;
   if (replication?.mode === 'secondary') await replication.plugins.refresh();
   const site = replication && enabledSite(replication.records);
   if (!site) return replication?.pause() ? { ...DISABLED, paused: replication.pause() } : DISABLED;
@@ -110,7 +129,7 @@ async function drStatus(replication: NodeReplication | undefined): Promise<Data>
     primary_cluster_addr: site.advertised ?? '',
     wait: set?.config.wait ?? '',
     strict: set?.config.strict ?? false,
-    ...(site.mode === 'primary' ? primaryData(replication) : secondaryData(replication, site)),
+    ...(site.mode === 'primary' ? primaryData(replication, kind) : secondaryData(replication, site)),
   };
 }
 
@@ -133,10 +152,10 @@ export const replicationStatusPaths = (
   replication: NodeReplication | undefined,
 ): readonly PathDeclaration<unknown>[] => [
   statusPath('status', 'Returns the status of all kinds of replication.', async () => {
-    const dr = await drStatus(replication);
+    const dr = await statusOf(replication, 'dr');
     // As Vault Community answers.
-    return dr === DISABLED ? dr : { dr, performance: DISABLED };
+    return dr === DISABLED ? dr : { dr, performance: await statusOf(replication, 'performance') };
   }),
-  statusPath('dr/status', 'Returns the status of disaster recovery replication.', () => drStatus(replication)),
-  statusPath('performance/status', 'Reports that performance replication is disabled.', () => DISABLED),
+  statusPath('dr/status', 'Returns the status of disaster recovery replication.', () => statusOf(replication, 'dr')),
+  statusPath('performance/status', 'Returns the status of performance replication.', () => statusOf(replication, 'performance')),
 ];

@@ -21,6 +21,10 @@ export interface Progress {
   currentMs: number;
   /** The last reply that had everything, and when it was made. */
   sent?: { readonly wal: number; readonly atMs: number };
+  /** When the last pull arrived that lets it serve, by the monotonic clock. */
+  confirmedMs?: number;
+  /** The highest bound that its copy may have, in milliseconds. */
+  maxStalenessMs?: number;
 }
 
 /** How far the secondaries are, and who waits for them. */
@@ -63,8 +67,13 @@ export class Acknowledgements {
 
   /** Whether waiting may succeed. A new leader gives the secondaries time to find it. */
   get mayCome(): boolean {
+    return this.#streaming().some(({ id }) => this.mayAcknowledge(id));
+  }
+
+  /** As `mayCome`, for one secondary. */
+  mayAcknowledge(id: string): boolean {
     const isNew = this.#context.clock.monotonicMs() - this.sinceMs < SILENCE_MS_MAX;
-    return this.#streaming().some(({ id }) => isNew || (this.isConnected(id) && this.of(id)?.wal !== 0));
+    return isNew || (this.isConnected(id) && this.of(id)?.wal !== 0);
   }
 
   get isAwaited(): boolean {

@@ -12,6 +12,8 @@ export interface Invitation {
   readonly primary: Peer;
   /** Good for the activation alone. */
   readonly identity: Identity;
+  /** It admits a performance secondary. The primary goes by its own record of that. */
+  readonly isPerformance?: true | undefined;
 }
 
 const TYPE = 'coffer-dr-activation';

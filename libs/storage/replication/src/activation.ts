@@ -7,7 +7,7 @@ import { currentTimeline } from './history.ts';
 import { SILENCE_MS_MAX } from './messages.ts';
 import type { ActivateRequest } from './messages.ts';
 import { enabledSite } from './records.ts';
-import type { KnownPrimary, ReplicationSet, SiteRecord } from './records.ts';
+import type { Activation, KnownPrimary, ReplicationSet, SiteRecord } from './records.ts';
 import { rejected } from './replication-error.ts';
 import { requireCapacity } from './shipper.ts';
 import { asPrimary, ownAddresses } from './site-context.ts';
@@ -17,18 +17,19 @@ import type { SiteContext } from './site-context.ts';
 export async function invite(
   context: SiteContext,
   acknowledgements: Acknowledgements,
-  { id, expiresMs }: { readonly id: string; readonly expiresMs: number },
+  terms: Pick<Activation, 'id' | 'expiresMs' | 'performance'>,
   encode: (invitation: Invitation) => string,
 ): Promise<string> {
   const { store, update, clock, newIdentity } = context;
+  const { id, performance } = terms;
   const { setId, serverName } = asPrimary(store.records()).site;
   // A site that responds may be the one that the token is for, which only the activation shows.
   const others = disconnected(context, acknowledgements).filter((peer) => peer.id !== id);
   const answers = await Promise.all(others.map((peer) => answerOf(context, peer, ANNOUNCE_MS)));
   refuseDisconnected(others.filter((_, at) => answers[at] === undefined));
   const identity = await newIdentity();
-  const token = encode({ setId, serverName, id, primary: ownPrimary(context), identity });
-  await update((records) => invited(records, { id, certificate: identity.certificate, expiresMs }, clock.nowMs()));
+  const token = encode({ setId, serverName, id, primary: ownPrimary(context), identity, isPerformance: performance && true });
+  await update((records) => invited(records, { ...terms, certificate: identity.certificate }, clock.nowMs()));
   return token;
 }
 

@@ -1,6 +1,7 @@
 /* How a primary admits secondaries and removes them, as pure functions from its records to one batch. */
 import { CLOCK_SKEW_MS_MAX } from './messages.ts';
 import type { ActivateRequest } from './messages.ts';
+import { withFormerBound, withPerformance } from './performance.ts';
 import type { Change } from './ports.ts';
 import type { Activation, Peer, Records, ReplicationSet } from './records.ts';
 import { rejected } from './replication-error.ts';
@@ -59,7 +60,7 @@ export function activated(records: Records, certificate: string, request: Activa
   const activation = set.activations.find((one) => one.certificate === certificate);
   if (!activation || activation.isRevoked)
     throw rejected('the activation token was revoked, or replaced by a newer one');
-  const { id, usedBy } = activation;
+  const { id, usedBy, performance } = activation;
   const { clusterId } = request;
   // The same cluster may try again if the reply was lost.
   const isRetry = set.sites.some((one) => one.id === id && one.clusterId === clusterId) && usedBy === clusterId;
@@ -74,11 +75,13 @@ export function activated(records: Records, certificate: string, request: Activa
     );
   // A former primary that comes back under a new id replaces its old entry.
   const others = set.sites.filter((one) => one.id !== id && one.clusterId !== clusterId);
+  // If the reply is lost, a performance secondary goes on serving as that one.
+  const former = set.sites.find((one) => one.clusterId === clusterId && one.id !== id);
   return {
     site: { ...site, followers: site.followers.filter((follower) => others.some((one) => one.id === follower.id)) },
     set: {
-      ...set,
-      sites: [...others, { id, clusterId, certificate: request.certificate, ...addressesOf(request) }],
+      ...(former ? withFormerBound(set, former.id, nowMs) : set),
+      sites: [...others, { id, clusterId, certificate: request.certificate, ...addressesOf(request), performance }],
       activations: set.activations.map((one) => (one === activation ? { ...one, usedBy: clusterId } : one)),
     },
   };
@@ -97,17 +100,26 @@ export const isRevocable = ({ sites, activations }: ReplicationSet, id: string):
   activations.some((one) => one.id === id && one.usedBy === undefined && !one.isRevoked);
 
 /** Removes a secondary and its unused token. Does nothing for an unknown id. @throws ReplicationError */
-export function dismissed(records: Records, id: string): Change {
+export function dismissed(records: Records, id: string, nowMs: number): ReturnType<typeof asPrimary> {
   const { site, set } = asPrimary(records);
   if (id === site.id) throw rejected('id: expected a secondary, not the primary itself');
   const certificates = set.sites.filter((one) => one.id === id).map(({ certificate }) => certificate);
   return {
     site: { ...site, followers: site.followers.filter((follower) => follower.id !== id) },
     set: {
-      ...set,
+      ...withFormerBound(set, id, nowMs),
       sites: set.sites.filter((one) => one.id !== id),
       activations: revoked(set.activations, id),
       revoked: [...(set.revoked ?? []), ...certificates].slice(-SITES_MAX),
     },
   };
+}
+
+/** Removes all performance secondaries and their unused tokens. DR secondaries stay. @throws ReplicationError */
+export function performanceDisabled(records: Records, nowMs: number): Change {
+  let { site, set } = asPrimary(records);
+  const unused = set.activations.filter(({ usedBy, isRevoked }) => usedBy === undefined && !isRevoked);
+  for (const { id, performance } of [...set.sites, ...unused])
+    if (performance && id !== site.id) ({ site, set } = dismissed({ ...records, site, set }, id, nowMs));
+  return { site, set: withPerformance(set, site.id, undefined) };
 }

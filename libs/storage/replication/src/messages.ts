@@ -40,6 +40,8 @@ export interface PullRequest extends SecondaryInfo {
   readonly roundTripMs: number;
   /** Asks the primary to hash its state at the end of these batches. */
   readonly verifies: boolean;
+  /** Of a performance secondary: the bound that its copy has, in milliseconds. */
+  readonly maxStalenessMs?: number | undefined;
 }
 
 /** Whole batches, in order, as one list of operations. */
@@ -52,6 +54,8 @@ export interface Batches extends Addresses {
   readonly wal: number;
   /** The primary had nothing more. */
   readonly isCurrent: boolean;
+  /** For a performance secondary: it is current, and a quorum confirmed the leader after the pull had arrived. */
+  readonly isConfirmed?: boolean;
   readonly isFinal: boolean;
   /** The primary hashes its state at `wal`. */
   readonly isCheckpoint: boolean;
@@ -95,6 +99,18 @@ export interface Copy {
   readonly pages: AsyncIterable<readonly StateRecord[]>;
 }
 
+/** What a performance secondary has the primary's active node do. The nodes define the kinds and their encoding. */
+export interface ForwardCall {
+  readonly kind: string;
+  readonly payload: Uint8Array;
+}
+
+export interface ForwardReply {
+  readonly payload: Uint8Array;
+  /** A copy at this position has all that the call has read or written. */
+  readonly wal: number;
+}
+
 /** The calls between sites. Each rejects with a ReplicationError, or with the reason of its signal. */
 export interface SiteCalls {
   activate(request: ActivateRequest, signal: AbortSignal): Promise<KnownPrimary>;
@@ -106,4 +122,6 @@ export interface SiteCalls {
   /** Trades the hashes of a checkpoint. */
   checksum(request: { readonly wal: number; readonly hash: string }, signal: AbortSignal): Promise<{ hash: string }>;
   announce(request: Announcement, signal: AbortSignal): Promise<Announcement>;
+  /** Only after the code `interrupted`, or an abort, may it have taken effect. */
+  forward(call: ForwardCall, signal: AbortSignal): Promise<ForwardReply>;
 }

@@ -1,7 +1,7 @@
 import type { CommittedLog, StateRecord, StateSnapshot } from '@coffer/cluster';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { WriteOp } from '@coffer/storage';
-import type { Capacity, SharedKeys, SiteCalls } from './messages.ts';
+import type { Capacity, ForwardCall, SharedKeys, SiteCalls } from './messages.ts';
 import type {
   Addresses,
   DisabledRecord,
@@ -78,6 +78,8 @@ export interface SiteStore {
   readonly log: Pick<CommittedLog, 'read' | 'bytesAfter' | 'endOfTerm'>;
   records(): Records;
   appliedIndex(): number;
+  /** Resolves when this node has applied every write that any leader acknowledged before the call. */
+  readBarrier(): Promise<void>;
   /** @returns what ends it */
   onApplied(listener: () => void): () => void;
   /** Commits one batch, behind all that were written before. @returns its Raft index */
@@ -111,6 +113,8 @@ export interface SiteDeps {
   readonly store: SiteStore;
   /** @param peer asked before each call, since its addresses change */
   readonly connect: (self: Pick<SiteRecord, 'identity' | 'serverName'>, peer: () => Peer) => SiteLink;
+  /** Serves a call of a performance secondary. @returns undefined if nothing was done, since this node is not active */
+  readonly serveForwarded: (call: ForwardCall, siteId: string, signal: AbortSignal) => Promise<Uint8Array | undefined>;
   readonly newIdentity: () => Promise<Identity>;
   readonly clock: Clock;
   readonly random: Random;

@@ -76,6 +76,31 @@ export interface Timeline extends Rank {
   readonly offset: number;
 }
 
+/** The settings of a site that serves clients while it is a secondary. */
+export interface PerformanceConfig {
+  readonly maxStalenessMs: number;
+  /** Paths of the auth methods whose batch logins it serves, with their namespace: `team/auth/approle/`. */
+  readonly localLogins: readonly string[];
+}
+
+export const DEFAULT_PERFORMANCE: PerformanceConfig = { maxStalenessMs: 30_000, localLogins: [] };
+
+/** A site that was revoked, or whose `max_staleness` was lowered, serves as before until it learns of that. */
+export interface FormerBound {
+  readonly id: string;
+  readonly certificate: string;
+  /** Wall-clock time by which it has stopped. */
+  readonly untilMs: number;
+}
+
+/** A site as its replication set lists it. */
+export interface Member extends Peer {
+  /** Of the site's Raft cluster. */
+  readonly clusterId: string;
+  /** Absent for a site that only takes part in disaster recovery. */
+  readonly performance?: PerformanceConfig | undefined;
+}
+
 /** An activation token, as the primary remembers it. */
 export interface Activation {
   /** Of the site that it admits. */
@@ -86,6 +111,7 @@ export interface Activation {
   /** The Raft cluster that used it. */
   readonly usedBy?: string;
   readonly isRevoked?: true;
+  readonly performance?: PerformanceConfig | undefined;
 }
 
 /** The settings of `sys/replication/dr/config`. */
@@ -114,8 +140,9 @@ export interface ReplicationSet {
   readonly history: readonly Timeline[];
   /** Outlasts the timelines. 0.3 keeps it without updating it, so read it with `lineageOf`. */
   readonly lineage?: Lineage | undefined;
-  /** With the primary. `clusterId` is that of the site's Raft cluster. */
-  readonly sites: readonly (Peer & { readonly clusterId: string })[];
+  /** With the primary. */
+  readonly sites: readonly Member[];
+  readonly formerBounds?: readonly FormerBound[] | undefined;
   readonly activations: readonly Activation[];
   /** The certificates of the last revoked sites, which are told so: silence would look like a disaster. */
   readonly revoked?: readonly string[];
@@ -192,6 +219,13 @@ export interface DisabledRecord {
   readonly activationKey?: string | undefined;
 }
 
+/** When a performance secondary's copy was last known to be current, by the wall clock of its own leader. */
+export interface Freshness {
+  /** The copy has every write that the primary acknowledged before this time. */
+  readonly sinceMs: number;
+  readonly storedMs: number;
+}
+
 /** How far a secondary's copy reaches. Its timeline is the last one of the copied history. */
 export interface Position {
   readonly wal: number;
@@ -201,6 +235,8 @@ export interface Position {
   readonly isFinal: boolean;
   /** Of the primary's keys that this site has stored. */
   readonly keyVersion: string;
+  /** Without it, the copy is not served. */
+  readonly freshness?: Freshness | undefined;
 }
 
 /** What a site had written that the primary which replaced it never got. */

@@ -6,9 +6,10 @@ import type { Verification } from './checksum.ts';
 import { Conditions } from './conditions.ts';
 import { currentTimeline } from './history.ts';
 import { CLOCK_SKEW_MS_MAX } from './messages.ts';
-import type { Batches, SecondaryInfo } from './messages.ts';
+import type { Batches, ForwardCall, ForwardReply, SecondaryInfo } from './messages.ts';
+import { performanceOf } from './performance.ts';
 import type { SiteLink } from './ports.ts';
-import type { KnownPrimary, Position, Records, ReplicationSet, Timeline } from './records.ts';
+import type { Freshness, KnownPrimary, Position, Records, ReplicationSet, Timeline } from './records.ts';
 import { ReplicationError } from './replication-error.ts';
 import { addressesOf, asSecondary, isSamePlace, ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
@@ -63,6 +64,8 @@ export class Replica {
   error = '';
   /** The primary responded to the last attempt, and rejected it. */
   isRejected = false;
+  /** Since when attempts have not reached the primary, by the monotonic clock. */
+  unreachableSinceMs: number | undefined;
   contact: Contact | undefined;
   verification: Verification | undefined;
 
@@ -93,6 +96,11 @@ export class Replica {
     return isDone ? this.verification : undefined;
   }
 
+  /** See `SiteCalls.forward`. */
+  forward(call: ForwardCall, signal: AbortSignal): Promise<ForwardReply> {
+    return this.#link.forward(call, signal);
+  }
+
   async #follow(): Promise<void> {
     const { clock } = this.#context;
     const backoff = new Backoff(RETRY_MS.first, RETRY_MS.most, NO_JITTER);
@@ -106,6 +114,7 @@ export class Replica {
         if (error instanceof AssertionFailure) throw error;
         const isCostly = this.phase === 'snapshot' && !(error instanceof ReplicationError);
         this.#failed(error);
+        if (error instanceof ReplicationError && error.code === 'rejected') await this.#stopServing();
         const pauseMs = backoff.next();
         // An abort only ends the pause.
         await sleep(clock, isCostly ? RETRY_MS.snapshot : pauseMs, this.#signal).catch(() => undefined);
@@ -120,6 +129,17 @@ export class Replica {
     this.error = text;
     this.isRejected = this.phase !== 'diverged' && error instanceof ReplicationError && error.code === 'rejected';
     if (this.phase !== 'diverged') this.phase = 'connecting';
+  }
+
+  /** Standbys, and this node after a restart, know of a rejection only by the records. */
+  async #stopServing(): Promise<void> {
+    const { update, log } = this.#context;
+    try {
+      await update(({ position }) => position?.freshness && { position: { ...position, freshness: undefined } });
+    } catch (error) {
+      if (error instanceof AssertionFailure) throw error;
+      if (!this.#signal.aborted) log.warn('failed to store that this site must not serve; retrying', { error });
+    }
   }
 
   #info(): SecondaryInfo {
@@ -140,11 +160,17 @@ export class Replica {
       isFinal: position.isFinal,
       roundTripMs: this.contact?.roundTripMs ?? 0,
       verifies: this.contact?.isCurrent === true && !this.#isVerifying && sentMs >= this.#verifyAtMs,
+      maxStalenessMs: performanceOf(store.records())?.maxStalenessMs,
     };
-    const reply = await this.#link.pull(request, this.#signal);
+    const reply = await this.#link.pull(request, this.#signal).catch((error: unknown) => {
+      this.unreachableSinceMs ??= clock.monotonicMs();
+      throw error;
+    });
+    this.unreachableSinceMs = undefined;
     this.#signal.throwIfAborted();
     const { resync } = asSecondary(store.records());
     if (reply.kind === 'diverged') {
+      await this.#stopServing();
       if (resync) return this.#bootstrap(reply.history);
       this.phase = 'diverged';
       throw new ReplicationError('rejected', DIVERGED);
@@ -154,7 +180,7 @@ export class Replica {
     const roundTripMs = Math.max(0, heardMs - sentMs - reply.heldMs);
     const skewMs = reply.nowMs + roundTripMs / 2 - clock.nowMs();
     await this.#storeSkew(Math.abs(skewMs) > CLOCK_SKEW_MS_MAX);
-    if (!(await this.#apply(reply, position))) return this.#bootstrap();
+    if (!(await this.#apply(reply, position, sentMs))) return this.#bootstrap();
     const currentMs = reply.isCurrent ? reply.nowMs : (this.contact?.currentMs ?? position.timeMs);
     this.contact = { heardMs, roundTripMs, skewMs, isCurrent: reply.isCurrent, currentMs };
     this.phase = 'streaming';
@@ -171,7 +197,7 @@ export class Replica {
   }
 
   /** Commits the batches and the new position as one entry. @returns false if the keys do not fit this copy */
-  async #apply(reply: Batches, before: Position): Promise<boolean> {
+  async #apply(reply: Batches, before: Position, sentMs: number): Promise<boolean> {
     const { store, update } = this.#context;
     const { ops, wal, isFinal, isCurrent, nowMs } = reply;
     for (const { key } of ops) requireCopied(key);
@@ -187,13 +213,21 @@ export class Replica {
       const { primary } = site;
       const hasMoved = primary !== undefined && !isSamePlace(primary, reply);
       const isSiteSame = !hasMoved && !site.formerPrimary && site.resync !== 'if-diverged';
-      if (isSiteSame && wal === before.wal && isFinal === before.isFinal && keyVersion === before.keyVersion)
-        return undefined;
-      const position = { wal, isFinal, keyVersion, timeMs: isCurrent ? nowMs : before.timeMs };
+      const isSame = wal === before.wal && isFinal === before.isFinal && keyVersion === before.keyVersion;
+      if (isSiteSame && isSame && !reply.isConfirmed) return undefined;
+      const freshness = reply.isConfirmed ? this.#freshSince(sentMs) : before.freshness;
+      const position = { wal, isFinal, keyVersion, timeMs: isCurrent ? nowMs : before.timeMs, freshness };
       if (isSiteSame) return { ops, position };
       return { ops, position, site: { ...following(site), primary: primary && { ...primary, ...addressesOf(reply) } } };
     });
     return true;
+  }
+
+  /** The reply may have been delayed for any time, so the age counts from when the pull was sent. */
+  #freshSince(sentMs: number): Freshness {
+    const { clock } = this.#context;
+    const storedMs = clock.nowMs();
+    return { sinceMs: Math.floor(storedMs - (clock.monotonicMs() - sentMs)), storedMs };
   }
 
   async #bootstrap(divergedFrom?: readonly Timeline[]): Promise<void> {

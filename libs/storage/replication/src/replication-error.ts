@@ -1,8 +1,8 @@
 /**
  * `rejected`: the request cannot be granted, by this site or the other. `unreachable`: no active node of the other site
- * answered.
+ * answered. `interrupted`: a forwarded call was sent, and may have taken effect.
  */
-export type ReplicationErrorCode = 'rejected' | 'unreachable';
+export type ReplicationErrorCode = 'rejected' | 'unreachable' | 'interrupted';
 
 /** An expected failure. The message is for operators, and carries no data. */
 export class ReplicationError extends Error {

@@ -6,11 +6,12 @@ import type { Verification } from './checksum.ts';
 import { Conditions } from './conditions.ts';
 import { currentTimeline, indexOf, passedThrough } from './history.ts';
 import { HEARTBEAT_MS } from './messages.ts';
-import type { Capacity, Copy, PullReply, PullRequest, SecondaryInfo, SharedKeys } from './messages.ts';
+import type { Capacity, Copy, ForwardCall, ForwardReply, PullReply, PullRequest, SecondaryInfo, SharedKeys } from './messages.ts';
+import { performanceOf } from './performance.ts';
 import type { SiteStore } from './ports.ts';
 import { enabledSite, isSiteLocal } from './records.ts';
 import type { Follower, ReplicationSet, SiteRecord } from './records.ts';
-import { rejected } from './replication-error.ts';
+import { ReplicationError, rejected } from './replication-error.ts';
 import { addressesOf, isSamePlace, ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
 
@@ -94,6 +95,9 @@ export class Shipper {
     progress.roundTripMs = request.roundTripMs;
     this.acknowledgements.acknowledge(progress, request.wal, isFinal && request.isFinal && request.wal === head);
     await this.#storeProgress({ id, index, isStreaming: true }, request);
+    // A leader that was replaced unnoticed would keep the secondary serving old data.
+    const isServing = performanceOf(store.records(), id) !== undefined;
+    if (isServing) await store.readBarrier();
     if (!request.verifies && !this.#hasNews(request)) {
       await this.#applied.until(() => this.#hasNews(request), HEARTBEAT_MS, signal);
       progress.currentMs = clock.monotonicMs();
@@ -102,7 +106,22 @@ export class Shipper {
     // A restore may have replaced the history meanwhile.
     const reply = this.#diverged(request) ?? (await this.#reply(id, request, index, begunMs));
     if (reply.kind === 'batches' && reply.isCurrent) progress.sent = { wal: reply.wal, atMs: clock.monotonicMs() };
-    return reply;
+    if (!isServing || reply.kind !== 'batches') return reply;
+    const bound = performanceOf(store.records(), id)?.maxStalenessMs ?? 0;
+    progress.maxStalenessMs = Math.max(bound, request.maxStalenessMs ?? 0);
+    // A demoted site cannot know whether its successor has begun to write.
+    if (!reply.isCurrent || reply.isFinal) return reply;
+    progress.confirmedMs = Math.max(begunMs, progress.confirmedMs ?? begunMs);
+    return { ...reply, isConfirmed: true };
+  }
+
+  async forward(id: string, call: ForwardCall, signal: AbortSignal): Promise<ForwardReply> {
+    const { store, serveForwarded } = this.#context;
+    if (!performanceOf(store.records(), id)) throw rejected('this site is not a performance secondary');
+    const source = this.#source();
+    const payload = source?.site.mode === 'primary' ? await serveForwarded(call, id, signal) : undefined;
+    if (!source || !payload) throw new ReplicationError('unreachable', 'not the active node of the primary');
+    return { payload, wal: store.records().position?.wal ?? store.appliedIndex() + source.offset };
   }
 
   #diverged({ timelineId, wal }: PullRequest): PullReply | undefined {

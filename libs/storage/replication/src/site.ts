@@ -4,18 +4,19 @@ import type { Invitation } from './activation-token.ts';
 import { activate, admit, invite } from './activation.ts';
 import { ANNOUNCE_MS, announceTo, findPrimary, otherSites, primaryAt, replyTo } from './announcer.ts';
 import { claimOf, claimOfCaller } from './claims.ts';
-import { dismissed, isRevocable, replacedPrimary } from './enrollment.ts';
+import { dismissed, isRevocable, performanceDisabled, replacedPrimary } from './enrollment.ts';
 import { isNewPrimary, primaryVerdict } from './fencing.ts';
 import type { Claim, Verdict } from './fencing.ts';
 import { currentTimeline } from './history.ts';
 import { NO_TIMELINE } from './messages.ts';
 import type { SiteCalls } from './messages.ts';
+import { performanceOf, reconfigured, withPerformance } from './performance.ts';
 import type { SiteDeps } from './ports.ts';
 import { refuseUnsafePromotion } from './promotion-checks.ts';
 import { dataLossOf, pollSites } from './promotion-evidence.ts';
 import type { DataLoss } from './promotion-evidence.ts';
-import { enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, ReplicationConfig, SiteRecord } from './records.ts';
+import { DEFAULT_PERFORMANCE, enabledSite } from './records.ts';
+import type { KnownPrimary, Peer, PerformanceConfig, ReplicationConfig, SiteRecord } from './records.ts';
 import { Replica, copyAgeMs } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { Shipper } from './shipper.ts';
@@ -127,6 +128,7 @@ export class Site {
         return this.shipper.keys(request);
       },
       checksum: async (request) => this.shipper.checksum(id(), request),
+      forward: async (call, signal) => this.shipper.forward(id(), call, signal),
       announce: async (request) => {
         await this.#consider(await claimOfCaller(this.context, id(), request));
         return replyTo(this.context, request);
@@ -161,8 +163,8 @@ export class Site {
   }
 
   /** @param encode makes the token; if it throws, nothing is stored */
-  invite(id: string, expiresMs: number, encode: (invitation: Invitation) => string): Promise<string> {
-    return this.#operation(() => invite(this.context, this.shipper.acknowledgements, { id, expiresMs }, encode));
+  invite(id: string, expiresMs: number, encode: (invitation: Invitation) => string, performance?: PerformanceConfig): Promise<string> {
+    return this.#operation(() => invite(this.context, this.shipper.acknowledgements, { id, expiresMs, performance }, encode));
   }
 
   /** Calls the primary that this one replaced, which fences it. @returns its id unless it confirms that */
@@ -177,7 +179,7 @@ export class Site {
   revoke(id: string): Promise<boolean> {
     return this.#operation(async () => {
       const isFound = isRevocable(asPrimary(this.context.store.records()).set, id);
-      if (isFound) await this.context.update((records) => dismissed(records, id));
+      if (isFound) await this.context.update((records) => dismissed(records, id, this.context.clock.nowMs()));
       return (await this.#settle(id)) || isFound;
     });
   }
@@ -189,6 +191,27 @@ export class Site {
         return { set: { ...set, config: { ...set.config, ...change } } };
       }),
     );
+  }
+
+  /** This primary will serve clients as a secondary, too. */
+  enablePerformance(): Promise<void> {
+    return this.#change((records) => {
+      const { site, set } = asPrimary(records);
+      return performanceOf(records) ? undefined : { set: withPerformance(set, site.id, DEFAULT_PERFORMANCE) };
+    });
+  }
+
+  configurePerformance(id: string, change: Partial<PerformanceConfig>): Promise<void> {
+    const { clock } = this.context;
+    return this.#change((records) => ({ set: reconfigured(asPrimary(records).set, id, change, clock.nowMs()) }));
+  }
+
+  disablePerformance(): Promise<void> {
+    return this.#change((records) => enabledSite(records) && performanceDisabled(records, this.context.clock.nowMs()));
+  }
+
+  #change(change: Parameters<SiteContext['update']>[0]): Promise<void> {
+    return this.#operation(() => this.context.update(change));
   }
 
   /** Stops all writes, and waits for the secondaries. @returns those that have the last write */
@@ -314,7 +337,11 @@ export class Site {
     await this.#operation(async () => {
       const changed = await change(asSecondary(this.context.store.records()));
       await this.#stopReplica();
-      await this.context.update((records) => ({ site: { ...asSecondary(records), ...changed } }));
+      await this.context.update((records) => {
+        // The primary no longer waits for the former enrollment, so that must not serve.
+        const position = changed.identity && records.position && { ...records.position, freshness: undefined };
+        return { site: { ...asSecondary(records), ...changed }, ...(position && { position }) };
+      });
     });
   }
 

@@ -28,7 +28,9 @@ const membershipOf = ({ clusterId, id, setId, serverName, identity, advertised }
 });
 
 function withSelf(set: ReplicationSet, site: Membership, addresses: Addresses): ReplicationSet {
-  const self = { id: site.id, clusterId: site.clusterId, certificate: site.identity.certificate, ...addresses };
+  const performance = set.sites.find(({ id }) => id === site.id)?.performance;
+  const { certificate } = site.identity;
+  const self = { id: site.id, clusterId: site.clusterId, certificate, ...addresses, performance };
   const others = set.sites.filter(({ id, clusterId }) => id !== site.id && clusterId !== site.clusterId);
   return { ...set, sites: [...others, self] };
 }

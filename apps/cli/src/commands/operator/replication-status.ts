@@ -35,6 +35,8 @@ export interface ReplicationStatus {
   readonly lag_known?: boolean;
   readonly ready_to_promote?: boolean;
   readonly not_ready_reasons?: readonly string[];
+  /** Only on a performance secondary. */
+  readonly serving?: boolean;
   readonly diverged?: boolean;
   readonly demoted?: boolean;
   readonly primary_demoted?: boolean;
@@ -60,6 +62,10 @@ const ROWS: readonly (readonly [string, string])[] = [
   ['Last WAL', 'last_wal'],
   ['Last Remote WAL', 'last_remote_wal'],
   ['Lag', 'lag_seconds'],
+  ['Serving', 'serving'],
+  ['Not Serving Because', 'not_serving_reason'],
+  ['Staleness (s)', 'staleness_seconds'],
+  ['Max Staleness (s)', 'max_staleness'],
   ['Last Error', 'last_error'],
   ['Ready to Promote', 'ready_to_promote'],
 ];

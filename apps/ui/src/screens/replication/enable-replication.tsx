@@ -41,12 +41,24 @@ function EnablePrimary({ done }: FormProps): ReactElement {
   );
 }
 
+/** An activation token is a JWT. The server explains what is wrong with any other text. */
+function isForPerformance(token: string): boolean {
+  try {
+    const claims = atob((token.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'));
+    return (JSON.parse(claims) as { invitation: { isPerformance?: boolean } }).invitation.isPerformance === true;
+  } catch {
+    return false;
+  }
+}
+
 function EnableSecondary({ done }: FormProps): ReactElement {
   const [token, setToken] = useState('');
   const [address, setAddress] = useState('');
   const [force, setForce] = useState(false);
   const enable = async (): Promise<void> => {
-    await ask('POST sys/replication/dr/secondary/enable', { token: token.trim(), cluster_addr: address.trim(), force });
+    const fields = { token: token.trim(), cluster_addr: address.trim(), force };
+    if (isForPerformance(fields.token)) await ask('POST sys/replication/performance/secondary/enable', fields);
+    else await ask('POST sys/replication/dr/secondary/enable', fields);
     await done();
   };
   return (

@@ -12,6 +12,7 @@ export interface Peer {
   readonly lag_seconds?: number;
   readonly lag_known?: boolean;
   readonly lag_bytes?: number;
+  readonly max_staleness?: number;
 }
 
 export interface ReplicationStatus {
@@ -34,6 +35,10 @@ export interface ReplicationStatus {
   readonly not_ready_reasons?: readonly string[];
   readonly fenced?: boolean;
   readonly diverged?: boolean;
+  readonly serving?: boolean;
+  readonly not_serving_reason?: string;
+  readonly staleness_seconds?: number | null;
+  readonly max_staleness?: number;
 }
 
 declare module '../../api/ask.ts' {
@@ -54,6 +59,9 @@ declare module '../../api/ask.ts' {
       };
     };
     'POST sys/replication/dr/primary/disable': undefined;
+    'POST sys/replication/performance/primary/enable': undefined;
+    'POST sys/replication/performance/primary/secondary-token': Answers['POST sys/replication/dr/primary/secondary-token'];
+    'POST sys/replication/performance/secondary/enable': Answers['POST sys/replication/dr/secondary/enable'];
     'POST sys/replication/dr/resume': undefined;
   }
 }

@@ -10,6 +10,7 @@ import { Conflict } from './conflict.tsx';
 import { EnableReplication } from './enable-replication.tsx';
 import { DR, useReplication } from './replication-api.ts';
 import { Secondaries } from './secondaries.tsx';
+import { SecondaryStatus } from './secondary-gate.tsx';
 
 const RESUME = `${DR}/resume`;
 const DISABLE = `${DR}/primary/disable`;
@@ -17,7 +18,7 @@ const DISABLE = `${DR}/primary/disable`;
 const SUMMARIES = {
   disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',
   primary: 'This cluster is the DR primary.',
-  secondary: 'This cluster is a DR secondary.',
+  secondary: 'This cluster is a performance secondary: it serves reads, and forwards the rest to the primary.',
 } as const;
 
 function Paused({ reason }: { readonly reason: string }): ReactElement {
@@ -60,15 +61,16 @@ function DisablePrimary(): ReactElement | undefined {
   );
 }
 
-/** DR replication on a cluster that serves clients. A secondary shows `SecondaryGate` instead. */
+/** Replication on a cluster that serves clients. Any other shows `SecondaryGate` instead. */
 export function Replication(): ReactElement {
   const { data: status, error, refetch } = useReplication();
   return (
     <>
-      <PageHead title="Replication">{status && <p>{SUMMARIES[status.mode]}</p>}</PageHead>
+      <PageHead title="Replication">{status && (status.mode !== 'secondary' || status.serving) && <p>{SUMMARIES[status.mode]}</p>}</PageHead>
       {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
       {status && <Conflict status={status} />}
       {status?.paused ? <Paused reason={status.paused} /> : undefined}
+      {status?.serving === true && <SecondaryStatus status={status} />}
       {status?.mode === 'disabled' && <EnableReplication />}
       {status?.mode === 'primary' && <Secondaries status={status} />}
       {status?.mode === 'primary' && <DisablePrimary />}

@@ -3,11 +3,14 @@ import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { asConfirmed } from '../../api/consequences.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Well } from '../../parts/well.tsx';
 import { sizeOf } from '../../words/size.ts';
+import { PerformanceFields } from './performance-fields.tsx';
+import type { PerformanceSettings } from './performance-fields.tsx';
 import { DR, lagText } from './replication-api.ts';
 import type { Peer, ReplicationStatus } from './replication-api.ts';
 
@@ -28,13 +31,14 @@ interface Issued {
 
 function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactElement {
   const [id, setId] = useState('');
+  const [performance, setPerformance] = useState<PerformanceSettings>();
   const [issued, setIssued] = useState<Issued>();
   const add = async (): Promise<void> => {
-    const response = await ask(
-      'POST sys/replication/dr/primary/secondary-token',
-      { id: id.trim() },
-      { isWrapped: true },
-    );
+    if (performance) await asConfirmed(() => ask('POST sys/replication/performance/primary/enable', {}));
+    const [fields, options] = [{ id: id.trim() }, { isWrapped: true }];
+    const response = await (performance
+      ? ask('POST sys/replication/performance/primary/secondary-token', { ...fields, ...performance }, options)
+      : ask('POST sys/replication/dr/primary/secondary-token', fields, options));
     setIssued({ id: id.trim(), token: response.wrap_info.token, warnings: response.warnings ?? [] });
     setId('');
     await done();
@@ -47,6 +51,7 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
           Secondary ID
           <input value={id} onChange={(event) => setId(event.target.value)} />
         </label>
+        <PerformanceFields value={performance} set={setPerformance} />
       </ActForm>
       {issued && (
         <>
@@ -74,6 +79,7 @@ interface RowProps {
 const Row = ({ peer, revoke }: RowProps): ReactElement => (
   <tr>
     <th scope="row">{peer.node_id}</th>
+    <td>{peer.max_staleness === undefined ? 'DR' : `performance, up to ${String(peer.max_staleness)} s stale`}</td>
     <td className="wide">{peer.cluster_address}</td>
     <td className={peer.connection_status === 'connected' ? '' : 'warn'}>{peer.connection_status}</td>
     <td>{lagText(peer.lag_seconds, peer.lag_known)}</td>
@@ -111,6 +117,7 @@ export function Secondaries({ status }: { readonly status: ReplicationStatus }):
             <thead>
               <tr>
                 <th>Secondary</th>
+<th>Kind</th>
                 <th className="wide">Address</th>
                 <th>Connection</th>
                 <th>Lag</th>

@@ -66,8 +66,8 @@ function Promote(): ReactElement {
   );
 }
 
-/** All that a DR secondary shows: nobody can sign in to it. */
-export function SecondaryGate({ status }: { readonly status: ReplicationStatus }): ReactElement {
+/** The state of a secondary, and the form that promotes it. */
+export function SecondaryStatus({ status }: { readonly status: ReplicationStatus }): ReactElement {
   const rows = [
     ['State', stateText(status)],
     [
@@ -75,6 +75,7 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
       (status.primaries ?? []).map((peer) => `${peer.cluster_address} (${peer.connection_status})`).join(', '),
     ],
     ['Lag', lagText(status.lag_seconds, status.lag_known)],
+    ['Staleness', status.max_staleness === undefined ? '' : `${lagText(status.staleness_seconds ?? undefined)} of at most ${lagText(status.max_staleness)}`],
     ['Last error', status.last_error ?? ''],
     [
       'Ready to promote',
@@ -82,9 +83,7 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
     ],
   ].filter(([, value]) => value !== '');
   return (
-    <Gate title="This cluster is a DR secondary">
-      <p>It holds a copy of the primary&apos;s data, and serves no clients. Sign in on the primary.</p>
-      <Conflict status={status} />
+    <>
       <table>
         <caption className="hide">Replication status</caption>
         <tbody>
@@ -97,6 +96,20 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
         </tbody>
       </table>
       <Promote />
+    </>
+  );
+}
+
+/** All that a secondary shows while it serves no clients. */
+export function SecondaryGate({ status }: { readonly status: ReplicationStatus }): ReactElement {
+  const reason = status.not_serving_reason;
+  return (
+    <Gate title={reason ? 'This performance secondary is not serving' : 'This cluster is a DR secondary'}>
+      <p>
+        {reason ? `Reason: ${reason}.` : "It holds a copy of the primary's data, and serves no clients."} Sign in on the primary.
+      </p>
+      <Conflict status={status} />
+      <SecondaryStatus status={status} />
     </Gate>
   );
 }

@@ -105,13 +105,21 @@ function withSites(coverage: AuditCoverage, { nowMs, site, otherSites, followedM
     .map(({ id, name, enrollment, sinceMs }): UnrecordedPeriod => {
       return { reason: 'site-left', site: { id, name }, fromMs: followedMs.get(enrollment) ?? sinceMs, toMs: nowMs };
     });
-  const enrolled = otherSites.map(({ id, name, enrollment, pulledMs }) => {
+  const enrolled = otherSites.map(({ id, name, enrollment, pulledMs, isServing }) => {
     const known = coverage.otherSites.find((other) => other.enrollment === enrollment);
     const isReplaced = pulledMs === undefined && (known?.isReplaced ?? id === coverage.site.id);
-    return { id, name, enrollment, sinceMs: known?.sinceMs ?? nowMs, isReplaced };
+    return { id, name, enrollment, sinceMs: known?.sinceMs ?? nowMs, isReplaced, ...(isServing && { isServing }) };
   });
-  return { ...coverage, site, otherSites: enrolled, unrecorded: [...coverage.unrecorded, ...left] };
+  const gone = coverage.otherSites.filter((known) => !enrolled.some(({ enrollment }) => enrollment === known.enrollment));
+  const unrecorded = [...coverage.unrecorded, ...left, ...servingPeriods(gone, nowMs)];
+  return { ...coverage, site, otherSites: enrolled, unrecorded };
 }
+
+/** Performance secondaries record what they serve in logs that this cluster does not read. */
+export const servingPeriods = (sites: AuditCoverage['otherSites'], toMs: number): readonly UnrecordedPeriod[] =>
+  sites
+    .filter(({ isServing }) => isServing)
+    .map(({ id, name, sinceMs }) => ({ reason: 'site-serving', site: { id, name }, fromMs: sinceMs, toMs }));
 
 /** Drops what ended first. Coverage then begins after that, so nothing that is dropped counts as covered. */
 export function bounded(coverage: AuditCoverage): AuditCoverage {

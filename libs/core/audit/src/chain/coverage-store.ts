@@ -7,7 +7,7 @@ import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { readCluster } from '../audit-records.ts';
-import { bounded, emptyCoverage, withCluster, withDevice, withNode, withRestore } from './coverage-changes.ts';
+import { bounded, emptyCoverage, servingPeriods, withCluster, withDevice, withNode, withRestore } from './coverage-changes.ts';
 import type { ClusterView, NodeChains } from './coverage-changes.ts';
 
 export interface CoverageStoreDeps extends Pick<PartContext, 'transactor' | 'clock' | 'sites'> {
@@ -90,7 +90,8 @@ export class CoverageStore {
       const fromMs = this.#followedMs.get(site.enrollment) ?? site.sinceMs;
       return { reason: 'site-disconnected', site, fromMs, toMs: clock.nowMs() };
     });
-    return { ...coverage, unrecorded: [...coverage.unrecorded, ...periods] };
+    const serving = servingPeriods(coverage.otherSites, clock.nowMs());
+    return { ...coverage, unrecorded: [...coverage.unrecorded, ...periods, ...serving] };
   }
 
   async #change(

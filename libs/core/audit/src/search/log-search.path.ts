@@ -99,9 +99,10 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
 }
 
 function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): Response {
-  const { damaged, missed, unread, silent } = rest;
+  const { damaged, missed, unread, silent, unsearchedSites } = rest;
   const warnings = [
     ...silent.map((nodeId) => `node "${nodeId}" did not respond: its entries are missing from the results`),
+    ...unsearchedSites.map((id) => `the performance secondary "${id}" was not searched: check its own audit log`),
     ...(unread > 0 ? [`${String(unread)} files of the device could not be read`] : []),
     ...(missed > 0 ? [`the device missed ${String(missed)} entries while it was failing`] : []),
   ];
@@ -109,11 +110,12 @@ function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAn
     data: {
       device,
       entries: entries.map(({ nodeId, outcome, entry }) => ({ node_id: nodeId, outcome, entry })),
-      complete: cursor === undefined && silent.length === 0,
+      complete: cursor === undefined && silent.length === 0 && unsearchedSites.length === 0,
       ...(cursor === undefined ? {} : { cursor }),
       ...(searchedBackToMs === undefined ? {} : { searched_back_to: new Date(searchedBackToMs).toISOString() }),
       damaged_lines: damaged,
       silent_nodes: silent,
+      ...(unsearchedSites.length > 0 && { unsearched_sites: unsearchedSites }),
     },
     ...(warnings.length > 0 ? { warnings } : {}),
   };

@@ -25,6 +25,7 @@ function cluster(names: readonly string[], records = devices(), away = new Set<s
   const asks = new Map<string, Ask>();
   const searches = names.map((nodeId) => {
     const search = new LogSearch({
+      unsearchedSites: () => Promise.resolve([]),
       audit: {
         ...logs.chained,
         list: () => records,

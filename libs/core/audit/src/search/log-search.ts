@@ -17,6 +17,7 @@ import { loggedForms, searchableDevice } from './searchable-device.ts';
 
 export interface LogSearchDeps extends NodeScansDeps {
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
+  readonly unsearchedSites: (period: EntryFilter) => Promise<readonly string[]>;
 }
 
 /** What a client asks for. */
@@ -44,6 +45,8 @@ export interface LogAnswer {
   readonly unread: number;
   /** Nodes that did not answer: what they wrote is missing. */
   readonly silent: readonly string[];
+  /** Performance secondaries: what they served themselves is missing. */
+  readonly unsearchedSites: readonly string[];
 }
 
 const KIND = 'audit-search';
@@ -104,6 +107,7 @@ export class LogSearch {
       missed: sum(({ missed }) => missed),
       unread: sum(({ unread }) => unread),
       silent,
+      unsearchedSites: await this.#deps.unsearchedSites(filter),
     };
   }
 

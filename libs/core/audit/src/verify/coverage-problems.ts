@@ -29,6 +29,8 @@ function messageOf({ reason, site, fromMs, toMs }: UnrecordedPeriod, coverage: A
       `a snapshot restore rolled back the record of which nodes served${period}, so audit logs may be missing` +
       servers(coverage, fromMs, toMs)
     );
+  if (reason === 'site-serving')
+    return `${siteText(site)} served clients as a performance secondary${period}: check its own audit log`;
   const state = reason === 'site-left' ? 'left the replication set' : 'is not replicating';
   return `${siteText(site)} ${state}, and may have served its copy${period}, as in a drill: check its own audit log`;
 }

@@ -13,6 +13,8 @@ const declaredEffect = ({ path, request }: LocatedRun): WriteEffect | undefined 
 
 const isOrdinary = (effect: WriteEffect | undefined): boolean => effect === undefined || effect === 'ordinary';
 
+const isAccessChange = (effect: WriteEffect | undefined): boolean => !isOrdinary(effect) && effect !== 'site';
+
 /**
  * Serves a request, and holds its response back until a secondary has what must not be lost.
  *
@@ -27,9 +29,11 @@ export async function serveReplicated(
   const spendsUse = isOrdinary(declared) && payingToken(run) !== undefined;
   admit(run, gate, spendsUse ? 'irreversible' : declared);
   let isWithdrawal = spendsUse;
+  let changesAccess = isAccessChange(declared);
   run.declareEffect = (effect) => {
     gate.admit(effect);
     isWithdrawal = true;
+    changesAccess ||= effect !== 'irreversible';
   };
   let outcome: Outcome;
   try {
@@ -37,12 +41,16 @@ export async function serveReplicated(
   } catch (error) {
     // To a client that retries, "not found" and "already locked" acknowledge its first attempt.
     const isRemoval = declared === 'revocation' || (declared === 'withdrawal' && run.operation === 'delete');
-    if (isRemoval && error instanceof RequestError && error.status !== 503) await gate.confirm('withdrawal', '');
+    if (isRemoval && error instanceof RequestError && error.status !== 503) {
+      const [warnings] = await Promise.all([gate.confirmServingSites?.(), gate.confirm('withdrawal', '')]);
+      throw withWarnings(error, warnings);
+    }
     throw error;
   }
   // A promoted site that has the intent of a dynamic credential, but not its lease, would remove the credential.
   const mustWait = isOrdinary(declared) && (isWithdrawal || (isServing(run) && run.effects.hasIntents));
-  return confirmed(run, gate, mustWait ? 'withdrawal' : declared, outcome);
+  const response = confirmed(run, gate, mustWait ? 'withdrawal' : declared, outcome);
+  return changesAccess ? confirmedByServingSites(gate, response) : response;
 }
 
 /**
@@ -54,7 +62,22 @@ export async function serveReplicated(
 export function confirmReplayed(run: LocatedRun, gate: ReplicationGate, outcome: Outcome): Promise<Outcome> {
   const declared = declaredEffect(run);
   // What the handler declared at run time was not stored.
-  return confirmed(run, gate, isOrdinary(declared) ? 'withdrawal' : declared, outcome);
+  return confirmedByServingSites(gate, confirmed(run, gate, isOrdinary(declared) ? 'withdrawal' : declared, outcome));
+}
+
+/** These warnings turn 204 into 200: withdrawn access may still work in another region. */
+async function confirmedByServingSites(gate: ReplicationGate, response: Promise<Outcome>): Promise<Outcome> {
+  if (!gate.confirmServingSites) return response;
+  const [warnings, [result]] = await Promise.all([gate.confirmServingSites(), Promise.allSettled([response])]);
+  if (result.status === 'rejected') throw withWarnings(result.reason, warnings);
+  const outcome = result.value;
+  if (outcome.kind !== 'answered' || warnings.length === 0) return outcome;
+  return { ...outcome, warnings: [...outcome.warnings, ...warnings] };
+}
+
+function withWarnings(error: unknown, warnings: readonly string[] = []): unknown {
+  if (!(error instanceof RequestError) || error.raw || warnings.length === 0) return error;
+  return new RequestError(error.code, [...error.clientTexts, ...warnings], { data: error.data, cause: error });
 }
 
 function admit(run: CallerRun, gate: ReplicationGate, effect: WriteEffect | undefined): void {

@@ -12,16 +12,28 @@ export function toActiveNode(run: UnsealedRun, { node }: StageContext): Forward 
 }
 
 /** An update that any node serves may have turned out to be a create, as an encryption with a missing key does. */
-export function forwardCreate({ operation }: UnsealedRun, { node }: StageContext): Forward | undefined {
-  return operation === 'create' && node.ha().role !== 'active' ? forward('it creates something') : undefined;
+export function forwardCreate(run: UnsealedRun, { node }: StageContext): Forward | undefined {
+  return run.operation === 'create' && !canWrite(run, node) ? forward('it creates something') : undefined;
 }
 
-function reasonToForward({ declared, route, request, services }: UnsealedRun, node: NodeStatus): string | undefined {
+/** Whether what the request writes can be stored here. The leader of a performance secondary stores nothing. */
+export const canWrite = ({ performance }: UnsealedRun, node: NodeStatus): boolean =>
+  !performance && node.ha().role === 'active';
+
+/** A login that a performance secondary tries itself. It is forwarded if it turns out to write. */
+function isLocalLogin({ path, route, request }: UnsealedRun, node: NodeStatus): boolean {
+  if (!path?.localLogin || !route) return false;
+  return node.replicationGate?.()?.performance?.servesLogins(request.namespace.path + route.mount.prefix) ?? false;
+}
+
+/** Why a node that cannot write does not serve a request, if so. */
+export function reasonToForward(run: UnsealedRun, node: NodeStatus): string | undefined {
+  const { declared, route, request, services } = run;
   // What is not mounted here may be mounted already where writes are ordered: this node hears of it in a moment.
   const mount = route?.mount;
   if (!declared || !mount || mount.unavailable !== undefined || mount.behind || mount.entry.tainted)
     return 'this node does not serve its path';
-  if (runsWhere(declared.runs, request.operation) === 'active') return 'it may write';
+  if (runsWhere(declared.runs, request.operation) === 'active' && !isLocalLogin(run, node)) return 'it may write';
   if (declared.runs === 'local') return undefined;
   // A wrapped answer is written down, whatever the operation.
   if (request.wrapTtlSeconds !== undefined) return 'its answer is to be wrapped';

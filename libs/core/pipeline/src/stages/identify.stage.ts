@@ -4,6 +4,7 @@ import type { CallerRun } from '../run.ts';
 import { forward } from '../stage.ts';
 import type { Forward, StageContext } from '../stage.ts';
 import { isRecorded } from './audit.stage.ts';
+import { canWrite } from './forward.stage.ts';
 import { goHome } from './home.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { identifyOnSecondary } from './replication.stage.ts';
@@ -12,7 +13,7 @@ import { usesAreCountedElsewhere } from './use.stage.ts';
 /** As `identify`; what counts the uses of its token goes where writes are ordered. */
 export async function identifyCaller(run: CallerRun, { node }: StageContext): Promise<Forward | undefined> {
   await (run.onSecondary ? identifyOnSecondary(run, run.onSecondary) : unlessOpened(run, identify));
-  if (run.token === undefined || run.token.numUses === 0 || node.ha().role === 'active') return undefined;
+  if (run.token === undefined || run.token.numUses === 0 || canWrite(run, node)) return undefined;
   if (run.declared?.runs === 'local') {
     run.isUseSettled = true;
     throw usesAreCountedElsewhere();

@@ -6,6 +6,7 @@ import type { ServingRun } from '../run.ts';
 import { runsWhere } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { auditRequest, auditResponse } from './audit.stage.ts';
+import { requireServing } from './performance.stage.ts';
 import { reauthorize } from './reauthorize.ts';
 
 /** A read that took this long is authorized again before its client gets the response, in milliseconds. */
@@ -20,16 +21,20 @@ export async function guardLongResponse(run: ServingRun, context: StageContext, 
   const { response } = outcome;
   // Without a decision the path is open to everyone.
   if (!run.decision) return outcome;
+  const authorize = async (): Promise<void> => {
+    await reauthorize(run);
+    requireServing(run, context.node);
+  };
   const { raw } = response ?? {};
   if (!raw || !isStreamed(raw.body)) {
-    if (isSlowRead(run, outcome, context)) await reauthorize(run);
+    if (isSlowRead(run, outcome, context)) await authorize();
     return outcome;
   }
   const { body: source, endless: isEndless = false } = raw;
   // The last use of a token pays for one whole download, though the token is revoked before that begins.
   if (run.isLastUse && !isEndless) return outcome;
   const guard = {
-    authorize: () => reauthorize(run),
+    authorize,
     denied: (error: unknown) => auditClosedStream(run, context, error),
     isEndless,
     clock: context.clock,

@@ -20,7 +20,7 @@ export async function recall(run: UnsealedRun, context: StageContext): Promise<O
   const { request, route } = run;
   const { slot } = request;
   const key = keyOf(run);
-  if (slot === undefined && key === undefined) return undefined;
+  if ((slot === undefined && key === undefined) || run.performance) return undefined;
   if (route?.mount.entry.external && key === undefined) {
     // A plugin acts without a transaction, so no receipt would show that it has had the request.
     if (slot?.again) throw new RequestError('in-doubt');

@@ -22,6 +22,7 @@ const SNAPSHOT = 'sys/storage/raft/snapshot';
 /**
  * On a secondary: rejects all but its own paths, and takes `dr_operation_token` for the request's token. It follows
  * the read barrier, so no node serves a read once its site has been demoted.
+ * A performance secondary leaves the other paths to `routeOnSecondary`.
  *
  * @throws RequestError `bad-request`
  */
@@ -31,8 +32,11 @@ export function restrictSecondary(run: UnsealedRun, { node }: StageContext): voi
   const { request } = run;
   const { path, operation, namespace } = request;
   const isServed = ON_SECONDARY.test(path) || (path === SNAPSHOT && isRead(operation));
-  if (!run.aboutNode && !(isServed && namespace.id === ROOT_NAMESPACE.id))
-    throw badRequest('path disabled in replication DR secondary mode');
+  if (!run.aboutNode && !(isServed && namespace.id === ROOT_NAMESPACE.id)) {
+    if (!gate.performance) throw badRequest('path disabled in replication DR secondary mode');
+    run.performance = gate.performance;
+    return;
+  }
   if (request.wrapTtlSeconds !== undefined && !run.path?.neverWrapped)
     throw badRequest('a DR secondary cannot wrap responses');
   run.onSecondary = gate;

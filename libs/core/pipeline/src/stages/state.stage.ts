@@ -22,8 +22,10 @@ const CONFIRM_MS_MAX = 250;
 export async function awaitState(run: UnsealedRun, { node, clock }: StageContext): Promise<Forward | undefined> {
   const { request, services } = run;
   const { requiredState, whenBehind } = request;
-  if (run.aboutNode || (requiredState === undefined && run.leadership.defer(run, node))) return undefined;
-  const isBehind =
+  // There the index is that of another log, and nothing is committed: see `routeOnSecondary`.
+  const isCopy = node.replicationGate?.()?.performance !== undefined;
+  if (run.aboutNode || (requiredState === undefined && !isCopy && run.leadership.defer(run, node))) return undefined;
+  const isBehind = !isCopy &&
     requiredState !== undefined && services.stateTokens.indexOf(requiredState) > services.barrier.appliedIndex();
   if (isBehind && whenBehind !== undefined && node.ha().role !== 'active') {
     if (whenBehind === 'forward') return forward('its client knows a newer state');

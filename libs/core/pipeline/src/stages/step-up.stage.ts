@@ -5,6 +5,7 @@ import { RequestError } from '@coffer/sdk';
 import type { CallerRun } from '../run.ts';
 import { forward } from '../stage.ts';
 import type { Forward, StageContext } from '../stage.ts';
+import { canWrite } from './forward.stage.ts';
 import { accessOf } from './reauthorize.ts';
 
 /**
@@ -15,7 +16,7 @@ import { accessOf } from './reauthorize.ts';
 export async function stepUp(run: CallerRun, decision: Decision, { node }: StageContext): Promise<Forward | undefined> {
   const required = missingMfa(decision, run.verifiedMfa);
   if (required.length === 0) return undefined;
-  const isActive = node.ha().role === 'active';
+  const isActive = canWrite(run, node);
   if (!isActive && run.declared?.runs !== 'local') return forward('it requires MFA');
   const { request, token, services } = run;
   // What the audit log records if anything below fails.

@@ -12,6 +12,7 @@ const codes = {
   sealedcode: field.string('Status code for a sealed node.'),
   uninitcode: field.string('Status code for an uninitialized node.'),
   drsecondarycode: field.string('Status code for a disaster recovery secondary.'),
+  stalecode: field.string('Status code for a performance secondary that does not serve its copy. Default: sealedcode.'),
   performancestandbycode: field.string('Status code for a performance standby.'),
   removedcode: field.string('Status code for a node that was removed from its cluster.'),
   haunhealthycode: field.string(
@@ -35,7 +36,11 @@ function answerable(code: number): number {
 const isSaid = (text: string | undefined): boolean => text !== undefined && text !== 'false' && text !== '0';
 
 /** The answer is in the status, for balancers that ask by HEAD. */
-type Unavailability = 'uninitialized' | 'removed' | 'sealed' | 'unhealthy' | 'secondary';
+type Unavailability = 'uninitialized' | 'removed' | 'sealed' | 'unhealthy' | 'stale' | 'secondary';
+
+/** To clients, a DR secondary is a cluster that serves none of them. */
+const drMode = (node: NodeOperations): 'disabled' | 'primary' | 'secondary' =>
+  node.performanceMode?.() === 'secondary' ? 'disabled' : (node.replicationMode?.() ?? 'disabled');
 
 /** Why the node serves no clients, if so. */
 function unavailability(node: NodeOperations, status: SealStatus): Unavailability | undefined {
@@ -44,7 +49,8 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
   if (status.sealed || node.ending()) return 'sealed';
   if (isUnwell(node)) return 'unhealthy';
   if (node.starting()) return 'sealed';
-  return node.replicationMode?.() === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
+  if (node.isStale?.()) return 'stale';
+  return drMode(node) === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
 }
 
 function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof codes> {
@@ -56,6 +62,7 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
         active: codeOf(fields.activecode, 200),
         standby: codeOf(fields.standbycode, 429),
         sealed: codeOf(fields.sealedcode, 503),
+        stale: codeOf(fields.stalecode ?? fields.sealedcode, 503),
         uninitialized: codeOf(fields.uninitcode, 501),
         secondary: codeOf(fields.drsecondarycode, 472),
         removed: codeOf(fields.removedcode, 530),
@@ -150,8 +157,8 @@ function healthData(
     sealed: status.sealed,
     standby: standby || status.sealed || !status.initialized,
     performance_standby: false,
-    replication_performance_mode: status.sealed ? 'unknown' : 'disabled',
-    replication_dr_mode: status.sealed ? 'unknown' : (node.replicationMode?.() ?? 'disabled'),
+    replication_performance_mode: status.sealed ? 'unknown' : (node.performanceMode?.() ?? 'disabled'),
+    replication_dr_mode: status.sealed ? 'unknown' : drMode(node),
     server_time_utc: Math.floor(nowMs / 1000),
     version: node.version,
     enterprise: false,

@@ -12,13 +12,17 @@ import { checkMountVersion } from './plugin-version.ts';
 
 export interface MountPathDeps extends TuningDeps {
   readonly plugins: PluginSource;
+  /** Whether performance replication is enabled. */
+  readonly hasServingSites?: () => boolean;
 }
+
+const LOCAL_IS_COPIED = 'local has no effect: performance secondaries copy and serve this mount, too';
 
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
   description: field.string('Description of the mount.'),
   config: field.map('Configuration of the mount.'),
-  local: field.bool('Stored for compatibility: Coffer does not replicate between clusters.', { default: false }),
+  local: field.bool('Stored for compatibility: local mounts are replicated, too.', { default: false }),
   seal_wrap: field.bool('Enable seal wrapping: values are also encrypted by the auto-unseal KMS.', { default: false }),
   external_entropy_access: field.bool(
     'Stored for compatibility: entropy augmentation, if configured, applies to all mounts.',
@@ -133,6 +137,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           tuning: readTuning(config),
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
+        if (fields.local && deps.hasServingSites?.()) return { warnings: [LOCAL_IS_COPIED, ...warnings] };
         return warnings.length === 0 || context.isLegacy?.('write-statuses') ? undefined : { warnings };
       },
     },

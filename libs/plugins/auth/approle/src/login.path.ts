@@ -30,6 +30,7 @@ export const loginPath = definePath('login', {
   help: { synopsis: 'Authenticates with a role ID and a secret ID.' },
   unauthenticated: true,
   login: true,
+  localLogin: true,
   update: {
     summary: 'Log in',
     onlyStores: true,

@@ -16,6 +16,7 @@ export const loginPath = definePath('login', {
   help: { synopsis: 'Authenticates with the TLS client certificate of the connection.' },
   unauthenticated: true,
   login: true,
+  localLogin: true,
   clientCertificates: true,
   update: {
     summary: 'Log in',

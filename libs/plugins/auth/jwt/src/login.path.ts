@@ -45,6 +45,7 @@ export const loginPath = definePath('login', {
   unauthenticated: true,
   bodyBytesMax: JWT_LENGTH_MAX,
   login: true,
+  localLogin: true,
   update: {
     summary: 'Log in',
     handler: async (engine: JwtMount, sent, context): Promise<Response> => {

@@ -25,6 +25,7 @@ export const loginPath = definePath('login', {
   help: { synopsis: 'Authenticates with a service account token.' },
   unauthenticated: true,
   login: true,
+  localLogin: true,
   update: {
     summary: 'Log in',
     handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs, isLegacy }): Promise<Response> => {

@@ -33,6 +33,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> 
   streamedBody: REMOVE,
   anyPatch: REMOVE,
   inDrill: REMOVE,
+  localLogin: REMOVE,
   neverWrapped: REMOVE,
   answerDespiteAuditFailure: REMOVE,
   serveDespiteAuditFailure: REMOVE,

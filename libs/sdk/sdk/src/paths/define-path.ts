@@ -98,6 +98,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   headers: true,
   answerHeaders: true,
   inDrill: true,
+  localLogin: true,
   neverWrapped: true,
   answerDespiteAuditFailure: true,
   serveDespiteAuditFailure: true,

@@ -136,6 +136,11 @@ export interface PathTraits {
    * the result is a credential, `warn` otherwise.
    */
   readonly inDrill?: 'reject' | 'warn';
+  /**
+   * For a login that a performance secondary may try itself, if its operator opts in. The handler changes nothing in
+   * other systems, may run again on the primary, and takes no credential that can be guessed: failures are not stored.
+   */
+  readonly localLogin?: boolean;
   /** The answer is never wrapped. */
   readonly neverWrapped?: boolean;
   /**

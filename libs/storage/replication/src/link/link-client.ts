@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Agent } from 'node:https';
 import { createSecureContext } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { decodeSnapshot, endpointOf } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
 import { messageOf } from '@coffer/kernel';
@@ -12,6 +13,7 @@ import type { SiteLink } from '../ports.ts';
 import type { Peer, SiteRecord } from '../records.ts';
 import { ReplicationError, rejected } from '../replication-error.ts';
 import { credentialsOf } from './credentials.ts';
+import { ForwardSession } from './forward-session.ts';
 import { MISDIRECTED, PATH_PREFIX, REJECTED, decodeReply, parseObject, readBody } from './wire.ts';
 import type { CallName, Failure } from './wire.ts';
 
@@ -51,6 +53,8 @@ export class LinkClient implements SiteLink {
   /** The address that answered last. */
   #active: string | undefined;
   #isClosed = false;
+  #tls: ConnectionOptions | undefined;
+  #session: ForwardSession | undefined;
 
   readonly activate: Call<'activate'> = (body, signal) => this.#call('activate', body, signal);
   readonly pull: Call<'pull'> = (body, signal) => this.#call('pull', body, signal);
@@ -74,8 +78,23 @@ export class LinkClient implements SiteLink {
     return { timelineId: first.value.header.clusterId, wal: first.value.header.index, pages: pages() };
   };
 
+  /** Goes to the address at which the other calls have found the active node. */
+  readonly forward: SiteCalls['forward'] = async (call, signal) => {
+    for (let tries = 0; tries <= BALANCER_RETRIES && this.#active && this.#tls && !this.#isClosed; tries++) {
+      if (this.#session?.address !== this.#active) this.#session?.close();
+      if (!this.#session?.isOpen) this.#session = new ForwardSession(this.#active, this.#tls, this.#means.clock);
+      const session = this.#session;
+      const reply = await session.call(call, signal);
+      if (reply) return reply;
+      session.close();
+      if (this.#peer().clusterAddresses.length > 1) break;
+    }
+    throw new ReplicationError('unreachable', 'cannot reach the active node of the primary');
+  };
+
   close(): void {
     this.#isClosed = true;
+    this.#session?.close();
     // An agent that could not be made has failed its call.
     void this.#agent?.then(
       (agent) => agent.destroy(),
@@ -143,15 +162,14 @@ export class LinkClient implements SiteLink {
   async #newAgent(): Promise<Agent> {
     const { identity, serverName } = this.#self;
     const credentials = await credentialsOf(identity, this.#means.random);
-    return new Agent({
-      keepAlive: true,
-      maxCachedSessions: 0,
+    this.#tls = {
       servername: serverName,
       secureContext: createSecureContext({ ...credentials, ca: this.#peer().certificate }),
       rejectUnauthorized: true,
       // The site's authority signs for that site alone, so the chain says all.
       checkServerIdentity: () => undefined,
-    });
+    };
+    return new Agent({ ...this.#tls, keepAlive: true, maxCachedSessions: 0 });
   }
 }
 

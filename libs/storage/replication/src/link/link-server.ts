@@ -12,6 +12,7 @@ import type { ActivateRequest, SiteCalls } from '../messages.ts';
 import type { SiteRecord } from '../records.ts';
 import { ReplicationError, rejected } from '../replication-error.ts';
 import { credentialsOf } from './credentials.ts';
+import { serveForwarded } from './serve-forwarded.ts';
 import { MISDIRECTED, PATH_PREFIX, REJECTED, encodeReply, parseObject, readBody } from './wire.ts';
 import type { CallName, Failure } from './wire.ts';
 
@@ -54,13 +55,20 @@ export class LinkServer implements SharedPortServer {
     this.#deps = deps;
     this.#credentials = credentials;
     this.#gate = new LogGate(deps.clock);
-    const tls = { ...credentials, ca: [], requestCert: true, rejectUnauthorized: true };
+    const tls = { ...credentials, ca: [], requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
     this.server = createServer({ ...tls, handshakeTimeout: HANDSHAKE_MS_MAX }, (request, response) => {
       void this.#serve(request, response);
     });
     this.server.keepAliveTimeout = HTTP_IDLE_TIMEOUT_MS;
     this.server.setTimeout(IDLE_MS_MAX);
-    this.server.prependListener('secureConnection', (socket: TLSSocket) => this.#identify(socket));
+    const serveHttp1 = this.server.listeners('secureConnection') as ((socket: TLSSocket) => void)[];
+    this.server.removeAllListeners('secureConnection').on('secureConnection', (socket: TLSSocket) => {
+      this.#identify(socket);
+      const certificate = this.#callers.get(socket);
+      if (certificate !== undefined && socket.alpnProtocol === 'h2')
+        serveForwarded(socket, { calls: () => deps.callsOf(certificate), log: deps.log, gate: this.#gate });
+      else for (const serve of serveHttp1) serve.call(this.server, socket);
+    });
   }
 
   /**

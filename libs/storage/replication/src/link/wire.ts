@@ -12,7 +12,19 @@ import { rejected } from '../replication-error.ts';
  */
 
 export const PATH_PREFIX = '/dr/1/';
-export type CallName = keyof SiteCalls;
+export type CallName = Exclude<keyof SiteCalls, 'forward'>;
+
+/** Forwarded calls are many and may be slow, so they share one HTTP/2 connection: a POST to this path and the kind. */
+export const FORWARD_PREFIX = `${PATH_PREFIX}forward/`;
+export const WAL_HEADER = 'coffer-wal';
+export const FORWARD_BYTES_MAX = 80 << 20;
+/** HTTP/2's default of 64 KiB would cost a round trip between regions for each such piece. */
+export const WINDOW_BYTES = 4 << 20;
+export const SESSION_OPTIONS = {
+  settings: { initialWindowSize: WINDOW_BYTES, maxConcurrentStreams: 256, enablePush: false },
+  /** In megabytes. */
+  maxSessionMemory: 256,
+};
 
 /** The node is a standby. Its reply names the active node, if it knows one. */
 export const MISDIRECTED = 421;

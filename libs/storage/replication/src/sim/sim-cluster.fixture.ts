@@ -59,6 +59,7 @@ export class SimCluster {
   allowsWrites = false;
   capacity: Capacity = { format: 4, entryBytesMax: 1 << 20 };
   isDiskFull = false;
+  hasQuorum = true;
   /** How far its wall clock is ahead, in milliseconds. */
   skewMs = 0;
   readonly backups: State[] = [];
@@ -108,7 +109,10 @@ export class SimCluster {
       return this.#append([]);
     });
     const store = decorate(this.#store(epoch), this);
-    const site = new Site({ store, connect: connect(this), newIdentity, clock, random, log: silentLog });
+    // A forwarded call writes the key that its kind names.
+    const serveForwarded: SiteDeps['serveForwarded'] = async ({ kind, payload }) =>
+      this.isWritable ? this.write({ [kind]: '' }).then(() => payload) : undefined;
+    const site = new Site({ store, connect: connect(this), serveForwarded, newIdentity, clock, random, log: silentLog });
     this.#term = site;
     await site.start(wasDown);
     if (epoch === this.#epoch) this.site = site;
@@ -254,6 +258,10 @@ export class SimCluster {
       },
       records: () => this.records,
       appliedIndex: () => this.index,
+      readBarrier: () =>
+        epoch === this.#epoch && this.hasQuorum
+          ? Promise.resolve()
+          : Promise.reject(new StorageError('no-leader', 'no quorum confirms the leader')),
       onApplied: (listener) => {
         this.#listeners.add(listener);
         return () => void this.#listeners.delete(listener);

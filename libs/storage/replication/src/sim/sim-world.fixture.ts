@@ -6,6 +6,7 @@ import { currentTimeline } from '../history.ts';
 import type { SiteCalls } from '../messages.ts';
 import type { SiteDeps, SiteLink } from '../ports.ts';
 import { SET_KEY, enabledSite, isSiteLocal } from '../records.ts';
+import type { PerformanceConfig } from '../records.ts';
 import { ReplicationError } from '../replication-error.ts';
 import type { Promotion, Site } from '../site.ts';
 import { SimClock } from './sim-clock.fixture.ts';
@@ -85,9 +86,9 @@ export class SimWorld {
     return promotion;
   }
 
-  async invite(primary: SimCluster, id: string): Promise<Invitation> {
+  async invite(primary: SimCluster, id: string, performance?: PerformanceConfig): Promise<Invitation> {
     const expiresMs = this.clock.nowMs() + 60_000;
-    return JSON.parse(await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify))) as Invitation;
+    return JSON.parse(await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify, performance))) as Invitation;
   }
 
   /** Waits until all secondaries are connected, as the next activation requires. */
@@ -98,12 +99,12 @@ export class SimWorld {
   }
 
   /** Makes the first site a primary, and the others its secondaries. The last one's bootstrap has only begun. */
-  async link(secondaries = this.clusters.slice(1)): Promise<void> {
+  async link(secondaries = this.clusters.slice(1), performance?: PerformanceConfig): Promise<void> {
     const [primary] = this.clusters;
     await this.operate(primary, (site) => site.enablePrimary(undefined));
     for (const cluster of secondaries) {
       await this.connected(primary);
-      const invitation = await this.invite(primary, cluster.name);
+      const invitation = await this.invite(primary, cluster.name, performance);
       await this.operate(cluster, (site) => site.enableSecondary(invitation, undefined));
     }
   }
@@ -135,7 +136,7 @@ export class SimWorld {
         };
       const [activate, pull, snapshot] = [call('activate'), call('pull'), call('snapshot')];
       const [keys, checksum, announce] = [call('keys'), call('checksum'), call('announce')];
-      return { activate, pull, snapshot, keys, checksum, announce, close: () => undefined };
+      return { activate, pull, snapshot, keys, checksum, announce, forward: call('forward'), close: () => undefined };
     };
   }
 

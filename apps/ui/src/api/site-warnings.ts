@@ -1,0 +1,24 @@
+/* Warnings that withdrawn access may still work in another region. Any screen's write can bring them. */
+
+let current: readonly string[] = [];
+const listeners = new Set<() => void>();
+
+export const siteWarnings = {
+  get: (): readonly string[] => current,
+  set(warnings: readonly string[]): void {
+    current = warnings;
+    for (const listener of listeners) listener();
+  },
+  subscribe: (listener: () => void): (() => void) => {
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  },
+};
+
+/** @param text the body of a successful write */
+export function noteSiteWarnings(text: string): void {
+  if (!text.startsWith('{') || !text.includes('performance secondar')) return;
+  const { warnings } = JSON.parse(text) as { readonly warnings?: readonly string[] | null };
+  const found = warnings?.filter((warning) => /performance secondar.* may (?:honor|serve)/.test(warning)) ?? [];
+  if (found.length > 0) siteWarnings.set(found);
+}

@@ -1,0 +1,17 @@
+import { useSyncExternalStore } from 'react';
+import type { ReactElement } from 'react';
+import { siteWarnings } from '../api/site-warnings.ts';
+
+/** Says until when another region may honor access that was just withdrawn. It stays until it is dismissed. */
+export function SiteWarning(): ReactElement | undefined {
+  const warnings = useSyncExternalStore(siteWarnings.subscribe, siteWarnings.get);
+  if (warnings.length === 0) return undefined;
+  return (
+    <p className="read warn" role="alert">
+      Warning: {warnings.join('; ')}.{' '}
+      <button type="button" className="link" onClick={() => siteWarnings.set([])}>
+        Dismiss
+      </button>
+    </p>
+  );
+}
