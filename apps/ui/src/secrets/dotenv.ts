@@ -6,7 +6,7 @@ const QUOTE = /[^\S\n]*(["'`])/y;
 const QUOTED: Readonly<Record<string, RegExp>> = { '"': /((?:\\[^]|[^"\\])*)"/y, "'": /([^']*)'/y, '`': /([^`]*)`/y };
 const LINE = /[^\n]*/y;
 const LINE_END = /[^\S\n]*(?:#[^\n]*)?(?:\n|$)/y;
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$' };
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$', '`': '`' };
 
 /**
  * The variables of a `.env` file. Quoted values may span lines, and only double quotes have escapes. References to

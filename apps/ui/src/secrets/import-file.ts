@@ -8,11 +8,12 @@ import type { Values } from './store.ts';
 export const FORMATS = ['.env', 'JSON', 'YAML'] as const;
 export type Format = (typeof FORMATS)[number];
 
-const BYTES_MAX = 1 << 20;
+/** The largest file that can be imported. */
+export const IMPORT_BYTES_MAX = 1 << 20;
 
 /** The text of a file in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it. @throws ImportError */
 export async function readTextFile(file: Blob): Promise<string> {
-  if (file.size > BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
+  if (file.size > IMPORT_BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
   const bytes = new Uint8Array(await file.arrayBuffer());
   const mark = bytes.subarray(0, 2).join();
   const encoding = mark === '255,254' ? 'utf-16le' : mark === '254,255' ? 'utf-16be' : 'utf-8';
