@@ -424,6 +424,7 @@ describe('the administration screens', () => {
       'Overview',
       'Secrets',
       'Engines and auth',
+      'Tools',
       'Explain access',
       'Namespaces',
       'Quotas',

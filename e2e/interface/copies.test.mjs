@@ -12,7 +12,7 @@ import { SCREENS, fillScreens } from './screens.mjs';
 
 /** Screens that show nothing of the API, or what is for other machines. */
 const WITHOUT =
-  /^(account|overview|audit-entry|new-policy|snapshots|import|engine-path|ssh|try-login|no-screen|approvals|incident|replication)$/;
+  /^(account|overview|audit-entry|new-policy|snapshots|import|engine-path|ssh|try-login|no-screen|tools|new-token|one-time-link|approvals|incident|replication)$/;
 const run = promisify(execFile);
 
 describe('what is copied from the web interface', () => {

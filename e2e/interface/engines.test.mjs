@@ -227,7 +227,8 @@ describe('the pages of engines', () => {
       postgresql.run('CREATE TABLE orders (id int)');
       await page.getByRole('link', { name: 'New role', exact: true }).click();
       await page.getByLabel('Name', { exact: true }).fill('clerk');
-      await page.getByLabel('Connection', { exact: true }).fill('shop');
+      await button('Choose shop').click();
+      await page.getByText('CREATE ROLE').waitFor();
       await page.getByLabel('Creation statements').fill(`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'
         VALID UNTIL '{{expiration}}';
         GRANT SELECT, INSERT ON orders TO "{{name}}";`);

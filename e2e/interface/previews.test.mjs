@@ -129,7 +129,7 @@ describe('previews and notices of the web UI', () => {
     await open(`identity?group=${(await api('GET', 'identity/group/name/managers')).id}`);
     await press('Add members');
     await page.getByRole('textbox', { name: 'Entities' }).fill('ann');
-    await page.getByRole('checkbox', { name: /^entity_\w+ \(ann\)$/ }).waitFor();
+    await page.getByRole('checkbox', { name: /^ann \(entity_\w+\)$/ }).waitFor();
   });
 
   it('lets an approver without the inbox approve by accessor', async () => {
@@ -141,7 +141,7 @@ describe('previews and notices of the web UI', () => {
     await see('The inbox needs the list capability on sys/control-group/requests/', narrow);
     await field('Accessor of the wrapping token', narrow).fill(accessor);
     await press('Look up', narrow);
-    await see(/^entity_\w+ \(ann\)$/, narrow);
+    await see(/^ann \(entity_\w+\)$/, narrow);
     await press('Approve…', narrow);
     await press('Approve', narrow);
     await see('The requester can now run the request.', narrow);

@@ -160,8 +160,8 @@ const TASKS = {
       ...{ Username: 'keeper', Password: 'first' },
     });
     await save();
-    await see(/The statements create each user/);
-    await fill({ Name: 'app', 'Creation statements': `CREATE ROLE "{{name}}" PASSWORD '{{password}}'` });
+    await see(/CREATE ROLE/);
+    await fill({ Name: 'app' });
     await save();
     await test('The connection test passed.');
     assert.match((await ask('GET', `db-${own}/creds/app`)).username, /^v-/);
@@ -216,6 +216,7 @@ describe('setting up auth methods and engines in the web UI', () => {
     clusterUrl = await cluster.listen();
     browser = await openChromium();
     server = await startDevServer();
+    for (const name of ['shop', 'mine', 'other']) await ask('POST', `sys/policies/acl/${name}`, { policy: VIEWER });
     ({ page, complaints } = await openPage(browser));
     await signInByToken(page, `${server.url}/ui/`, server.token);
     await ask('POST', 'sys/policies/acl/viewer', { policy: VIEWER });

@@ -1,4 +1,4 @@
-import { createRootRoute } from '@tanstack/react-router';
+import { Outlet, createRootRoute } from '@tanstack/react-router';
 import { LoginCallback } from './screens/gate/login-callback.tsx';
 import { App } from './shell/app.tsx';
 import { NotThere } from './shell/not-there.tsx';
@@ -6,8 +6,11 @@ import { NotThere } from './shell/not-there.tsx';
 /** Where issuers send people back to, as in Vault, so that their settings can stay. */
 const isCallback = (): boolean => /^\/ui\/vault\/auth\/.+\/oidc\/callback$/.test(location.pathname);
 
+/** The recipient of a one-time link needs no session. */
+const isOneTimeLink = (): boolean => location.pathname === '/ui/unwrap';
+
 export const root = createRootRoute({
-  component: () => (isCallback() ? <LoginCallback /> : <App />),
+  component: () => (isCallback() ? <LoginCallback /> : isOneTimeLink() ? <Outlet /> : <App />),
   notFoundComponent: NotThere,
 });
 

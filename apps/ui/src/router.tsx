@@ -7,6 +7,7 @@ import { identityRoutes } from './screens/identity/routes.ts';
 import { incidentRoutes } from './screens/incident/routes.ts';
 import { replicationRoutes } from './screens/replication/routes.ts';
 import { setupRoutes } from './screens/setup/routes.ts';
+import { toolRoutes } from './screens/tools/routes.ts';
 import { NotThere } from './shell/not-there.tsx';
 import { fromVaultUrl } from './shell/vault-urls.ts';
 
@@ -119,6 +120,7 @@ const routes = root.addChildren([
   }),
   ...identityRoutes,
   ...setupRoutes,
+  ...toolRoutes,
   ...adminRoutes,
   ...incidentRoutes,
   ...replicationRoutes,

@@ -6,10 +6,10 @@ import { isUrl, parseUrl } from '@coffer/kernel';
  * and is told nothing.
  *
  * `begin`: a login; `try`: a login that nobody stays signed in by; `active`: a person did something; `idle`: the page
- * asks by itself; `end`: the session is over.
+ * asks by itself; `end`: the session is over; `none`: the request has its own token, as that of a one-time link.
  */
 export const SESSION_HEADER = 'x-coffer-session';
-const WAYS: ReadonlySet<unknown> = new Set(['begin', 'try', 'active', 'idle', 'end']);
+const WAYS: ReadonlySet<unknown> = new Set(['begin', 'try', 'active', 'idle', 'end', 'none']);
 
 /** Replaces `active` where a login's cookie is renewed. A page cannot send it. */
 export const EXTEND = 'extend';
@@ -37,7 +37,7 @@ export function placeOf({ [PLACE_HEADER]: origin }: Readonly<Record<string, unkn
 
 /** Why a request is none of our own page's; undefined where it is one. */
 export function refusalOf(headers: IncomingHttpHeaders): string | undefined {
-  if (!WAYS.has(headers[SESSION_HEADER])) return `${SESSION_HEADER}: expected begin, try, active, idle or end`;
+  if (!WAYS.has(headers[SESSION_HEADER])) return `${SESSION_HEADER}: expected begin, try, active, idle, end or none`;
   const site = headers['sec-fetch-site'];
   if (site !== undefined)
     return site === 'same-origin' ? undefined : 'cross-origin requests to this endpoint are not allowed';

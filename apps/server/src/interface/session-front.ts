@@ -42,7 +42,7 @@ export function sessionFront(
     delete message.headers[HALF_HEADER];
     message.url = message.url.slice(PREFIX.length);
     // A login that is tried out needs none, and its answer is not searched for one.
-    if (way !== 'begin') takeToken(message, way === 'try' ? undefined : session);
+    if (way !== 'begin' && way !== 'none') takeToken(message, way === 'try' ? undefined : session);
     if (session) {
       const isDue = way === 'active' && clock.nowMs() - session.usedMs > RENEW_MS;
       const cookie = way === 'end' ? cookies.clear(place) : isDue ? cookies.seal(session, place, half) : undefined;

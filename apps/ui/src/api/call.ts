@@ -22,7 +22,7 @@ export interface CallOptions {
   /** Where the request goes, if not to the namespace of this tab. */
   readonly namespace?: string;
   /** What the request is for the session; left out, as the person is at the page or not. */
-  readonly session?: 'begin' | 'try' | 'end';
+  readonly session?: 'begin' | 'try' | 'end' | 'none';
   /** The path responds with a wrapping token. From any other path, one means that a control group holds the request. */
   readonly isWrapped?: boolean;
   /** The path with placeholders for names. */

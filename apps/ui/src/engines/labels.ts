@@ -38,7 +38,7 @@ const LABELS: ReadonlyMap<string, string> = new Map(
 );
 
 const ACRONYM =
-  /\b(ami|api|arn|aws|ca|cidr|cn|crl|csr|dns|dn|ec2|gce|iam|id|ip|json|jwks|jwt|ldif|mfa|nas|ocsp|oid|oidc|ou|pem|pss|san|sts|tls|ttl|uri|url|vpc)(s?)\b/g;
+  /\b(ami|api|arn|aws|ca|cidr|cn|crl|csr|dns|dn|ec2|gce|hmac|iam|id|ip|json|jwks|jwt|ldif|mfa|nas|ocsp|oid|oidc|ou|pem|pss|san|sts|tls|ttl|uri|url|vpc)(s?)\b/g;
 
 /** `token_bound_cidrs` becomes `Token bound CIDRs`. */
 export function labelOf(name: string): string {

@@ -72,14 +72,14 @@ export function declaredFields(document: ApiDocument, mount: string, kind: Objec
   const isIt = (template: string): boolean =>
     isList(kind)
       ? /\/\{\w+\}$/.test(template) && template.replace(/\{\w+\}$/, '') === kind.path
-      : template === kind.path;
+      : template === (kind.template ?? kind.path);
   return resourcesOf(document, mount).find(({ template }) => isIt(template))?.fields ?? [];
 }
 
 /** Every declared field, in the groups of the layout. */
 export function groupsOf(fields: readonly FormField[], kind: ObjectKind): readonly SettingGroup[] {
   const all = fields
-    .filter(({ name }) => name !== KEEP_SECRETS)
+    .filter(({ name }) => name !== KEEP_SECRETS && !kind.omit?.includes(name))
     .map((field) => settingOf(field))
     .map((setting) => ({
       ...setting,

@@ -1,9 +1,10 @@
 import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../api/capabilities.ts';
 import { namesDeclared } from './ask-declared.ts';
+import { useGrantedNames } from './granted-names.ts';
+import type { GrantedNames } from './granted-names.ts';
 
-interface Names {
-  readonly names: readonly string[];
+interface Names extends GrantedNames {
   /** False also until the server has said it. */
   readonly mayList: boolean;
   readonly isPending: boolean;
@@ -12,7 +13,7 @@ interface Names {
 
 const NONE: readonly string[] = [];
 
-/** What there is of a kind in a mount, as far as the session may list it. @param folder with a slash at its end */
+/** The listed objects of a kind, or else those that the token's policies name. @param folder with a slash at its end */
 export function useNames(folder: string): Names {
   const { may, known } = useCapabilities([folder]);
   const mayList = may(folder, 'list');
@@ -21,5 +22,7 @@ export function useNames(folder: string): Names {
     enabled: mayList,
     queryFn: ({ signal }) => namesDeclared(folder, signal),
   });
-  return { names: data ?? NONE, mayList, isPending: !known || (mayList && isPending), error };
+  const granted = useGrantedNames(folder);
+  if (known && !mayList) return { ...granted, mayList, error: null };
+  return { names: data ?? NONE, mayHaveOthers: false, mayList, isPending: !known || isPending, error };
 }

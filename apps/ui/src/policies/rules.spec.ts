@@ -1,4 +1,4 @@
-import { newLines, rulesOf, toggled } from './rules.ts';
+import { newLines, rulesOf, toggled, withRule, withoutRule } from './rules.ts';
 
 const POLICY = `# path "old" { capabilities = ["deny"] }
 path "secret/data/+/shop/*" {
@@ -24,4 +24,18 @@ it('finds new lines', () => {
   expect([...newLines('a\nb\nc', 'a\nx\nc\nd')]).toEqual([1, 3]);
   expect([...newLines('a', 'a')]).toEqual([]);
   expect([...newLines('a\nb', 'b')]).toEqual([]);
+});
+
+it('adds a rule whose path stays one string', () => {
+  expect(withRule('', 'a" {')).toBe('path "a\\" {" {\n  capabilities = ["read"]\n}\n');
+});
+
+it('removes a rule with its nested blocks, and nothing else', () => {
+  const first =
+    'path "a/{{identity.entity.id}}" {\n capabilities = ["read"] # }\n allowed_parameters = { path = ["}"] }\n}\n';
+  const second = '# Kept.\npath "b/*" { capabilities = ["deny"] }\n';
+  expect(rulesOf(first + second).map((rule) => withoutRule(first + second, rule))).toEqual([
+    second,
+    `${first}# Kept.\n`,
+  ]);
 });

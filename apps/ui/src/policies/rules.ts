@@ -36,6 +36,24 @@ export function toggled(text: string, { from, to, capabilities }: WrittenRule, c
   return text.slice(0, from) + next.map((each) => `"${each}"`).join(', ') + text.slice(to);
 }
 
+/** The text with a rule at its end that grants `read` on a path. */
+export const withRule = (text: string, path: string): string =>
+  `${text.trimEnd()}\n\npath ${JSON.stringify(path)} {\n  capabilities = ["read"]\n}\n`.trimStart();
+
+const TOKEN = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*[^]*?\*\/|\bpath\b|[{}]/g;
+
+/** The text without the whole block of a rule; unchanged if that block is not closed. */
+export function withoutRule(text: string, { from }: WrittenRule): string {
+  let [start, depth] = [0, 0];
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token === 'path' && depth === 0) start = index;
+    if (token === '{') depth++;
+    if (token === '}' && --depth === 0 && start < from && from < index)
+      return text.slice(0, start) + text.slice(index + 1).trimStart();
+  }
+  return text;
+}
+
 /** Which lines of a text are not in the longest part that it shares with the former one, counted from 0. */
 export function newLines(before: string, after: string): ReadonlySet<number> {
   const [old, now] = [before.split('\n'), after.split('\n')];

@@ -1,8 +1,8 @@
 import type { Stake } from '../parts/icon.tsx';
 
-/** A folder at the top of a store that holds the same secrets as others beside it, for another purpose. */
+/** A folder that holds the same secrets as others beside it, for another purpose. */
 export interface Environment {
-  /** Such as `prod`; '' for what lies in none. */
+  /** Such as `prod` or `shop/prod`; '' for what lies in none. */
   readonly folder: string;
   readonly name: string;
   readonly stake: Stake;
@@ -28,8 +28,23 @@ export function environmentsOf(paths: Iterable<string>): readonly Environment[] 
 
 /** The environment of a secret, and its path there. */
 export function splitPath(environments: readonly Environment[], path: string): { folder: string; rest: string } {
-  const end = path.indexOf('/');
-  const folder = path.slice(0, Math.max(0, end));
-  const isOne = environments.some((environment) => environment.folder === folder);
-  return isOne ? { folder, rest: path.slice(end + 1) } : { folder: '', rest: path };
+  const found = environments.find(({ folder }) => path.startsWith(`${folder}/`));
+  return found ? { folder: found.folder, rest: path.slice(found.folder.length + 1) } : { folder: '', rest: path };
 }
+
+/** What precedes the first folder that is named like an environment: `shop/` of `shop/dev/api`. */
+export function projectOf(path: string): string | undefined {
+  const folders = path.split('/').slice(0, -1);
+  const at = folders.findIndex((folder) => KNOWN.some(([pattern]) => pattern.test(folder)));
+  return at < 0 ? undefined : [...folders.slice(0, at), ''].join('/');
+}
+
+/** The folders below the top that have environments of their own. */
+export const projectsOf = (paths: readonly string[]): readonly string[] =>
+  [...Map.groupBy(paths, projectOf)].flatMap(([project, inside]) =>
+    project && environmentsOf(inside.map((path) => path.slice(project.length))).length > 0 ? project : [],
+  );
+
+/** The environments of a project, by their paths in the mount. */
+export const inProject = (project: string, environments: readonly Environment[] = []): readonly Environment[] =>
+  environments.map((environment) => ({ ...environment, folder: project + environment.folder }));

@@ -1,9 +1,12 @@
 import { useQuery } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
-import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
+import type { Mount } from '../api/mounts.ts';
+import { namespace, signInNamespace } from '../api/namespace.ts';
 
-interface Rules {
+/** The merged rules of a token. */
+export interface Rules {
+  readonly chroot_namespace?: string;
   readonly root?: boolean;
   readonly exact_paths?: Grants;
   readonly glob_paths?: Grants;
@@ -30,11 +33,24 @@ export function mayWriteIn(mount: Mount, { root = false, exact_paths: exact, glo
   );
 }
 
-export function useMayWriteIn(mount: Mount): boolean {
-  const { data } = useQuery({
+/** The token's rules. They name full paths: `prefix` is what precedes a path of the current namespace. */
+export function useRules(): {
+  readonly rules: Rules | undefined;
+  readonly prefix: string;
+  readonly isPending: boolean;
+} {
+  const { data, isPending } = useQuery({
     queryKey: ['rules'],
-    queryFn: ({ signal }) => askData('GET sys/internal/ui/resultant-acl', {}, { signal }),
+    // The default policy grants this path in the token's own namespace only.
+    queryFn: ({ signal }) => askData('GET sys/internal/ui/resultant-acl', {}, { signal, namespace: signInNamespace() }),
     staleTime: 30_000,
+    // A denied request would otherwise be sent again by each component that its failure lets render.
+    retryOnMount: false,
   });
-  return data !== undefined && mayWriteIn(mount, data);
+  return { rules: data, prefix: (data?.chroot_namespace ?? '') + (namespace() && `${namespace()}/`), isPending };
+}
+
+export function useMayWriteIn(mount: Mount): boolean {
+  const { rules, prefix } = useRules();
+  return rules !== undefined && mayWriteIn({ ...mount, path: prefix + mount.path }, rules);
 }

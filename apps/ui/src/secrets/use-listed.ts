@@ -61,8 +61,8 @@ const scanned =
   };
 
 /** What `scanned` asks for, as policies name it. */
-const scannedFolders = (mount: Mount, { environments, hasOthers }: Layout): readonly string[] => {
-  const root = keepsVersions(mount) ? `${mount.path}detailed-metadata/` : mount.path;
+const scannedFolders = (mount: Mount, project: string, { environments, hasOthers }: Layout): readonly string[] => {
+  const root = (keepsVersions(mount) ? `${mount.path}detailed-metadata/` : mount.path) + project;
   return [...environments.map(({ folder }) => `${root}${folder}/`), ...(hasOthers ? [root] : [])];
 };
 
@@ -77,18 +77,20 @@ const searched =
   };
 
 /** The secrets of a store, page after page. @param text part of their paths; '' for all */
-export const listedQuery = (mount: Mount | undefined, text = '') =>
+export const listedQuery = (mount: Mount | undefined, text = '', project = '') =>
   infiniteQueryOptions({
-    queryKey: ['listed', mount?.path, text],
+    queryKey: ['listed', mount?.path, text, project],
     enabled: mount !== undefined,
     initialPageParam: '',
     queryFn: async ({ pageParam: after, signal, client }): Promise<RowsPage> => {
       if (!mount) return { listed: [], after: undefined };
-      const layout = await client.fetchQuery(layoutQuery(mount));
+      const layout = await client.fetchQuery(layoutQuery(mount, project));
       const limit = after === '' ? FIRST_PAGE : NEXT_PAGES;
       // Most policies grant lists, and no scans.
-      const isScanned = text === '' && (await isGranted(client, 'scan', ...scannedFolders(mount, layout)));
-      return rowsPage(isScanned ? scanned(mount, signal) : searched(mount, text, signal), layout, after, limit);
+      const isScanned = text === '' && (await isGranted(client, 'scan', ...scannedFolders(mount, project, layout)));
+      const list = isScanned ? scanned(mount, signal) : searched(mount, text, signal);
+      const page = await rowsPage((folder, ...range) => list(project + folder, ...range), layout, after, limit);
+      return { ...page, listed: page.listed.map((each) => ({ ...each, path: project + each.path })) };
     },
     getNextPageParam: ({ after }: RowsPage) => after,
     staleTime: 60_000,
@@ -114,9 +116,9 @@ interface Pages extends ListedSecrets {
   readonly isFetching: boolean;
 }
 
-function usePages(mount: Mount | undefined, text: string): Pages {
+function usePages(mount: Mount | undefined, text: string, project: string): Pages {
   const query = useInfiniteQuery({
-    ...listedQuery(mount, text),
+    ...listedQuery(mount, text, project),
     // The answer before stays until there is a new one; the question before is given up.
     ...(text === '' ? {} : { placeholderData: keepPreviousData }),
   });
@@ -140,9 +142,10 @@ function usePages(mount: Mount | undefined, text: string): Pages {
  * The secrets of a store that the session may know of: all of a usual one, the first of a large one.
  *
  * @param isWhole false: one page will do
+ * @param project only this folder, by its own environments
  */
-export function useListed(mount: Mount | undefined, isWhole = true): ListedSecrets {
-  const pages = usePages(mount, '');
+export function useListed(mount: Mount | undefined, isWhole = true, project = ''): ListedSecrets {
+  const pages = usePages(mount, '', project);
   const { isPartial, isLarge, more } = pages;
   useEffect(() => {
     if (isWhole && isPartial && !isLarge) more();
@@ -151,4 +154,5 @@ export function useListed(mount: Mount | undefined, isWhole = true): ListedSecre
 }
 
 /** Those whose path holds a text, as the server finds them. @param text '' for none */
-export const useSearched = (mount: Mount, text: string): Pages => usePages(text === '' ? undefined : mount, text);
+export const useSearched = (mount: Mount, text: string, project = ''): Pages =>
+  usePages(text === '' ? undefined : mount, text, project);

@@ -7,9 +7,11 @@ import type { AnyMount } from '../engines/use-api-document.ts';
 import { chooseScheme } from '../look/scheme.ts';
 import { copy } from '../parts/copy.ts';
 import { usePolicyNames } from '../policies/policy-api.ts';
+import { useTools } from '../screens/tools/use-tools.ts';
 import { useFound } from '../secrets/use-found.ts';
 import { useListed } from '../secrets/use-listed.ts';
 import { useOpenStore } from '../secrets/use-open-store.ts';
+import { useIdentityChoices } from './identity-choices.ts';
 import type { Choice } from './ranked.ts';
 import { useScreens } from './screens.ts';
 
@@ -28,13 +30,27 @@ export function useChoices(lock: () => void, query: string): readonly Choice[] {
   const found = useFound(query);
   const { may } = useCapabilities([POLICIES]);
   const { data: policies = NONE } = usePolicyNames(may(POLICIES, 'list'));
+  const tools = useTools();
+  const identities = useIdentityChoices(query);
   return useMemo(() => {
     const here = listed.map(({ path }) => (store?.path ?? '') + path);
     const known = new Set(here);
     const secrets = [...here, ...found.filter((path) => !known.has(path))];
     return [
       ...screens.map(({ to, name }) => ({ group: 'Go to', name, run: () => navigate({ to }) })),
-      { group: 'Actions', name: 'Lock', note: 'ends this session', run: lock },
+      { group: 'Actions', name: 'Lock', note: 'sign out, log out', run: lock },
+      ...(tools ?? []).map(({ id, name, note }) => ({
+        group: 'Actions',
+        name,
+        note,
+        run: () => navigate({ to: '/tools', search: { tool: id } }),
+      })),
+      {
+        group: 'Go to',
+        name: 'Account',
+        note: 'your token, password and MFA',
+        run: () => navigate({ to: '/account' }),
+      },
       { group: 'Actions', name: 'Use dark theme', run: () => chooseScheme('dark') },
       { group: 'Actions', name: 'Use light theme', run: () => chooseScheme('light') },
       { group: 'Actions', name: 'Copy the URL of this page', run: () => copy(location.href, 'the URL') },
@@ -48,11 +64,12 @@ export function useChoices(lock: () => void, query: string): readonly Choice[] {
         name,
         run: () => navigate({ to: '/policies/$', params: { _splat: name } }),
       })),
+      ...identities,
       ...engines.map(({ path }) => ({
         group: 'Engines and auth methods',
         name: path,
         run: () => navigate({ to: '/engine/$', params: { _splat: path } }),
       })),
     ];
-  }, [screens, listed, found, policies, engines, store, lock, navigate]);
+  }, [screens, tools, identities, listed, found, policies, engines, store, lock, navigate]);
 }

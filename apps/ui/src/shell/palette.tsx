@@ -57,7 +57,7 @@ export function Palette({ lock, close }: PaletteProps): ReactElement {
           aria-controls="hits"
           aria-autocomplete="list"
           aria-activedescendant={hits.length > 0 ? `hit-${String(at)}` : undefined}
-          placeholder="Secret, policy, engine, page or action"
+          placeholder="Secret, policy, user, group, engine, page or action"
           autoComplete="off"
           spellCheck={false}
           value={query}

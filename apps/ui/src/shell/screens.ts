@@ -36,6 +36,7 @@ const PATHS = {
   groups: 'identity/group/id/',
   mfaMethods: 'identity/mfa/method/',
   mfaEnforcements: 'identity/mfa/login-enforcement/',
+  oidcClients: 'identity/oidc/client/',
   policies: 'sys/policies/acl/',
   accessors: 'auth/token/accessors/',
   snapshot: 'sys/storage/raft/snapshot',
@@ -51,6 +52,7 @@ const SCREENS: readonly Screen[] = [
   { to: '/secrets', icon: 'secrets', name: 'Secrets' },
   { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
   { to: '/engines', icon: 'engines', name: 'Engines and auth' },
+  { to: '/tools', icon: 'tools', name: 'Tools' },
   {
     group: 'Access',
     to: '/identity',
@@ -64,6 +66,13 @@ const SCREENS: readonly Screen[] = [
     icon: 'mfa',
     name: 'MFA',
     isShown: ({ may }) => may(PATHS.mfaMethods, 'list') || may(PATHS.mfaEnforcements, 'list'),
+  },
+  {
+    group: 'Access',
+    to: '/oidc-provider',
+    icon: 'passkey',
+    name: 'OIDC provider',
+    isShown: ({ may }) => may(PATHS.oidcClients, 'list'),
   },
   {
     group: 'Access',

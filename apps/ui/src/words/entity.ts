@@ -1,5 +1,23 @@
-/** An entity's name with its alias names: one that a login created has a generated name, which tells nothing. */
+const GENERATED = /^entity_[\da-f]{8}/;
+
+/** An entity's name with its alias names. These come first if a login generated the name, which tells nothing. */
 export function entityLabel(name: string, aliases: readonly string[] = []): string {
-  const others = [...new Set(aliases)].filter((alias) => alias !== name);
-  return others.length === 0 ? name : `${name} (${others.join(', ')})`;
+  const others = [...new Set(aliases)].filter((alias) => alias !== name).join(', ');
+  if (others === '') return name;
+  return GENERATED.test(name) ? `${others} (${name})` : `${name} (${others})`;
 }
+
+/** For places that show the aliases anyway: the name alone, unless a login generated it. */
+export const entityTitle = ({
+  name,
+  aliases,
+}: {
+  readonly name: string;
+  readonly aliases?: readonly { readonly name: string }[] | null;
+}): string =>
+  GENERATED.test(name)
+    ? entityLabel(
+        name,
+        aliases?.map((alias) => alias.name),
+      )
+    : name;

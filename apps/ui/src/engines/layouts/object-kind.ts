@@ -8,11 +8,15 @@ export type Values = Readonly<Record<string, unknown>>;
 export interface ObjectKind {
   /** Within the mount: `config` for a single object, `role/` for a list of named ones. */
   readonly path: string;
+  /** Its path in the OpenAPI document, where `path` fills a placeholder. */
+  readonly template?: string;
   readonly title: string;
   readonly noun: string;
   /** Field names by group title. */
   readonly groups: Readonly<Record<string, readonly string[]>>;
   readonly required?: readonly string[];
+  /** Declared fields that the form leaves out. */
+  readonly omit?: readonly string[];
   /** Labels that differ from the usual ones of these field names. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Choices for fields whose schema has none. */

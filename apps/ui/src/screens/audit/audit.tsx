@@ -4,10 +4,12 @@ import { useNavigate, useSearch } from '@tanstack/react-router';
 import { NO_TEXT, textToFind, useAuditLog } from '../../audit/audit-log.ts';
 import type { AuditEntry, AuditPage, AuditQuestion } from '../../audit/audit-log.ts';
 import { copiesOfSearch } from '../../audit/copies-of-search.ts';
+import { isStatusRequest } from '../../audit/status-requests.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { count, listed, moment } from '../../words/time.ts';
+import { CheckField } from '../identity/fields.tsx';
 import { AuditForm } from './audit-form.tsx';
 import { EntryDetail } from './entry-detail.tsx';
 import { EntryList } from './entry-list.tsx';
@@ -21,7 +23,11 @@ export function Audit(): ReactElement {
   const [open, setOpen] = useState<AuditEntry>();
   const log = useAuditLog(question, found);
   const pages = log.data?.pages ?? [];
-  const entries = pages.flatMap((page) => page.entries);
+  const [showsStatus, setShowsStatus] = useState(false);
+  // A search for a path, a client or a token is an investigation: it hides nothing.
+  const canHide = ![question.path, question.request, question.name, question.address, found.text].some(Boolean);
+  const isShown = (entry: AuditEntry): boolean => !canHide || showsStatus || !isStatusRequest(entry);
+  const entries = pages.flatMap((page) => page.entries).filter(isShown);
   const silent = [...new Set(pages.flatMap((page) => page.silent_nodes))];
   const [stopped, setStopped] = useState<AuditQuestion>();
   const ask = (next: AuditQuestion, text: string): void => {
@@ -35,7 +41,7 @@ export function Audit(): ReactElement {
   };
   const isStopped = stopped === question || log.error !== null;
   // What is rare lies far back: the search goes on until it finds something, or somebody stops it.
-  const isLooking = log.hasNextPage && pages.at(-1)?.entries.length === 0 && !isStopped;
+  const isLooking = log.hasNextPage && !pages.at(-1)?.entries.some(isShown) && !isStopped;
   useEffect(() => {
     if (isLooking) goOn();
   });
@@ -49,6 +55,7 @@ export function Audit(): ReactElement {
         </p>
       </PageHead>
       <AuditForm question={question} found={found.text} ask={ask} />
+      {canHide && <CheckField label="Show status and capability checks" value={showsStatus} set={setShowsStatus} />}
       {log.error && <Failure error={log.error} path="the audit log" operation="search" />}
       {silent.length > 0 && (
         <p className="warn" role="alert">

@@ -2,6 +2,7 @@ import { Suspense } from 'react';
 import type { ReactElement } from 'react';
 import { Link, Navigate, useParams, useSearch } from '@tanstack/react-router';
 import { layoutOf } from '../../engines/layouts/index.ts';
+import { isBuiltIn } from '../../engines/mounting.ts';
 import { canTryLogin } from '../../engines/trial.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
 import { Breadcrumb } from '../../parts/breadcrumb.tsx';
@@ -12,6 +13,7 @@ import { rememberStore } from '../../secrets/use-open-store.ts';
 import { AllPaths } from './all-paths.tsx';
 import { OWN_PAGES } from './own-pages.ts';
 import { SettingsPage } from './settings/mount-settings.tsx';
+import { SettingsLink } from './settings/settings-link.tsx';
 import { TryLogin } from './try-login.tsx';
 import './engines.css';
 
@@ -28,6 +30,8 @@ export function Engine(): ReactElement {
   const special = mount.startsWith('auth/') ? undefined : OWN_PAGES[type];
   const Own = special ?? (layoutOf(mount, type).length > 0 ? SettingsPage : undefined);
   const isOwn = Own !== undefined && at === undefined;
+  if (mount === 'cubbyhole/' && at === undefined)
+    return <Navigate to="/tools" search={{ tool: 'cubbyhole' }} replace />;
   if (mount === 'identity/' && at === undefined) return <Navigate to="/identity" replace />;
   return (
     <>
@@ -44,6 +48,7 @@ export function Engine(): ReactElement {
                 View secrets
               </Link>
             )}
+            {(!isBuiltIn(type) || mount === 'auth/token/') && <SettingsLink mount={mount} />}
             {canTryLogin(mount, type) && at !== TRY && (
               <Link className="button" to="/engine/$" params={{ _splat: mount }} search={{ at: TRY }}>
                 Test

@@ -2,12 +2,32 @@ import type { ReactElement } from 'react';
 import { CodeEditor } from '../../editor/code-editor.tsx';
 import { isOnePerLine } from '../../engines/api-document.ts';
 import type { FormField } from '../../engines/api-document.ts';
+import { referenceOf } from '../../engines/references.ts';
 import { LinesInput } from '../../parts/lines-input.tsx';
+import { NamePicker } from '../../parts/name-picker.tsx';
 
 interface FieldInputProps {
   readonly field: FormField;
   readonly value: string;
   readonly type: (text: string) => void;
+}
+
+/** A field of a mount's API, with a picker if it names other objects. */
+export function MountFieldInput({ mount, ...props }: FieldInputProps & { readonly mount: string }): ReactElement {
+  const { field, value, type } = props;
+  const reference = referenceOf(mount, field.name);
+  if (!reference) return <FieldInput {...props} />;
+  return (
+    <div className="field">
+      <FieldInput {...props} />
+      <NamePicker
+        reference={reference}
+        text={value}
+        type={type}
+        separator={isOnePerLine(field.schema) ? '\n' : undefined}
+      />
+    </div>
+  );
 }
 
 /** The input that fits a declared field. */

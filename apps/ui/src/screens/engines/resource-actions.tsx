@@ -11,7 +11,7 @@ import { notDone } from '../../parts/not-done.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Answer } from './answer.tsx';
-import { FieldInput } from './field-input.tsx';
+import { MountFieldInput } from './field-input.tsx';
 import { WriteElsewhere } from './write-elsewhere.tsx';
 
 type Data = Readonly<Record<string, unknown>>;
@@ -21,6 +21,7 @@ interface Told extends Lease {
 }
 
 interface ResourceActionsProps {
+  readonly mount: string;
   readonly path: string;
   readonly resource: Resource;
   readonly may: (...any: readonly Capability[]) => boolean;
@@ -30,7 +31,7 @@ interface ResourceActionsProps {
 }
 
 /** Reads, writes and deletes one thing, as far as the session may. */
-export function ResourceActions({ path, resource, may, typed, setTyped }: ResourceActionsProps): ReactElement {
+export function ResourceActions({ mount, path, resource, may, typed, setTyped }: ResourceActionsProps): ReactElement {
   const queries = useQueryClient();
   const [answer, setAnswer] = useState<Told>();
   const closeAnswer = useCallback(() => setAnswer(undefined), []);
@@ -96,7 +97,8 @@ export function ResourceActions({ path, resource, may, typed, setTyped }: Resour
           <h2>Write</h2>
           <p className="hint">Empty fields are not sent.</p>
           {resource.fields.map((field) => (
-            <FieldInput
+            <MountFieldInput
+              mount={mount}
               key={field.name}
               field={field}
               value={typed.get(field.name) ?? ''}

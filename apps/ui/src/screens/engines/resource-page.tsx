@@ -68,6 +68,7 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
         <>
           <ResourceActions
             key={path}
+            mount={mount}
             path={path}
             resource={resource}
             may={(...any) => may(path, ...any)}

@@ -21,11 +21,12 @@ interface SectionProps {
 }
 
 /** All things of a kind in an engine as a table, with the way to another one. */
-export function Section({ mount, folder, title, kind, head, row }: SectionProps): ReactElement {
-  const { names, mayList, isPending, error } = useNames(mount + folder);
+export function Section({ mount, folder, title, kind, head, row }: SectionProps): ReactElement | null {
+  const { names, mayList, mayHaveOthers, isPending, error } = useNames(mount + folder);
   const { may } = useCapabilities([`${mount}${folder}*`]);
   const [named, setNamed] = useState<readonly string[]>([]);
-  const shown = mayList ? names : named;
+  const shown = [...new Set([...names, ...named])];
+  if (!isPending && !mayList && !mayHaveOthers && shown.length === 0) return null;
   return (
     <section>
       <h2>
@@ -38,7 +39,7 @@ export function Section({ mount, folder, title, kind, head, row }: SectionProps)
       </h2>
       {error && <Failure error={error} path={mount + folder} operation="list" />}
       {isPending && <Wait />}
-      {!isPending && !mayList && (
+      {!isPending && mayHaveOthers && (
         <Named label={`Name of the ${kind}`} open={(name) => setNamed([...new Set([...named, name])])} />
       )}
       {!isPending && mayList && !error && names.length === 0 && <p className="read">None yet.</p>}

@@ -27,7 +27,7 @@ interface ThingsProps {
 /** All things of a kind in an engine, beside the one that is looked at. */
 export function Things({ mount, folder, kind, name, make, children }: ThingsProps): ReactElement {
   const navigate = useNavigate();
-  const { names, mayList, isPending, error } = useNames(mount + folder);
+  const { names, mayList, mayHaveOthers, isPending, error } = useNames(mount + folder);
   const { may } = useCapabilities([`${mount}${folder}*`]);
   const [isMaking, setMaking] = useState(false);
   const go = async (next: string): Promise<void> => {
@@ -47,7 +47,7 @@ export function Things({ mount, folder, kind, name, make, children }: ThingsProp
             New {kind}
           </button>
         )}
-        {mayList ? (
+        {(mayList || names.length > 0) && (
           <Names
             names={names}
             row={(each) => (
@@ -62,9 +62,8 @@ export function Things({ mount, folder, kind, name, make, children }: ThingsProp
               </Link>
             )}
           />
-        ) : (
-          <Named label={`Name of the ${kind}`} open={go} />
         )}
+        {!mayList && (mayHaveOthers || names.length === 0) && <Named label={`Name of the ${kind}`} open={go} />}
       </nav>
       {isMaking ? (
         <section>{make((next) => void go(next))}</section>

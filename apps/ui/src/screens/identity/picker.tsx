@@ -5,6 +5,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { useSettled } from '../../parts/use-settled.ts';
 import { CheckField, TextField, toggled } from './fields.tsx';
 import type { Kind } from './identity-api.ts';
+import { NewUsers } from './new-users.tsx';
 import { NAMES_MAX, PLURAL, labelOf, listPath, useNames, useRows } from './search-api.ts';
 import type { Row } from './search-api.ts';
 import type { Bound } from './use-draft.ts';
@@ -24,7 +25,7 @@ export function Picker({ kind, label, accepts = () => true, value, set }: Picker
   const search = useSettled(text).trim();
   const path = listPath({ kind });
   const { may, known } = useCapabilities([path]);
-  const { data, error } = useRows({ kind }, { search, limit: MATCHES_MAX + 1 }, search !== '');
+  const { data, error, isPlaceholderData } = useRows({ kind }, { search, limit: MATCHES_MAX + 1 }, search !== '');
   const found = search === '' ? undefined : data;
   const matches = found?.slice(0, MATCHES_MAX).filter(accepts);
   const nameOf = useNames(kind, value);
@@ -56,7 +57,13 @@ export function Picker({ kind, label, accepts = () => true, value, set }: Picker
         {found && found.length > MATCHES_MAX
           ? 'There are more matches. Type more to narrow them down.'
           : matches?.length === 0 && `No ${PLURAL[kind]} to choose match this search.`}
+        {kind === 'entity' &&
+          found?.length === 0 &&
+          ' A user has no entity before the first login, unless you create one with an alias.'}
       </p>
+      {kind === 'entity' && found && found.length <= MATCHES_MAX && !isPlaceholderData && (
+        <NewUsers search={search} found={found} choose={(id) => set(toggled(value, id, true))} />
+      )}
       {value.length > 0 && (
         <div className="row">
           {value.slice(0, NAMES_MAX).map((id) => (

@@ -2,8 +2,8 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useNavigate } from '@tanstack/react-router';
 import { ask, askData } from '../../api/ask.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
-import { policyPath, usePolicyNames } from '../../policies/policy-api.ts';
+import { POLICY_REFERENCE } from '../../engines/references.ts';
+import { NamePicker } from '../../parts/name-picker.tsx';
 import { Dialog } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
 import type { Pairs } from './fields.tsx';
@@ -50,9 +50,7 @@ const bodyOf = ({ name, policies, metadata }: Partial<Values>) => ({
 });
 
 function Fields({ draft, isManaged }: { readonly draft: Draft<Values>; readonly isManaged: boolean }): ReactElement {
-  const { may } = useCapabilities([policyPath('')]);
-  const { data: existing } = usePolicyNames(may(policyPath(''), 'list'));
-  const missing = namesIn(draft.values.policies).filter((name) => existing?.includes(name.toLowerCase()) === false);
+  const policies = draft.bind('policies');
   return (
     <>
       <TextField
@@ -62,11 +60,10 @@ function Fields({ draft, isManaged }: { readonly draft: Draft<Values>; readonly 
         hint={isManaged ? 'Managed by SCIM: change it in the identity provider.' : undefined}
         {...draft.bind('name')}
       />
-      <TextField
-        label="Policies"
-        hint={`Separate names with commas.${missing.length > 0 ? ` No such policy yet: ${missing.join(', ')}.` : ''}`}
-        {...draft.bind('policies')}
-      />
+      <div className="field">
+        <TextField label="Policies" hint="Separate names with commas." {...policies} />
+        <NamePicker reference={POLICY_REFERENCE} text={policies.value} type={policies.set} separator=", " />
+      </div>
       <PairsField label="Metadata" {...draft.bind('metadata')} />
     </>
   );

@@ -4,6 +4,7 @@ import { Failure } from '../../parts/failure.tsx';
 import { Search } from '../../parts/search.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
 import { Wait } from '../../parts/wait.tsx';
+import { entityTitle } from '../../words/entity.ts';
 import type { Alias } from './identity-api.ts';
 import { Table, useLinks } from './layout.tsx';
 import { PLURAL, listPath, useRows } from './search-api.ts';
@@ -54,7 +55,7 @@ export function RecordList({ source, noun = PLURAL[source.kind], action }: Recor
         >
           {rows.map((row) => (
             <tr key={row.id}>
-              <th scope="row">{row.namespace_id ? row.name : link(row)}</th>
+              <th scope="row">{row.namespace_id ? row.name : link({ id: row.id, name: entityTitle(row) })}</th>
               {row.namespace_id ? <td colSpan={2}>In a parent namespace</td> : <Cells row={row} />}
               {action && (
                 <td>

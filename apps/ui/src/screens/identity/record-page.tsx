@@ -6,6 +6,7 @@ import { copiesOf } from '../../api/copies.ts';
 import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { entityTitle } from '../../words/entity.ts';
 import { moment } from '../../words/time.ts';
 import { Open } from './dialogs.tsx';
 import { pairsOf } from './fields.tsx';
@@ -56,7 +57,7 @@ export function RecordPage({ kind, read, summary, actions, children }: RecordPag
           <Icon name="right" />
         </Breadcrumb>
       )}
-      <PageHead title={record?.name ?? one} action={buttons} copies={copiesOf({ path, does: 'read' })}>
+      <PageHead title={record ? entityTitle(record) : one} action={buttons} copies={copiesOf({ path, does: 'read' })}>
         {record && summary}
       </PageHead>
       {read.isDenied ? <Denied path={path} operation="read" /> : <Status of={read} />}

@@ -76,3 +76,8 @@ it('warns of certificates in the last quarter of their lifetime, not of fresh sh
     { subject: '2 certificates', text: 'are near expiry. The first is due in pki/, in 2 h 00 min.' },
   ]);
 });
+
+it('leads to the screen that resolves a warning', () => {
+  const needs = [...needsOfAudit([]), ...needsOf(null, []), ...needsOf(null, [{ ...snapshot, consecutive_errors: 1 }])];
+  expect(needs.map(({ link }) => link?.to)).toEqual(['/audit-devices', '/snapshots', '/snapshots']);
+});

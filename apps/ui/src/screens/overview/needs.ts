@@ -34,7 +34,7 @@ export function needsOf(
     .map(({ name, consecutive_errors: errors }) => ({
       subject: `Snapshots ${name}`,
       text: `failed ${count(errors, 'time')} in a row.`,
-      command: `coffer read sys/storage/raft/snapshot-auto/status/${name}`,
+      link: { label: 'View schedules', to: '/snapshots' },
     }));
   const none =
     snapshots?.length === 0
@@ -42,8 +42,7 @@ export function needsOf(
           {
             subject: 'No automatic snapshots',
             text: 'are configured. Without a snapshot, a lost cluster cannot be recovered.',
-            command:
-              'coffer write sys/storage/raft/snapshot-auto/config/daily interval=24h retain=7 storage_type=local path_prefix=/var/backups/coffer',
+            link: { label: 'Add a schedule', to: '/snapshots' },
           },
         ]
       : [];
@@ -69,7 +68,7 @@ export function needsOfAudit(devices: readonly string[] | null): readonly Need[]
     {
       subject: 'No audit device',
       text: 'is enabled. Requests are not recorded, so a leak cannot be investigated.',
-      command: 'coffer audit enable file file_path=/var/log/coffer/audit.log',
+      link: { label: 'Enable a device', to: '/audit-devices' },
     },
   ];
 }
@@ -95,6 +94,7 @@ export function needsOfTasks(failing: FailingTasks | null): readonly Need[] {
   const shown = failing.tasks.slice(0, TASKS_SHOWN_MAX).map((task) => ({
     subject: subjectOfTask(task),
     text: "is failing and will be retried. The active node's log has the cause.",
+    link: { label: 'View the mount', to: `/engine/${task.mount}` },
   }));
   const more = failing.total - shown.length;
   if (more === 0) return shown;

@@ -1,19 +1,26 @@
+import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { Link, useParams } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { policyPath, usePolicyNames } from '../../policies/policy-api.ts';
 import { PolicyEditor } from './policy-editor.tsx';
 import './policies.css';
+
+/** Fewer are seen at a glance. */
+const SEARCHED_FROM = 10;
 
 /** `/policies` begins a new one, for whom may write it; `/policies/NAME`. */
 export function Policies(): ReactElement {
   const { _splat: chosen = '' } = useParams({ strict: false });
   const { data, error, isPending } = usePolicyNames();
   const names = data ?? [];
+  const [query, setQuery] = useState('');
+  const found = names.filter((each) => each.includes(query.trim().toLowerCase()));
   const { may, known } = useCapabilities([policyPath('*')]);
   const mayAdd = may(policyPath('*'), 'create', 'update');
   const first = names.find((each) => each !== 'root' && each !== 'default') ?? names[0];
@@ -34,9 +41,15 @@ export function Policies(): ReactElement {
       />
       {error && <Failure error={error} path="sys/policies/acl" operation="list" />}
       {isPending && <Wait />}
+      {names.length > SEARCHED_FROM && (
+        <div className="bar">
+          <Search label="Search policies" text={query} type={setQuery} />
+          {found.length === 0 && <p role="status">No policy name contains “{query}”.</p>}
+        </div>
+      )}
       <div className="editor">
         <nav aria-label="Policies">
-          {names.map((each) => (
+          {found.map((each) => (
             <Link
               key={each}
               to="/policies/$"

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
-import { CAPABILITIES, rulesOf, toggled } from '../../policies/rules.ts';
+import { CAPABILITIES, rulesOf, toggled, withoutRule } from '../../policies/rules.ts';
+import { AddRule } from './add-rule.tsx';
 
 interface RuleTableProps {
   readonly text: string;
@@ -7,8 +8,16 @@ interface RuleTableProps {
   readonly change: ((text: string) => void) | undefined;
 }
 
+/** Edits a policy without HCL. A policy in JSON has only its text. */
+export const RuleTable = ({ text, change }: RuleTableProps): ReactElement => (
+  <>
+    <RuleGrid text={text} change={change} />
+    {change && !text.trimStart().startsWith('{') && <AddRule text={text} change={change} />}
+  </>
+);
+
 /** The rules of a policy with boxes: a click changes the text, and leaves the rest of it as it was written. */
-export function RuleTable({ text, change }: RuleTableProps): ReactElement | null {
+function RuleGrid({ text, change }: RuleTableProps): ReactElement | null {
   const rules = rulesOf(text);
   if (rules.length === 0) return null;
   return (
@@ -25,7 +34,17 @@ export function RuleTable({ text, change }: RuleTableProps): ReactElement | null
         {rules.map((rule) => (
           <tr key={rule.from}>
             <th scope="row">
-              <code>{rule.path}</code>
+              <code>{rule.path}</code>{' '}
+              {change && (
+                <button
+                  type="button"
+                  className="link"
+                  aria-label={`Remove the rule for ${rule.path}`}
+                  onClick={() => change(withoutRule(text, rule))}
+                >
+                  Remove
+                </button>
+              )}
             </th>
             {CAPABILITIES.map((capability) => (
               <td key={capability}>

@@ -23,7 +23,9 @@ export function DestroySecret({ place, metadata }: DestroySecretProps): ReactEle
   const act = async (): Promise<void> => {
     await destroySecret(place);
     say(`Destroyed ${path}.`);
-    await navigate({ to: '/secrets' });
+    await (place.mount.type === 'kv'
+      ? navigate({ to: '/secrets' })
+      : navigate({ to: '/tools', search: { tool: 'cubbyhole' } }));
     await forgetSecret(queries, place);
   };
   return (

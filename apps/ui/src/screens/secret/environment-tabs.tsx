@@ -3,7 +3,7 @@ import { useQueries, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { keepsVersions } from '../../api/mounts.ts';
 import { StakeMark } from '../../parts/icon.tsx';
-import { splitPath } from '../../secrets/environments.ts';
+import { inProject, projectOf, splitPath } from '../../secrets/environments.ts';
 import type { Environment } from '../../secrets/environments.ts';
 import { layoutQuery } from '../../secrets/layout.ts';
 import { metadataQuery } from '../../secrets/store.ts';
@@ -12,8 +12,9 @@ import { ago } from '../../words/time.ts';
 
 /** The same secret in the other environments, as far as the session may see it there. */
 export function EnvironmentTabs({ place: { mount, path } }: { readonly place: Place }): ReactElement | null {
-  const { data } = useQuery({ ...layoutQuery(mount), enabled: keepsVersions(mount) });
-  const environments = data?.environments ?? [];
+  const project = projectOf(path) ?? '';
+  const { data } = useQuery({ ...layoutQuery(mount, project), enabled: keepsVersions(mount) });
+  const environments = inProject(project, data?.environments);
   const { folder, rest } = splitPath(environments, path);
   const pathIn = (environment: Environment): string => `${environment.folder}/${rest}`;
   const found = useQueries({

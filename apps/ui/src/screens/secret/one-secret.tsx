@@ -12,6 +12,7 @@ import { Wait } from '../../parts/wait.tsx';
 import { copiesOfSecret } from '../../secrets/copy-as.ts';
 import { dataPath, isGone, learnOutline } from '../../secrets/store.ts';
 import type { Outline, Place } from '../../secrets/store.ts';
+import { useDialog } from '../admin/actions.tsx';
 import { ExposedMark } from '../incident/exposed-secrets.tsx';
 import { Crumbs } from '../secrets/crumbs.tsx';
 import { NewSecret } from '../secrets/new-secret.tsx';
@@ -21,6 +22,7 @@ import { EnvironmentTabs } from './environment-tabs.tsx';
 import { ImportButton } from './import-button.tsx';
 import { Keys } from './keys.tsx';
 import { Notes } from './notes.tsx';
+import { SecretActions } from './secret-actions.tsx';
 import { useSecret } from './use-secret.ts';
 import { Versions } from './versions.tsx';
 
@@ -28,6 +30,7 @@ import { Versions } from './versions.tsx';
 export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   const secret = useSecret(place);
   const [isEditing, setEditing] = useState(false);
+  const [panel, open] = useDialog();
   const { metadata, mayWrite } = secret;
   const newest = metadata?.versions[String(metadata.current_version)];
   const isDeleted = newest !== undefined && isGone(newest);
@@ -71,19 +74,24 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       <PageHead
         title={place.path.split('/').at(-1) ?? ''}
         action={
-          mayEdit &&
           !isEditing && (
             <div className="row">
-              {secret.mayImport && !isDeleted && !isNowhere && (
+              {!secret.isMissing && !isDeleted && !isNowhere && (
+                <SecretActions place={place} secret={secret} open={open} />
+              )}
+              {mayEdit && secret.mayImport && !isDeleted && !isNowhere && (
                 <ImportButton place={place} saved={() => setLearnt(undefined)} />
               )}
-              <button type="button" className="button" onClick={edit}>
-                {isDeleted ? 'Write a new version' : 'Edit'}
-              </button>
+              {mayEdit && (
+                <button type="button" className="button" onClick={edit}>
+                  {isDeleted ? 'Write a new version' : 'Edit'}
+                </button>
+              )}
             </div>
           )
         }
       />
+      {panel}
       <EnvironmentTabs place={place} />
       <ExposedMark path={place.mount.path + place.path} />
       {secret.error !== undefined && <Failure error={secret.error} path={dataPath(place)} retry={secret.retry} />}
@@ -115,7 +123,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
           <aside aria-label="About this secret">
             {metadata && <Notes metadata={metadata} change={secret.mayNote ? place : undefined} />}
             {!keepsVersions(place.mount) && (
-              <p className="read">This KV mount is not versioned: each write replaces the previous value.</p>
+              <p className="read">This mount is not versioned: each write replaces the previous value.</p>
             )}
             <p className="foot">
               <Link to="/why" search={{ path: dataPath(place), operation: 'read' }}>

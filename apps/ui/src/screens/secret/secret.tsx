@@ -14,7 +14,7 @@ export function Secret(): ReactElement {
   const { data: mounts, isPending } = useMounts();
   const mount = mountOf(mounts ?? [], whole);
   useEffect(() => {
-    if (mount) rememberStore(mount.path);
+    if (mount?.type === 'kv') rememberStore(mount.path);
   }, [mount]);
   if (isPending) return <Wait />;
   if (!mount)

@@ -2,6 +2,7 @@ import { Suspense, lazy, useState } from 'react';
 import type { ReactElement } from 'react';
 import type { Mount } from '../../api/mounts.ts';
 import { Icon } from '../../parts/icon.tsx';
+import { MoveButton } from '../secret/move-button.tsx';
 
 // The YAML parser is large, and loads with the dialog.
 const ImportSecret = lazy(async () => ({ default: (await import('./import-secret.tsx')).ImportSecret }));
@@ -12,11 +13,12 @@ interface SecretsActionsProps {
   readonly add: (path: string) => void;
 }
 
-/** The two ways to create a secret. */
+/** Creates a secret in a folder, or moves the folder. */
 export function SecretsActions({ store, folder, add }: SecretsActionsProps): ReactElement {
   const [isImporting, setImporting] = useState(false);
   return (
     <div className="row">
+      {folder !== '' && <MoveButton from={store.path + folder} />}
       <button type="button" className="button" onClick={() => setImporting(true)}>
         Import a secret
       </button>

@@ -1,6 +1,6 @@
 import { useDeferredValue, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useLocation, useNavigate } from '@tanstack/react-router';
+import { Navigate, useLocation, useNavigate } from '@tanstack/react-router';
 import { commandOf, copiesOf } from '../../api/copies.ts';
 import { keepsVersions, mountOf, useMounts } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
@@ -18,9 +18,11 @@ import { useGrid } from '../../secrets/use-grid.ts';
 import type { Grid } from '../../secrets/use-grid.ts';
 import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { count } from '../../words/time.ts';
+import { SettingsLink } from '../engines/settings/settings-link.tsx';
 import { Crumbs, folderSearch } from './crumbs.tsx';
 import { NewSecret } from './new-secret.tsx';
 import { NoStore } from './no-store.tsx';
+import { Projects } from './projects.tsx';
 import { SecretGrid } from './secret-grid.tsx';
 import { SecretsActions } from './secrets-actions.tsx';
 import './secrets.css';
@@ -42,6 +44,7 @@ export function Secrets(): ReactElement {
     open.choose(path);
     if (linkedStore) void navigate({ to: '/secrets' });
   };
+  if (linked.startsWith('cubbyhole/')) return <Navigate to="/tools" search={{ tool: 'cubbyhole' }} replace />;
   if (isPending || (!store && open.isPending)) return <Wait />;
   if (!store) return <NoStore />;
   return <Store key={store.path + folder} store={store} folder={folder} stores={stores} choose={choose} />;
@@ -86,7 +89,12 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
       <PageHead
         title={folder === '' ? 'Secrets' : `Secrets in ${folder}`}
         copies={copiesOf({ path: `${store.path}${keepsVersions(store) ? 'metadata/' : ''}${folder}`, does: 'list' })}
-        action={mayAdd && <SecretsActions store={store} folder={folder} add={setAdding} />}
+        action={
+          <div className="row">
+            <SettingsLink mount={store.path} />
+            {mayAdd && <SecretsActions store={store} folder={folder} add={setAdding} />}
+          </div>
+        }
       />
       <div className="bar">
         <Search label="Search paths and owners" text={typed} type={setTyped} />
@@ -111,6 +119,7 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
           />
         )}
       </div>
+      <Projects mount={store.path} projects={grid.projects} query={query} />
       {error !== null && <Failure error={error} path={store.path} operation="list" retry={retry} />}
       {isPending && <Wait />}
       {shown.length > 0 && (

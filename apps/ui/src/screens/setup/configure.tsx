@@ -17,6 +17,7 @@ import { StoredValues } from '../engines/settings/stored-values.tsx';
 import { Warnings } from '../engines/settings/warnings.tsx';
 import { AppRoleCredentials } from './approle-credentials.tsx';
 import { Crumbs } from './crumbs.tsx';
+import { ClientCredentials } from './oidc-provider.tsx';
 
 /** One object of a mount: its configuration, a role, or a new role. */
 export function Configure(): ReactElement {
@@ -45,7 +46,10 @@ function ObjectPage({ mount, type, kind, name }: ObjectPageProps): ReactElement 
   const path = mount + kind.path + (isNew ? '*' : (name ?? ''));
   const { may, known } = useCapabilities([path]);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
-  const back = { to: '/engine/$', params: { _splat: mount } } as const;
+  const back =
+    mount === 'identity/'
+      ? ({ to: '/oidc-provider' } as const)
+      : ({ to: '/engine/$', params: { _splat: mount } } as const);
   const title = isNew ? `New ${kind.noun}` : name === undefined ? kind.title : `${kind.title.slice(0, -1)} ${name}`;
   const content = (): ReactElement => {
     if (!known) return <Wait />;
@@ -95,6 +99,7 @@ function ObjectPage({ mount, type, kind, name }: ObjectPageProps): ReactElement 
         }
       />
       {type === 'approle' && name !== undefined && <AppRoleCredentials mount={mount} name={name} />}
+      {kind.path === 'oidc/client/' && !isNew && may(path, 'read') && <ClientCredentials path={path} />}
       {content()}
     </>
   );

@@ -120,7 +120,7 @@ const GUIDES: readonly Guide[] = [
         title: 'Role',
         kind: 'roles/',
         intro: () =>
-          `The statements create each user and grant its privileges. For PostgreSQL: CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'; For MySQL: CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}';`,
+          'The creation statements create each user. Add the privileges that it needs, for example with GRANT.',
         suggested: ({ names }) => ({ db_name: names['config/'] ?? '', default_ttl: '1h', max_ttl: '24h' }),
       },
     ],

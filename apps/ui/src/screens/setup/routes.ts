@@ -32,4 +32,14 @@ export const setupRoutes = [
     }),
     component: lazyRouteComponent(() => import('./setup.tsx'), 'Setup'),
   }),
+  createRoute({
+    ...under,
+    path: '/settings/$',
+    component: lazyRouteComponent(() => import('../engines/settings/mount-tuning.tsx'), 'MountTuning'),
+  }),
+  createRoute({
+    ...under,
+    path: '/oidc-provider',
+    component: lazyRouteComponent(() => import('./oidc-provider.tsx'), 'OidcProvider'),
+  }),
 ] as const;

@@ -57,8 +57,7 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
     await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
   return (
-    <section>
-      <h2>New certificate</h2>
+    <>
       {issued ? (
         <>
           <p className="read" role="status">
@@ -94,13 +93,18 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
           ))}
         </ActForm>
       )}
-    </section>
+    </>
   );
 }
 
 /** As servers want it: first the certificate, then who certified whom. */
-const chainOf = ({ certificate, ca_chain: chain = [] }: Issued): string =>
-  [certificate, ...chain].map((pem) => `${pem.trim()}\n`).join('');
+export const chainOf = ({
+  certificate,
+  ca_chain: chain = [],
+}: {
+  readonly certificate: string;
+  readonly ca_chain?: readonly string[];
+}): string => [certificate, ...chain].map((pem) => `${pem.trim()}\n`).join('');
 
 const saveWhole = (issued: Issued & { readonly name: string }): void =>
   saveFile(`${issued.name}-with-key.pem`, `${issued.private_key.trim()}\n${chainOf(issued)}`);

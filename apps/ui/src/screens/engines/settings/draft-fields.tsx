@@ -2,10 +2,14 @@ import { Fragment } from 'react';
 import type { ReactElement } from 'react';
 import { draftText } from '../../../engines/draft.ts';
 import type { Draft } from '../../../engines/draft.ts';
+import { listItems } from '../../../engines/list-items.ts';
+import { referenceOf } from '../../../engines/references.ts';
 import type { Setting, SettingGroup } from '../../../engines/setting.ts';
+import { Picker } from '../../identity/picker.tsx';
 import { SettingInput } from './setting-input.tsx';
 
 interface DraftFieldsProps {
+  readonly mount: string;
   readonly groups: readonly SettingGroup[];
   readonly draft: Draft;
   readonly change: (draft: Draft) => void;
@@ -14,34 +18,47 @@ interface DraftFieldsProps {
 }
 
 /** The inputs of an object, by group. */
-export function DraftFields({ groups, draft, change, canRemoveSecrets }: DraftFieldsProps): ReactElement {
+export function DraftFields({ mount, groups, draft, change, canRemoveSecrets }: DraftFieldsProps): ReactElement {
   const edit = ({ name }: Setting, text: string | undefined): void => {
     const edits = new Map(draft.edits);
     if (text === undefined) edits.delete(name);
     else edits.set(name, text);
     change({ ...draft, edits });
   };
-  const input = (setting: Setting): ReactElement => (
-    <Fragment key={setting.name}>
-      <SettingInput
-        setting={setting}
-        text={draftText(draft, setting)}
-        isStored={draft.stored !== undefined}
-        type={(text) => edit(setting, setting.isSecret && text === '' ? undefined : text)}
-      />
-      {setting.isSecret && !setting.isRequired && canRemoveSecrets && draft.stored && (
-        <label className="check">
-          <input
-            type="checkbox"
-            aria-label={`Remove the stored value: ${setting.label}`}
-            checked={draft.edits.get(setting.name) === ''}
-            onChange={({ target }) => edit(setting, target.checked ? '' : undefined)}
-          />
-          Remove the stored value
-        </label>
-      )}
-    </Fragment>
+  const members = (setting: Setting): ReactElement => (
+    <Picker
+      key={setting.name}
+      kind={setting.name === 'group_ids' ? 'group' : 'entity'}
+      label={setting.label}
+      value={listItems(setting.name, draftText(draft, setting))}
+      set={(ids) => edit(setting, ids.join('\n'))}
+    />
   );
+  const input = (setting: Setting): ReactElement =>
+    mount === 'identity/' && /^(entity|group)_ids$/.test(setting.name) ? (
+      members(setting)
+    ) : (
+      <Fragment key={setting.name}>
+        <SettingInput
+          setting={setting}
+          reference={referenceOf(mount, setting.label === 'Policies' ? 'policies' : setting.name)}
+          text={draftText(draft, setting)}
+          isStored={draft.stored !== undefined}
+          type={(text) => edit(setting, setting.isSecret && text === '' ? undefined : text)}
+        />
+        {setting.isSecret && !setting.isRequired && canRemoveSecrets && draft.stored && (
+          <label className="check">
+            <input
+              type="checkbox"
+              aria-label={`Remove the stored value: ${setting.label}`}
+              checked={draft.edits.get(setting.name) === ''}
+              onChange={({ target }) => edit(setting, target.checked ? '' : undefined)}
+            />
+            Remove the stored value
+          </label>
+        )}
+      </Fragment>
+    );
   return (
     <>
       {groups.map(({ title, settings, isAdvanced }) =>

@@ -13,6 +13,7 @@ import { Failure } from '../../../parts/failure.tsx';
 import { Question } from '../../../parts/question.tsx';
 import { say } from '../../../parts/said.tsx';
 import { Wait } from '../../../parts/wait.tsx';
+import { useStatementTemplate } from '../database/use-statement-template.ts';
 import { ChangeTable } from './change-table.tsx';
 import { ConnectionTest } from './connection-test.tsx';
 import { DraftFields } from './draft-fields.tsx';
@@ -68,6 +69,7 @@ function ObjectForm({
   const queries = useQueryClient();
   const first = { stored, edits: new Map(Object.entries((!stored && suggested) || {})) };
   const { groups, draft, setDraft, changes, body, save } = useDraft(kind, fields, first);
+  const statementProblem = useStatementTemplate(mount, kind, draft, setDraft);
   const [typedName, setName] = useState(suggested?.name ?? '');
   const [isReviewing, setReviewing] = useState(false);
   const [problem, setProblem] = useState('');
@@ -76,7 +78,7 @@ function ObjectForm({
   const review = (): void => {
     try {
       body();
-      const found = isList(kind) ? nameProblem(kind, name) : undefined;
+      const found = isList(kind) ? (nameProblem(kind, name) ?? statementProblem) : undefined;
       setProblem(found ?? '');
       setReviewing(found === undefined);
     } catch (error) {
@@ -103,7 +105,7 @@ function ObjectForm({
         }}
       >
         {isList(kind) && given === undefined && <SettingInput setting={NAME} text={typedName} type={setName} />}
-        <DraftFields groups={groups} draft={draft} change={setDraft} canRemoveSecrets={!isList(kind)} />
+        <DraftFields mount={mount} groups={groups} draft={draft} change={setDraft} canRemoveSecrets={!isList(kind)} />
         {kind.check && <ConnectionTest path={mount + kind.check} body={body} tested={draft} />}
         <p className="refused" role="alert">
           {problem}

@@ -1,10 +1,11 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { Link, useNavigate } from '@tanstack/react-router';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { Link, useNavigate } from '@tanstack/react-router';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import type { May } from '../../../api/capabilities.ts';
 import { namesDeclared } from '../../../engines/ask-declared.ts';
+import { useGrantedNames } from '../../../engines/granted-names.ts';
 import type { ObjectKind } from '../../../engines/layouts/object-kind.ts';
 import { Failure } from '../../../parts/failure.tsx';
 import { Wait } from '../../../parts/wait.tsx';
@@ -24,9 +25,10 @@ const PAGE_SIZE = 25;
 export function ObjectTable({ mount, kind }: ObjectTableProps): ReactElement | null {
   const navigate = useNavigate();
   const folder = mount + kind.path;
+  const { names, mayHaveOthers } = useGrantedNames(folder, []);
   const { may, known } = useCapabilities([folder, `${folder}*`]);
   const page = { to: '/configure/$', params: { _splat: mount } } as const;
-  if (!known) return null;
+  if (!known || (!may(folder, 'list') && !mayHaveOthers && names.length === 0)) return null;
   return (
     <section>
       <h2>
@@ -40,10 +42,19 @@ export function ObjectTable({ mount, kind }: ObjectTableProps): ReactElement | n
       {may(folder, 'list') ? (
         <Pages mount={mount} kind={kind} />
       ) : (
-        <Named
-          label={`Name of the ${kind.noun}`}
-          open={(name) => navigate({ ...page, search: { kind: kind.path, name } })}
-        />
+        <>
+          <p className="row settings-note">
+            {names.map((name) => (
+              <ObjectLink key={name} mount={mount} folder={kind.path} name={name} mayRead />
+            ))}
+          </p>
+          {mayHaveOthers && (
+            <Named
+              label={`Name of the ${kind.noun}`}
+              open={(name) => navigate({ ...page, search: { kind: kind.path, name } })}
+            />
+          )}
+        </>
       )}
     </section>
   );

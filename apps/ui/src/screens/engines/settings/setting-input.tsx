@@ -1,8 +1,11 @@
 import { useId } from 'react';
 import type { ReactElement } from 'react';
 import { splitsAtCommas } from '../../../engines/list-items.ts';
+import { POLICY_REFERENCE } from '../../../engines/references.ts';
+import type { Reference } from '../../../engines/references.ts';
 import { BLOCK_END, displayOf } from '../../../engines/setting.ts';
 import type { Setting } from '../../../engines/setting.ts';
+import { NamePicker } from '../../../parts/name-picker.tsx';
 import './settings.css';
 
 interface SettingInputProps {
@@ -12,6 +15,7 @@ interface SettingInputProps {
   /** The object exists: an empty secret stays as it is. */
   readonly isStored?: boolean;
   readonly disabled?: boolean;
+  readonly reference?: Reference | undefined;
 }
 
 const HINTS: Readonly<Partial<Record<Setting['format'], string>>> = {
@@ -32,6 +36,14 @@ export function SettingInput(props: SettingInputProps): ReactElement {
     <div className="field">
       <label htmlFor={id}>{label}</label>
       <Control {...props} id={id} />
+      {props.reference && (
+        <NamePicker
+          reference={props.reference}
+          text={props.text}
+          type={props.type}
+          separator={format === 'lines' ? '\n' : props.reference === POLICY_REFERENCE ? ',' : undefined}
+        />
+      )}
       <small id={`${id}-hint`}>
         {[isRequired && 'Required.', description, hint].filter(Boolean).join(' ')} {name !== '' && <code>{name}</code>}
       </small>

@@ -1,0 +1,71 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ApiError } from '../../../api/api-error.ts';
+import { useCapabilities } from '../../../api/capabilities.ts';
+import { send } from '../../../engines/stored-object.ts';
+import type { Reply } from '../../../engines/stored-object.ts';
+import { ActForm } from '../../../parts/act-form.tsx';
+import { LongText } from '../../../parts/long-text.tsx';
+import { Told } from '../../../parts/told.tsx';
+import { moment } from '../../../words/time.ts';
+import { TextField } from '../../identity/fields.tsx';
+import { RoleField } from '../role-field.tsx';
+import { Warnings } from '../settings/warnings.tsx';
+import { chainOf } from './issue-certificate.tsx';
+
+interface Signed {
+  readonly certificate: string;
+  readonly ca_chain?: readonly string[];
+  readonly serial_number: string;
+  /** In seconds since 1970. */
+  readonly expiration: number;
+}
+
+/** Certifies a key that stays with its owner, within the limits of a role. */
+export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
+  const queries = useQueryClient();
+  const [role, setRole] = useState('');
+  const [csr, setCsr] = useState('');
+  const [name, setName] = useState('');
+  const [ttl, setTtl] = useState('');
+  const [reply, setReply] = useState<Reply<Signed>>();
+  const path = `${mount}sign/${role}`;
+  const { may, known } = useCapabilities(role === '' ? [] : [path]);
+  const sign = async (): Promise<void> => {
+    setReply(undefined);
+    if (csr.includes('PRIVATE KEY-----'))
+      throw new ApiError(400, 'CSR: the text contains a private key, and was not sent. Paste only the request');
+    setReply(
+      await send<Signed>('POST', path, { csr, common_name: name.trim() || undefined, ttl: ttl.trim() || undefined }),
+    );
+    setCsr('');
+    await queries.invalidateQueries({ queryKey: ['certificates', mount] });
+  };
+  const signed = reply?.data;
+  return (
+    <>
+      <ActForm action="Sign" isReady={may(path, 'update') && csr.trim() !== ''} act={sign}>
+        <RoleField mount={mount} value={role} type={setRole} />
+        {known && !may(path, 'update') && <p className="hint">Your policies do not allow signing with this role.</p>}
+        <LongText label="CSR" hint="The certificate signing request, in PEM." value={csr} type={setCsr} />
+        <TextField
+          label="Common name"
+          hint="Only if the role does not take it from the CSR."
+          value={name}
+          set={setName}
+        />
+        <TextField label="TTL" hint="For example, 720h. Defaults to the role's TTL." value={ttl} set={setTtl} />
+      </ActForm>
+      {signed && (
+        <>
+          <p className="read settings-note" role="status">
+            Signed <code>{signed.serial_number}</code>, valid until {moment(signed.expiration * 1000)}.
+          </p>
+          <Warnings warnings={reply.warnings ?? []} />
+          <Told label="Certificate chain" text={chainOf(signed)} file="certificate.pem" />
+        </>
+      )}
+    </>
+  );
+}
