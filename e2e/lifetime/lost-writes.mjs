@@ -24,6 +24,7 @@ const OBJECTS = {
 /** Repeating these could grant access or destroy data, so the report only names them. */
 const MANUAL = [
   'narrow-policy',
+  'require-mfa',
   'delete-entity',
   'leave-group',
   'leave-child-group',

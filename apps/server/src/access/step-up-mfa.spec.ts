@@ -77,7 +77,7 @@ it('rejects an unknown method, a user without a secret, and a token without an e
 
 it('holds on the other routes to a secret', async () => {
   await server.write('kv/data/dev/db', { data: { password: 'plain' } });
-  const { send } = await user([open('*') + guarded('kv/data/prod/*') + guarded('kv/metadata/prod/*')]);
+  const { send } = await user([open('*'), ...['data', 'metadata', 'subkeys'].map((at) => guarded(`kv/${at}/prod/*`))]);
   expect((await send('sys/secrets/copy', '', { from: 'kv/dev/db', to: 'kv/copy' })).status).toBe(200);
   for (const action of ['copy', 'move'])
     expect((await send(`sys/secrets/${action}`, '', { from: 'kv/prod/db', to: 'kv/out' })).status).toBe(403);
