@@ -172,7 +172,9 @@ const tasks = [BUILD, ...(values.quick ? QUICK : allTasks())];
 const isNamed = (task, name) => task.name === name || task.name.startsWith(`${name}/`);
 const strange = names.find((name) => !tasks.some((task) => isNamed(task, name)));
 if (strange) throw new Error(`no test is named ${strange}; there are:\n${tasks.map(({ name }) => name).join('\n')}`);
-const wanted = names.length === 0 ? tasks : tasks.filter((task) => names.some((name) => isNamed(task, name)));
+const wanted = tasks.filter((task) =>
+  names.length === 0 ? isLong || !task.isLongOnly : names.some((name) => isNamed(task, name)),
+);
 
 if (wanted.includes(BUILD)) await run(BUILD);
 // without it nothing else makes sense
@@ -197,6 +199,8 @@ if (triedAgain.length > 0) console.log(`passed only alone, at the second try: ${
 console.log(
   `${seconds(begunMs)} s in ${lanes} to ${2 * lanes} lanes, busy ${(usedSeconds - installedSeconds).toFixed(0)} s`,
 );
+const leftOut = tasks.filter((task) => !wanted.includes(task)).map(({ name }) => name);
+if (names.length === 0 && leftOut.length > 0) console.log(`only in npm run test:long: ${leftOut.join(', ')}`);
 const lacking = missing.flatMap(({ packages }) => packages).join(' ');
 if (total.skipped > 0) console.log(`${total.skipped} skipped${lacking && `; not installed: ${lacking}`}`);
 console.log(`${total.passed} passed, ${total.failed} failed`);

@@ -47,6 +47,27 @@ const ALONE = {
   'storage/dynamodb': 'on a busy machine, the mock of DynamoDB responds more slowly than the lock of 2 s allows',
 };
 
+/** What a whole run includes only in its long form. Each also runs by name. */
+const LONG_ONLY = [
+  // load, repeated faults and fuzzing
+  'chaos/harness',
+  'cluster/floods',
+  'cluster/killed-makers',
+  'cluster/large-requests',
+  'kubernetes/load',
+  'security/schemathesis',
+  // clusters on further storage backends, whose contract the specs check
+  'storage/consul',
+  'storage/dynamodb',
+  'storage/etcd-cluster',
+  'storage/rounds-on-etcd',
+  'storage/rounds-on-postgresql',
+  // further builds of the workspace
+  'kit/generator',
+  'kit/writing-an-engine',
+  'operations/install',
+];
+
 /** What takes longest begins first, so that no lane is left with it at the end. */
 const FIRST = [
   'unit',
@@ -133,14 +154,14 @@ export const endToEnd = (file) => [
   file,
 ];
 
-/** @returns {{name: string, args: string[], limitSeconds: number, alone?: string}[]} in the order in which they are to begin */
+/** @returns {{name: string, args: string[], limitSeconds: number, isLongOnly: boolean, alone?: string}[]} in starting order */
 export function allTasks() {
   const files = globSync(`e2e/{${FOLDERS.join()}}/*.test.mjs`, { cwd: root }).sort();
   const tasks = new Map([
     ...Object.entries(WHOLE_WORKSPACE),
     ...files.map((file) => [file.slice('e2e/'.length, -'.test.mjs'.length), endToEnd(file)]),
   ]);
-  const unknown = [...FIRST, ...TIMED, ...Object.keys(ALONE), ...Object.keys(LIMITS)].filter(
+  const unknown = [...FIRST, ...TIMED, ...LONG_ONLY, ...Object.keys(ALONE), ...Object.keys(LIMITS)].filter(
     (name) => !tasks.has(name),
   );
   if (unknown.length > 0) throw new Error(`tools/test/tasks.mjs names what is not there: ${unknown.join(', ')}`);
@@ -148,6 +169,7 @@ export function allTasks() {
     name,
     args: tasks.get(name),
     limitSeconds: Math.max(LIMITS[name] ?? 0, LIMIT_SECONDS),
+    isLongOnly: LONG_ONLY.includes(name),
     alone: isLong && TIMED.includes(name) ? 'it asserts durations' : ALONE[name],
   }));
 }
