@@ -16,6 +16,7 @@ export * from './crypto/dear-key.ts';
 export * from './crypto/dear-secret.ts';
 export * from './crypto/sound-key.ts';
 export * from './crypto/der-parts.ts';
+export * from './crypto/ecdsa-encoding.ts';
 export * as der from './crypto/der-writer.ts';
 export * from './system/descriptors.ts';
 export * from './time/duration.ts';

@@ -279,6 +279,12 @@ export const COUNTERS = {
     labels: ['database'],
     ofCluster: true,
   },
+  'pkcs11.process.restart': {
+    help: 'Restarts of the process of a PKCS#11 library after a crash, a timeout or an error.',
+    labels: ['used_by'],
+  },
+  'managed_key.sign': { help: 'Sign calls to the providers of managed keys.', labels: ['type'] },
+  'managed_key.sign.error': { help: 'Failed sign calls to the providers of managed keys.', labels: ['type'] },
   'seal.encrypt': { help: 'Encrypt calls to the auto-unseal provider.' },
   'seal.encrypt.error': { help: 'Failed encrypt calls to the auto-unseal provider.' },
   'seal.decrypt': { help: 'Decrypt calls to the auto-unseal provider.' },

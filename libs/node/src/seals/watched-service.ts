@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { WrappedKey } from '@coffer/barrier';
 import { Secret, equalInConstantTime, sleep, within, wipe } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import { timed } from '@coffer/metrics';
+import { meterByName, timed } from '@coffer/metrics';
 import type { Meter } from '@coffer/metrics';
 import { KeyRefusal } from '@coffer/sdk';
 import type { KeyService } from '@coffer/sdk';
@@ -176,7 +176,7 @@ export class WatchedService {
   }
 
   async #request<T>(work: (service: KeyService, signal: AbortSignal) => Promise<T>): Promise<T> {
-    const service = await (this.#service ??= this.seal.open());
+    const service = await (this.#service ??= this.seal.open({ log: this.#log, meter: meterByName(this.#meter) }));
     const late = new Error('timed out');
     return within(this.#clock, ANSWER_MS_MAX, late, (signal) => work(service, signal));
   }

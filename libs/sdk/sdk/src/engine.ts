@@ -4,6 +4,7 @@ import type { DatabasePlugins } from './database-plugin.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
 import type { IntentType } from './work/intent.ts';
 import type { LostWritesDeclaration } from './lost-writes.ts';
+import type { ManagedKeys } from './managed-key.ts';
 import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { PathDeclaration } from './paths/path.ts';
@@ -76,6 +77,8 @@ export interface SystemView {
   claimWellKnown(view: StorageView, places: ReadonlyMap<string, string>): MaybePromise<void>;
   /** Left out where no external plugins can run. */
   readonly databasePlugins?: DatabasePlugins;
+  /** Signing keys in an HSM or KMS. Absent in external plugins: engines call `managedKeysOf`. */
+  readonly managedKeys?: ManagedKeys;
 }
 
 export interface EntityView {

@@ -22,6 +22,8 @@ export * from './responses/schema.ts';
 export * from './fields/identity-token-fields.ts';
 export * from './fields/root-rotation-fields.ts';
 export * from './seal.ts';
+export * from './managed-key.ts';
+export * from './managed-key-provider.ts';
 export * from './secret-tree.ts';
 export * from './secret-type.ts';
 export * from './storage-view.ts';

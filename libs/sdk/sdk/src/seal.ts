@@ -1,3 +1,6 @@
+import type { Log } from '@coffer/kernel';
+import type { MountMeter } from './engine.ts';
+
 /** A key as a key service encrypted it. */
 export interface WrappedBytes {
   /**
@@ -56,8 +59,14 @@ export interface SealOptions {
   refuse(name: string, text: string): Error;
 }
 
+/** Where a provider reports faults that it recovers from. */
+export interface KeyTelemetry {
+  readonly log: Log;
+  readonly meter: MountMeter;
+}
+
 /** Makes the service when it is first needed: its code is loaded then. */
-export type OpenKeyService = () => Promise<KeyService>;
+export type OpenKeyService = (telemetry?: KeyTelemetry) => Promise<KeyService>;
 
 /** A kind of seal that unseals by itself. Its services pass `describeKeyService` of `@coffer/testing`. */
 export interface SealType {

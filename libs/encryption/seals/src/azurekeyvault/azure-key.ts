@@ -2,7 +2,7 @@ import type { KeyService, WrappedBytes } from '@coffer/sdk';
 import { CloudClient } from '@coffer/cloud-client';
 import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
 
-const API_VERSION = '7.4';
+export const API_VERSION = '7.4';
 const ALGORITHM = 'RSA-OAEP-256';
 
 /** An RSA key of Azure Key Vault, or of a managed HSM; its private half never leaves the service. */

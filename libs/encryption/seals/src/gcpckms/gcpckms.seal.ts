@@ -4,8 +4,8 @@ import { fileAccess, machineAccess, readCredentials } from '@coffer/cloud-client
 import { indirectText } from '../indirect-text.ts';
 import { isPlainAddress } from '@coffer/cloud-client/plain-address';
 
-const ENDPOINT = 'https://cloudkms.googleapis.com';
-const SCOPE = 'https://www.googleapis.com/auth/cloudkms';
+export const ENDPOINT = 'https://cloudkms.googleapis.com';
+export const SCOPE = 'https://www.googleapis.com/auth/cloudkms';
 
 /** A key in Google Cloud KMS. */
 export const gcpckms: SealType = {

@@ -56,7 +56,7 @@ const checked = (name: string, bytes: Uint8Array): JsonObject => ({
 });
 
 /** @throws Error for what is not there, or was changed on its way */
-function bytesOf(name: string, answer: JsonObject): Uint8Array {
+export function bytesOf(name: string, answer: JsonObject): Uint8Array {
   const text = answer[name];
   if (typeof text !== 'string') throw new Error(`the response of Google Cloud KMS has no ${name}`);
   const bytes = Buffer.from(text, 'base64');

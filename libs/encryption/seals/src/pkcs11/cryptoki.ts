@@ -14,6 +14,7 @@ const PLACES = {
   C_GetSlotList: 5,
   C_GetTokenInfo: 7,
   C_OpenSession: 13,
+  C_CloseSession: 14,
   C_Login: 19,
   C_GetAttributeValue: 25,
   C_FindObjectsInit: 27,
@@ -23,8 +24,16 @@ const PLACES = {
   C_Encrypt: 31,
   C_DecryptInit: 34,
   C_Decrypt: 35,
+  C_SignInit: 43,
+  C_Sign: 44,
+  C_GenerateKeyPair: 60,
   C_GenerateRandom: 65,
 } as const;
+
+/** Koffi unloads a library when its handle is garbage collected, and the function list would then dangle. */
+const libraries = new Map<string, ReturnType<typeof koffi.load>>();
+/** By the number of parameters. Koffi never frees a type. */
+const prototypes: ReturnType<typeof koffi.proto>[] = [];
 
 /** A PKCS #11 library. Its calls block, and a mistake of its maker ends the process. */
 export class Cryptoki {
@@ -35,8 +44,10 @@ export class Cryptoki {
   /** @throws Error where the file is no such library */
   constructor(path: string) {
     const list = this.struct(0);
+    const library = libraries.get(path) ?? koffi.load(path);
+    libraries.set(path, library);
     // Libraries need not export any other function.
-    const getList = koffi.load(path).func('unsigned long C_GetFunctionList(void *)') as (list: Uint8Array) => number;
+    const getList = library.func('unsigned long C_GetFunctionList(void *)') as (list: Uint8Array) => number;
     const returned = getList(list);
     if (returned !== 0) throw new CryptokiError('C_GetFunctionList', returned);
     this.#functions = wordAt(list, 0);
@@ -45,7 +56,7 @@ export class Cryptoki {
   /** @throws CryptokiError */
   call(name: keyof typeof PLACES, ...words: readonly Word[]): void {
     const address = koffi.decode(this.#functions, PLACES[name] * WORD_BYTES, 'void *') as bigint;
-    const type = koffi.proto(
+    const type = prototypes[words.length] ??= koffi.proto(
       'unsigned long',
       words.map(() => 'unsigned long'),
     );

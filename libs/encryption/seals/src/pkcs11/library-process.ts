@@ -18,6 +18,8 @@ export class LibraryProcess {
   readonly #process: ChildProcess;
   readonly #clock: Clock;
   #waiting: ((answer: Answer) => void) | undefined;
+  /** Why the process is gone, also if it died between two orders. */
+  #failure: Answer | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -30,17 +32,19 @@ export class LibraryProcess {
       serialization: 'advanced',
     });
     this.#process.on('message', (answer) => this.#waiting?.(answer as Answer));
-    this.#process.on('error', (error) => this.#failed(`failed to start: ${error.message}`));
+    this.#process.on('error', (error) => this.#failed(`failed: ${error.message}`));
     this.#process.once('exit', (code, signal) => this.#failed(`exited (${signal ?? `exit code ${String(code)}`})`));
   }
 
   #failed(how: string): void {
-    this.#waiting?.({ failure: `the PKCS#11 library process ${how}` });
+    this.#failure ??= { failure: `the PKCS#11 library process ${how}` };
+    this.#waiting?.(this.#failure);
   }
 
   /** One at a time. @throws the reason of the signal, and the process is ended then */
   async ask(order: Order, signal: AbortSignal): Promise<Answer> {
     signal.throwIfAborted();
+    if (this.#failure) return this.#failure;
     const { promise, resolve, reject } = Promise.withResolvers<Answer>();
     const giveUp = (): void => {
       this.#process.kill('SIGKILL');

@@ -1,7 +1,9 @@
+import type { SignatureScheme } from '@coffer/sdk';
+
 /** The mechanisms that notice a changed ciphertext by themselves. */
 export type Mechanism = 'AES_GCM' | 'RSA_PKCS_OAEP';
 
-/** Of each hash for OAEP: its `CKM_…` and its `CKG_MGF1_…`. */
+/** Of each hash for OAEP and PSS: its `CKM_…` and its `CKG_MGF1_…`. */
 export const OAEP_HASHES = {
   sha1: [0x220, 1],
   sha224: [0x255, 5],
@@ -20,6 +22,18 @@ export interface TokenAccess {
   readonly slot: bigint | undefined;
   readonly tokenLabel: string | undefined;
   readonly pin: string;
+  /** Some tokens sign only in read-write sessions. */
+  readonly isReadWrite?: boolean;
+}
+
+/** What a token reports before a login. */
+export interface TokenStatus {
+  /** The same by slot and by label, and on each node. */
+  readonly id: string;
+  /** `CKF_USER_PIN_COUNT_LOW`. Not all tokens report it, or the next. */
+  readonly hasFailedLogin: boolean;
+  /** `CKF_USER_PIN_FINAL_TRY`. */
+  readonly isFinalTry: boolean;
 }
 
 /** A key in a token, and how it is used. */
@@ -33,8 +47,20 @@ export interface KeyChoice {
   readonly hash: OaepHash;
 }
 
+export interface SigningKeyChoice extends Pick<KeyChoice, 'label' | 'id'> {
+  readonly type: 'rsa' | 'ec';
+}
+
+/** A label or ID matches other objects than one key pair. The session is still good. */
+export class AmbiguousKeyError extends Error {}
+
 /** What the server wants of the process that has the library. */
 export type Work =
+  | { readonly kind: 'status' }
+  | { readonly kind: 'login' }
+  | { readonly kind: 'public-key'; readonly key: SigningKeyChoice }
+  | { readonly kind: 'generate'; readonly key: SigningKeyChoice; readonly bits: number }
+  | { readonly kind: 'sign'; readonly key: SigningKeyChoice; readonly digest: Uint8Array; readonly scheme: SignatureScheme }
   | { readonly kind: 'random'; readonly count: number }
   | {
       readonly kind: 'decrypt';
@@ -61,10 +87,14 @@ export interface Done {
   readonly bytes: Uint8Array;
   /** Of the key that encrypted. */
   readonly mechanism?: Mechanism;
+  /** The result of `status`. */
+  readonly token?: TokenStatus;
 }
 
 export interface Failed {
   readonly failure: string;
+  /** See `AmbiguousKeyError`. */
+  readonly isAmbiguous?: boolean;
   /** The function of the library that refused, and its `CKR_…`. */
   readonly refusal?: { readonly call: string; readonly code: string };
 }

@@ -25,9 +25,9 @@ export const pkcs11: SealType = {
       options.caution("generate_key has no effect: create the key with the HSM's tools before the first start");
     if (setting(options, 'hmac_key_label') !== undefined)
       options.caution('hmac_key_label has no effect: AES-GCM and RSA-OAEP need no second key');
-    return async () => {
+    return async (telemetry) => {
       const [{ TokenKey }, { TokenLine }] = await Promise.all([import('./token-key.ts'), import('./token-line.ts')]);
-      return new TokenKey(new TokenLine(access, systemClock), key, inToken);
+      return new TokenKey(new TokenLine(access, systemClock, { ...telemetry, retriesPin: true }), key, inToken);
     };
   },
 };
@@ -47,8 +47,11 @@ function truthOf(options: SealOptions, name: string): boolean | undefined {
 }
 
 /** A `CK_ULONG`, in decimal or as `0x…`. */
-const numberIn = (text: string): bigint | undefined =>
+export const numberIn = (text: string): bigint | undefined =>
   /^(\d+|0x[\da-f]+)$/i.test(text) && BigInt(text) < 2n ** 64n ? BigInt(text) : undefined;
+
+/** A `CKA_ID` in hex, with or without `0x`. */
+export const hexIn = (text: string): string | undefined => /^(?:0x)?((?:[\da-f]{2})+)$/i.exec(text)?.[1]?.toLowerCase();
 
 function accessOf(options: SealOptions): TokenAccess {
   const library = setting(options, 'lib');
@@ -76,7 +79,7 @@ function pinOf(options: SealOptions): string {
 
 function keyOf(options: SealOptions): KeyChoice {
   const [label = '', idText] = [setting(options, 'key_label'), setting(options, 'key_id')];
-  const id = idText === undefined ? '' : /^(?:0x)?((?:[\da-f]{2})+)$/i.exec(idText)?.[1]?.toLowerCase();
+  const id = idText === undefined ? '' : hexIn(idText);
   if (id === undefined) throw options.refuse('key_id', 'key_id: expected bytes in hex, such as "0x01a2"');
   if (id + label === '' || label.includes('\0'))
     throw options.refuse('key_label', 'key_label: expected the label of an AES or RSA key, or key_id');

@@ -1,4 +1,4 @@
-/** `CKR_…` of PKCS #11 2.40, section 3.6, as far as the functions that a seal calls return them. */
+/** `CKR_…` of PKCS #11 2.40, section 3.6, as far as the functions used here return them. */
 const NAMES: ReadonlyMap<number, string> = new Map([
   [0x2, 'HOST_MEMORY'],
   [0x3, 'SLOT_ID_INVALID'],
@@ -8,6 +8,7 @@ const NAMES: ReadonlyMap<number, string> = new Map([
   [0xa, 'CANT_LOCK'],
   [0x11, 'ATTRIBUTE_SENSITIVE'],
   [0x12, 'ATTRIBUTE_TYPE_INVALID'],
+  [0x13, 'ATTRIBUTE_VALUE_INVALID'],
   [0x20, 'DATA_INVALID'],
   [0x21, 'DATA_LEN_RANGE'],
   [0x30, 'DEVICE_ERROR'],
@@ -32,12 +33,17 @@ const NAMES: ReadonlyMap<number, string> = new Map([
   [0xb0, 'SESSION_CLOSED'],
   [0xb1, 'SESSION_COUNT'],
   [0xb3, 'SESSION_HANDLE_INVALID'],
+  [0xb5, 'SESSION_READ_ONLY'],
+  [0xd0, 'TEMPLATE_INCOMPLETE'],
+  [0xd1, 'TEMPLATE_INCONSISTENT'],
   [0xe0, 'TOKEN_NOT_PRESENT'],
   [0xe1, 'TOKEN_NOT_RECOGNIZED'],
+  [0xe2, 'TOKEN_WRITE_PROTECTED'],
   [0x100, 'USER_ALREADY_LOGGED_IN'],
   [0x101, 'USER_NOT_LOGGED_IN'],
   [0x102, 'USER_PIN_NOT_INITIALIZED'],
   [0x121, 'RANDOM_NO_RNG'],
+  [0x140, 'CURVE_NOT_SUPPORTED'],
   [0x150, 'BUFFER_TOO_SMALL'],
   [0x190, 'CRYPTOKI_NOT_INITIALIZED'],
 ]);

@@ -102,5 +102,5 @@ function theOne(session: TokenSession, key: KeyChoice, kind: Kind): bigint {
 
 const missing = (key: KeyChoice, kind: string): Error => new Error(`the token has no ${kind} with ${nameOf(key)}`);
 
-const nameOf = ({ label, id }: KeyChoice): string =>
+export const nameOf = ({ label, id }: Pick<KeyChoice, 'label' | 'id'>): string =>
   [label && `the label "${label}"`, id && `the id 0x${id}`].filter(Boolean).join(' and ');

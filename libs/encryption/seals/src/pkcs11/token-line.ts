@@ -1,27 +1,41 @@
-import { SerialQueue } from '@coffer/kernel';
+import { SerialQueue, assert, messageOf } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
-import { KeyRefusal } from '@coffer/sdk';
+import { KeyConfigurationError, KeyRefusal } from '@coffer/sdk';
+import type { SigningHost } from '@coffer/sdk';
 import { LibraryProcess } from './library-process.ts';
 import type { Answer, Done, Failed, TokenAccess, Work } from './messages.ts';
+import { guardedLogin, isWrongPin } from './token-login.ts';
 
 /** A session ends when it was not used for this long: each later check then logs in, as a restart would. */
 const IDLE_MS = 5000;
-/** Tokens count these, and lock or erase themselves after a few. */
-const WRONG_PIN = new Set(['CKR_PIN_INCORRECT', 'CKR_PIN_INVALID', 'CKR_PIN_LEN_RANGE']);
+/** The same for managed keys, whose clients would wait for each login. */
+const SIGNING_IDLE_MS = 600_000;
+
+/** A line with `acquireLogin` serves managed keys, any other a seal. */
+export interface LineOptions extends Partial<Omit<SigningHost, 'clock'>> {
+  /** The first login is attempted even if the token has rejected the PIN before. */
+  readonly retriesPin?: boolean;
+}
 
 /** The line to a token: one piece of work at a time, and a new session after each failure. */
 export class TokenLine {
   readonly #access: TokenAccess;
   readonly #clock: Clock;
+  readonly #options: LineOptions;
   readonly #turns = new SerialQueue();
   readonly #closed = new AbortController();
   #process: LibraryProcess | undefined;
   #cancelIdling: CancelTimer | undefined;
   #wrongPin: KeyRefusal | undefined;
+  #retriesPin: boolean;
+  /** Why the last process ended, unless it was idle. */
+  #restartReason: string | undefined;
 
-  constructor(access: TokenAccess, clock: Clock) {
+  constructor(access: TokenAccess, clock: Clock, options: LineOptions = {}) {
     this.#access = access;
     this.#clock = clock;
+    this.#options = options;
+    this.#retriesPin = options.retriesPin ?? false;
   }
 
   /** @throws Error that names no PIN; the reason of the signal, also while others are ahead */
@@ -39,7 +53,7 @@ export class TokenLine {
   }
 
   close(): void {
-    this.#closed.abort(new Error('the seal is closed'));
+    this.#closed.abort(new Error('the HSM session is closed'));
     this.#endSession();
   }
 
@@ -48,7 +62,7 @@ export class TokenLine {
     const wasOpen = this.#process !== undefined;
     let answer = await this.#try(work, signal);
     // Libraries differ in how they tell of a module that was restarted, and in whether they get over it.
-    if (wasOpen && 'failure' in answer) answer = await this.#try(work, signal);
+    if (wasOpen && !this.#process) answer = await this.#try(work, signal);
     if ('failure' in answer) throw this.#errorOf(answer);
     return answer;
   }
@@ -56,26 +70,57 @@ export class TokenLine {
   async #try(work: Work, signal: AbortSignal): Promise<Answer> {
     signal.throwIfAborted();
     this.#cancelIdling?.();
-    let answer: Answer | undefined;
     try {
-      answer = await (this.#process ??= new LibraryProcess(this.#clock)).ask({ access: this.#access, work }, signal);
+      const answer = await (this.#process?.ask({ access: this.#access, work }, signal) ?? this.#start(work, signal));
+      const idleMs = this.#options.acquireLogin ? SIGNING_IDLE_MS : IDLE_MS;
+      if ('failure' in answer && !answer.isAmbiguous) this.#endSession(answer.failure);
+      else this.#cancelIdling = this.#clock.after(idleMs, () => this.#endSession());
       return answer;
-    } finally {
-      if (!answer || 'failure' in answer) this.#endSession();
-      else this.#cancelIdling = this.#clock.after(IDLE_MS, () => this.#endSession());
+    } catch (error) {
+      this.#endSession(messageOf(error));
+      throw error;
     }
   }
 
-  #endSession(): void {
+  /** Starts a process, logs in, and does the work. */
+  async #start(work: Work, signal: AbortSignal): Promise<Answer> {
+    const { log, meter, acquireLogin } = this.#options;
+    const access = this.#access;
+    if (this.#restartReason !== undefined) {
+      const labels = { used_by: acquireLogin ? 'managed_key' : 'seal' };
+      const fields = { library: access.library, reason: this.#restartReason, ...labels };
+      log?.warn('restarting the PKCS#11 library process', fields);
+      meter?.count('pkcs11.process.restart', 1, labels);
+    }
+    const started = (this.#process = new LibraryProcess(this.#clock));
+    const status = await started.ask({ access, work: { kind: 'status' } }, signal);
+    if ('failure' in status) return status;
+    assert(status.token !== undefined, 'a status describes the token');
+    const attempt = { token: status.token, pin: access.pin, isRetry: this.#retriesPin, acquireLogin, signal };
+    const login = await guardedLogin(attempt, () => {
+      this.#retriesPin = false;
+      return started.ask({ access, work: { kind: 'login' } }, signal);
+    });
+    return 'failure' in login ? login : started.ask({ access, work }, signal);
+  }
+
+  #endSession(failure?: string): void {
+    this.#restartReason = failure;
     this.#cancelIdling?.();
     this.#process?.end();
     this.#process = undefined;
   }
 
-  #errorOf({ failure, refusal }: Failed): Error {
+  #errorOf(failed: Failed): Error {
+    const { failure, refusal, isAmbiguous } = failed;
+    if (isAmbiguous) return new KeyConfigurationError(failure);
     const message = `the HSM operation failed: ${failure}`;
     if (!refusal) return new Error(message);
-    if (WRONG_PIN.has(refusal.code)) {
+    if (isWrongPin(failed)) {
+      if (this.#options.acquireLogin)
+        return new KeyConfigurationError(
+          `pin: ${failure}. To avoid locking the token, it is not tried again: write the correct pin, or retry_pin=true`,
+        );
       const more = 'The PIN is not retried until SIGHUP or a restart, to avoid locking the token';
       return (this.#wrongPin = new KeyRefusal(`${message}. ${more}`, refusal.code));
     }

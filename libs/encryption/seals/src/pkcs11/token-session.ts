@@ -1,32 +1,62 @@
 import { Cryptoki, WORD_BYTES, wordAt } from './cryptoki.ts';
 import type { Word } from './cryptoki.ts';
-import type { TokenAccess } from './messages.ts';
+import type { TokenAccess, TokenStatus } from './messages.ts';
 import { CryptokiError } from './return-codes.ts';
 
 const CKF_OS_LOCKING_OK = 2;
+const CKF_RW_SESSION = 2;
 const CKF_SERIAL_SESSION = 4;
+const CKF_USER_PIN_COUNT_LOW = 0x10000n;
+const CKF_USER_PIN_FINAL_TRY = 0x20000n;
 const CKU_USER = 1;
 /** `CK_TOKEN_INFO`, which begins with the label, filled up with blanks. */
 const TOKEN_INFO_BYTES = 208;
 const LABEL_BYTES = 32;
+/** Label, manufacturer, model and serial number. The flags follow. */
+const IDENTITY_BYTES = 96;
 /** More than the longest number of an RSA key, and than anything that a seal has encrypted. */
 const OUTPUT_BYTES = 4096;
 /** Objects of one name that are looked at. */
 const OBJECTS_MAX = 8;
 
-/** A session with a token, as its user. All methods block. */
+/** A `CKA_…` with its value. */
+export type Attribute = readonly [type: number, value: number | Uint8Array];
+
+/** A session with a token. All methods block. */
 export class TokenSession {
   readonly library: Cryptoki;
+  readonly #slot: bigint;
   readonly #handle: bigint;
 
-  /** @throws Error that names no PIN */
   constructor(access: TokenAccess) {
     const library = (this.library = new Cryptoki(access.library));
     library.call('C_Initialize', library.struct(0, 0, 0, 0, CKF_OS_LOCKING_OK, 0));
-    const opened = library.struct(0);
-    library.call('C_OpenSession', this.#slotOf(access), CKF_SERIAL_SESSION, 0, 0, opened);
-    this.#handle = wordAt(opened, 0);
-    const pin = Buffer.from(access.pin);
+    this.#slot = this.#slotOf(access);
+    this.#handle = this.#open(access.isReadWrite ?? false);
+  }
+
+  #open(isReadWrite: boolean): bigint {
+    const opened = this.library.struct(0);
+    const flags = CKF_SERIAL_SESSION | (isReadWrite ? CKF_RW_SESSION : 0);
+    this.library.call('C_OpenSession', this.#slot, flags, 0, 0, opened);
+    return wordAt(opened, 0);
+  }
+
+  status(): TokenStatus {
+    const info = this.library.room(TOKEN_INFO_BYTES);
+    this.library.call('C_GetTokenInfo', this.#slot, info);
+    const flags = wordAt(info, IDENTITY_BYTES / WORD_BYTES);
+    return {
+      id: Buffer.from(info.subarray(0, IDENTITY_BYTES)).toString('base64'),
+      hasFailedLogin: (flags & CKF_USER_PIN_COUNT_LOW) !== 0n,
+      isFinalTry: (flags & CKF_USER_PIN_FINAL_TRY) !== 0n,
+    };
+  }
+
+  /** @throws Error that names no PIN */
+  logIn(text: string): void {
+    const { library } = this;
+    const pin = Buffer.from(text);
     try {
       library.call('C_Login', this.#handle, CKU_USER, pin, pin.length);
     } catch (error) {
@@ -68,14 +98,27 @@ export class TokenSession {
     return new TextDecoder().decode(info.subarray(0, LABEL_BYTES)).replaceAll('\0', ' ').trimEnd();
   }
 
-  /** @param attributes `CKA_…`, each with a number or bytes */
-  find(attributes: readonly (readonly [type: number, value: number | Uint8Array])[]): readonly bigint[] {
-    const { library } = this;
-    const template = attributes.flatMap(([type, value]): readonly Word[] =>
-      typeof value === 'number' ? [type, library.struct(value), WORD_BYTES] : [type, value, value.length],
+  #template(attributes: readonly Attribute[]): readonly Word[] {
+    const words = attributes.flatMap(([type, value]): readonly Word[] =>
+      typeof value === 'number' ? [type, this.library.struct(value), WORD_BYTES] : [type, value, value.length],
     );
+    return [this.library.struct(...words), attributes.length];
+  }
+
+  /** In a read-write session of its own, which shares the login. */
+  generateKeyPair(mechanism: number, ofPublic: readonly Attribute[], ofPrivate: readonly Attribute[]): void {
+    const { library } = this;
+    const session = this.#open(true);
+    const templates = [...this.#template(ofPublic), ...this.#template(ofPrivate)];
+    const handles = [library.struct(0), library.struct(0)];
+    library.call('C_GenerateKeyPair', session, library.struct(mechanism, 0, 0), ...templates, ...handles);
+    library.call('C_CloseSession', session);
+  }
+
+  find(attributes: readonly Attribute[]): readonly bigint[] {
+    const { library } = this;
     const [found, count] = [library.room(OBJECTS_MAX * WORD_BYTES), library.struct(0)];
-    library.call('C_FindObjectsInit', this.#handle, library.struct(...template), attributes.length);
+    library.call('C_FindObjectsInit', this.#handle, ...this.#template(attributes));
     library.call('C_FindObjects', this.#handle, found, OBJECTS_MAX, count);
     library.call('C_FindObjectsFinal', this.#handle);
     return wordsIn(found, count);
@@ -89,7 +132,7 @@ export class TokenSession {
   }
 
   /** @param mechanism `CK_MECHANISM` */
-  crypt(way: 'Encrypt' | 'Decrypt', mechanism: Uint8Array, key: bigint, input: Uint8Array): Uint8Array {
+  crypt(way: 'Encrypt' | 'Decrypt' | 'Sign', mechanism: Uint8Array, key: bigint, input: Uint8Array): Uint8Array {
     const { library } = this;
     const [output, length] = [library.room(OUTPUT_BYTES), library.struct(OUTPUT_BYTES)];
     library.call(`C_${way}Init`, this.#handle, mechanism, key);

@@ -1,0 +1,79 @@
+import { createPublicKey } from 'node:crypto';
+import { CloudClient, objectOf, textOf } from '@coffer/cloud-client';
+import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
+import { environmentAccess, machineAccess, secretAccess } from '@coffer/cloud-client/azure-access';
+import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
+import { isPlainAddress } from '@coffer/cloud-client/plain-address';
+import { ecdsaToDer } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import type { ConfiguredKey, ManagedKeySettings, NodeIdentity, ProviderPublicKey, SigningService } from '@coffer/sdk';
+import { algorithmOf, endpointOf, identifier, requireNodeIdentity, required } from '../signing-settings.ts';
+import { API_VERSION } from './azure-key.ts';
+
+const SERVICE = 'Azure Key Vault';
+const NAME = /^[0-9a-zA-Z-]+$/;
+
+/** A key of Azure Key Vault or of a managed HSM. @throws RequestError */
+export function azureSigner(settings: ManagedKeySettings, nodeIdentity: NodeIdentity): ConfiguredKey {
+  const keyType = required(settings, 'key_type').toUpperCase();
+  if (!/^(?:RSA|EC)(?:-HSM)?$/.test(keyType)) throw badRequest('key_type: expected RSA, RSA-HSM, EC or EC-HSM');
+  const cloud = findAzureCloud(settings.environment ?? '');
+  if (!cloud) throw badRequest(`environment: expected one of ${AZURE_CLOUD_NAMES}`);
+  const domain = settings.resource ? identifier(settings, 'resource', /^[\w-]+(\.[\w-]+)+$/) : cloud.keyVaultDomain;
+  const origin = endpointOf(settings, `https://${identifier(settings, 'vault_name', NAME)}.${domain}`);
+  const url = `${origin}/keys/${identifier(settings, 'key_name', NAME)}`;
+  const isOfAzure = domain.replace(/^managedhsm\./, 'vault.') === cloud.keyVaultDomain && !settings.endpoint;
+  if (!settings.client_secret) requireNodeIdentity(nodeIdentity, 'client_secret', !isOfAzure);
+  const access = accessOf(settings, cloud.authority, `https://${domain}`);
+  return {
+    algorithm: algorithmOf(keyType.startsWith('RSA') ? 'rsa' : 'ec', settings),
+    scheme: {},
+    open: ({ clock }) => serviceOf(new CloudClient(access, clock), url, keyType),
+  };
+}
+
+function accessOf(settings: ManagedKeySettings, cloudAuthority: string, resource: string): CloudAccess {
+  const { env } = process;
+  const authority = (env.AZURE_AUTHORITY_HOST || cloudAuthority).replace(/\/$/, '');
+  if (isPlainAddress(authority)) throw badRequest('AZURE_AUTHORITY_HOST of the server: expected an https address');
+  const { client_secret: secret } = settings;
+  if (secret || settings.tenant_id) identifier(settings, 'tenant_id');
+  if (secret) required(settings, 'client_id');
+  const { tenant_id: tenantId = env.AZURE_TENANT_ID ?? '', client_id: clientId = env.AZURE_CLIENT_ID } = settings;
+  const application = { authority, resource, tenantId, clientId: clientId ?? '' };
+  if (secret) return secretAccess(SERVICE, application, secret);
+  return environmentAccess(SERVICE, application, env) ?? machineAccess(SERVICE, resource, env, { clientId });
+}
+
+function publicKeyIn(bundle: JsonObject): ProviderPublicKey {
+  const key = objectOf(bundle.key);
+  const version = /\/([0-9a-zA-Z]+)$/.exec(textOf(key.kid))?.[1];
+  if (version === undefined) throw new Error(`the response of ${SERVICE} has no key version`);
+  const parsed = createPublicKey({ format: 'jwk', key: { ...key, kty: textOf(key.kty).replace('-HSM', '') } });
+  return { publicKey: parsed.export({ format: 'der', type: 'spki' }).toString('base64'), version };
+}
+
+function serviceOf(client: CloudClient, keyUrl: string, keyType: string): SigningService {
+  const isRsa = keyType.startsWith('RSA');
+  const urlOf = (path: string): string => `${keyUrl}${path}?api-version=${API_VERSION}`;
+  return {
+    async find(version, signal) {
+      const bundle = await client.call({ url: urlOf(version ? `/${version}` : ''), signal });
+      return bundle && publicKeyIn(bundle);
+    },
+    async generate(bits, signal) {
+      const size = isRsa ? { key_size: bits } : { crv: `P-${String(bits)}` };
+      const body = { kty: keyType, key_ops: ['sign', 'verify'], ...size };
+      return publicKeyIn((await client.call({ url: urlOf('/create'), body, idempotent: false, signal })) ?? {});
+    },
+    async sign(digest, { hash, padding }, { version = '' }, signal) {
+      const family = isRsa ? { pss: 'PS', pkcs1v15: 'RS' }[padding] : 'ES';
+      const body = { alg: family + hash.slice(3), value: Buffer.from(digest).toString('base64url') };
+      const { value } = await client.ask(urlOf(`/${version}/sign`), body, signal);
+      if (typeof value !== 'string') throw new Error(`the response of ${SERVICE} has no signature`);
+      const signature = Buffer.from(value, 'base64url');
+      return isRsa ? signature : ecdsaToDer(signature);
+    },
+    close: () => client.close(),
+  };
+}

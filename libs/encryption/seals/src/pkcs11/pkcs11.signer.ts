@@ -1,0 +1,64 @@
+import { ecdsaToDer } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import type { ConfiguredKey, ManagedKeySettings, SigningService } from '@coffer/sdk';
+import { algorithmOf, required } from '../signing-settings.ts';
+import type { SigningKeyChoice, TokenAccess } from './messages.ts';
+import { hexIn, numberIn } from './pkcs11.seal.ts';
+import { TokenLine } from './token-line.ts';
+import { sharedToken } from './token-pool.ts';
+import type { TokenHandle } from './token-pool.ts';
+
+const [CKM_RSA_PKCS, CKM_RSA_PKCS_PSS, CKM_ECDSA] = [1n, 0xdn, 0x1041n];
+
+/** A signing key in a PKCS#11 token. @param libraries paths by lower-case name @throws RequestError */
+export function pkcs11Signer(settings: ManagedKeySettings, libraries: Readonly<Record<string, string>>): ConfiguredKey {
+  const access = accessOf(settings, libraries);
+  const mechanism = numberIn(settings.mechanism ?? '');
+  if (mechanism !== CKM_RSA_PKCS && mechanism !== CKM_RSA_PKCS_PSS && mechanism !== CKM_ECDSA)
+    throw badRequest('mechanism: expected 0x0001 (CKM_RSA_PKCS), 0x000D (CKM_RSA_PKCS_PSS) or 0x1041 (CKM_ECDSA)');
+  const algorithm = algorithmOf(mechanism === CKM_ECDSA ? 'ec' : 'rsa', settings);
+  const { key_label: label = '', key_id: idText, max_parallel: parallel = '1' } = settings;
+  const id = idText === undefined ? '' : hexIn(idText);
+  if (id === undefined) throw badRequest('key_id: expected bytes in hex, such as "0x01a2"');
+  if (id + label === '') throw badRequest('key_label or key_id is required');
+  if (!(Number(parallel) >= 1)) throw badRequest('max_parallel: expected a positive number');
+  return {
+    algorithm,
+    scheme: mechanism === CKM_RSA_PKCS_PSS ? { padding: 'pss' } : {},
+    open(host, retriesPin) {
+      const token = retriesPin
+        ? new TokenLine(access, host.clock, { ...host, retriesPin })
+        : sharedToken(host, access, Number(parallel));
+      return serviceOf(token, { label, id, type: algorithm.type });
+    },
+  };
+}
+
+function accessOf(settings: ManagedKeySettings, libraries: Readonly<Record<string, string>>): TokenAccess {
+  const name = required(settings, 'library').toLowerCase();
+  const library = Object.hasOwn(libraries, name) ? libraries[name] : undefined;
+  if (library === undefined)
+    throw badRequest(`library: the configuration of this node has no kms_library "pkcs11" block named "${name}"`);
+  const { slot: slotText, token_label: tokenLabel } = settings;
+  const slot = slotText === undefined ? undefined : numberIn(slotText);
+  if (slotText !== undefined && slot === undefined) throw badRequest('slot: expected an unsigned 64-bit number');
+  if (slot === undefined && tokenLabel === undefined) throw badRequest('slot or token_label is required');
+  const isReadWrite = settings.force_rw_session === 'true';
+  return { library, slot, tokenLabel, pin: required(settings, 'pin'), isReadWrite };
+}
+
+const serviceOf = (token: TokenHandle, key: SigningKeyChoice): SigningService => ({
+  async find(_version, signal) {
+    const { bytes } = await token.ask({ kind: 'public-key', key }, signal);
+    return bytes.length === 0 ? undefined : { publicKey: Buffer.from(bytes).toString('base64') };
+  },
+  async generate(bits, signal) {
+    const { bytes } = await token.ask({ kind: 'generate', key, bits }, signal);
+    return { publicKey: Buffer.from(bytes).toString('base64') };
+  },
+  async sign(digest, scheme, _pinned, signal) {
+    const { bytes } = await token.ask({ kind: 'sign', key, digest, scheme }, signal);
+    return key.type === 'ec' ? ecdsaToDer(bytes) : bytes;
+  },
+  close: () => token.close(),
+});
