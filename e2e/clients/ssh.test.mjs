@@ -9,12 +9,14 @@ import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { cleanEnvironment, startDevServer } from '../cluster.mjs';
+import { SoftHsm } from '../../libs/testing/dist/clouds/index.js';
+import { cleanEnvironment, must, startDevServer } from '../cluster.mjs';
 import { coffer, eventually, freePort, pause } from '../program.mjs';
 
 const user = userInfo().username;
 const folder = mkdtempSync(join(tmpdir(), 'coffer-ssh-'));
 const at = (name) => join(folder, name);
+const hsm = new SoftHsm();
 const daemons = [];
 let server;
 let port;
@@ -80,7 +82,8 @@ function login(certificate) {
 const sign = (...args) => write('-field=signed_key', 'ssh/sign/users', `public_key=@${at('user.pub')}`, ...args);
 
 before(async () => {
-  server = await startDevServer();
+  writeFileSync(at('hsm.hcl'), hsm.kmsLibrary);
+  server = await startDevServer({ flags: [`-config=${at('hsm.hcl')}`], env: { SOFTHSM2_CONF: hsm.settings } });
   execFileSync(coffer, ['secrets', 'enable', 'ssh'], {
     env: { ...cleanEnvironment(), VAULT_ADDR: server.url, VAULT_TOKEN: 'root' },
   });
@@ -106,6 +109,7 @@ before(async () => {
 after(async () => {
   for (const daemon of daemons) daemon.kill();
   await server?.stop();
+  hsm.remove();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -192,4 +196,21 @@ describe('a host that trusts the ssh engine', () => {
     write('ssh/roles/users', 'key_type=ca', 'allow_user_certificates=true', 'allowed_users=*', 'issuer_ref=other');
     assert.match(login(sign(`valid_principals=${user}`)).stderr, /Permission denied/);
   });
+});
+
+describe('a CA key in SoftHSM', () => {
+  for (const type of ['rsa', 'ec'])
+    it(`signs a certificate that sshd accepts: ${type}`, async () => {
+      const post = async (path, body) => (await must(server, 'POST', path, body))?.data;
+      const name = `hsm-${type}`;
+      await post(`sys/managed-keys/pkcs11/${name}`, hsm.managedKey(name, type));
+      await post(`sys/mounts/${name}`, { type: 'ssh', config: { allowed_managed_keys: [name] } });
+      const ca = await post(`${name}/config/ca`, { managed_key_name: name });
+      assert.equal(ca.managed_key_name, name);
+      await post(`${name}/roles/users`, { key_type: 'ca', allow_user_certificates: true, allowed_users: user });
+      const public_key = readFileSync(at('user.pub'), 'utf8');
+      const { signed_key: certificate } = await post(`${name}/sign/users`, { public_key, valid_principals: user });
+      writeFileSync(at('ca.pub'), `\n${ca.public_key}`, { flag: 'a' });
+      assert.equal(login(certificate).stdout, 'inside\n', readFileSync(at('sshd.log'), 'utf8'));
+    });
 });

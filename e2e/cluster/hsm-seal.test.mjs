@@ -88,6 +88,7 @@ seal "pkcs11" {
     await eventually('the node says so', async () => (await backends()).healthy === false);
     hsm.plugIn();
     await serves();
+    assert.match(node.process.log, /restarting the PKCS#11 library process.*used_by=seal/);
     writeFileSync(pinFile, 'wrong-canary');
     await restart();
     await eventually('the node says so', async () => (await backends()).backends[0].error === 'CKR_PIN_INCORRECT');

@@ -9,6 +9,7 @@
  * @property {boolean} [isExternal] a user in PostgreSQL
  * @property {boolean} [isRootOnly] only in the root namespace
  * @property {number} [format] the data format that the withdrawal needs
+ * @property {boolean} [isNew] the grant needs that format too
  */
 import bcrypt from 'bcrypt';
 import { DATABASE_ROLE, LOGIN, PROBE, READER } from './tenant.mjs';
@@ -182,6 +183,23 @@ export const ACCESS = {
     withdraw: (tenant, handle) => tenant.write(`${tenant.mount('pki')}/revoke`, handle),
     works: async (tenant, { serial_number }) =>
       (await tenant.read(`${tenant.mount('pki')}/cert/${serial_number}`)).revocation_time === 0,
+  },
+  'restrict-managed-key': {
+    async grant(tenant, name) {
+      await tenant.write(`sys/managed-keys/gcpckms/${name}`, { ...tenant.world.kms.settings('key'), any_mount: true });
+      await tenant.once('POST', `sys/mounts/${name}`, { type: 'transit' });
+      await tenant.write(`${name}/keys/key`, { type: 'managed_key', managed_key_name: name });
+      return {};
+    },
+    withdraw: updating('sys/managed-keys/gcpckms', { any_mount: false }),
+    async works(tenant, _handle, name) {
+      const { body } = await tenant.request('POST', `${name}/sign/key`);
+      if (/allowed_managed_keys/.test(body.errors)) return false;
+      // `write` reports any other failure.
+      return Boolean((body.data ?? (await tenant.write(`${name}/sign/key`)).data).signature);
+    },
+    format: 5,
+    isNew: true,
   },
   'revoke-lease': databaseUser(
     (tenant) => credentials(tenant, 'app'),

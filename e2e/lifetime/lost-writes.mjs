@@ -31,6 +31,7 @@ const MANUAL = [
   'delete-group',
   'delete-namespace',
   'change-password',
+  'restrict-managed-key',
 ];
 
 function names(object, entry) {

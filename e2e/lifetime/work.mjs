@@ -71,7 +71,9 @@ async function withdraw(tenant, entry) {
 /** Data in each namespace, and one grant of each kind for later work to withdraw. @param {Tenant[]} tenants */
 export async function firstWork(tenants, random) {
   for (const tenant of tenants) for (const action of [writeSecret, encryptWithNewKey]) await action(tenant, random);
-  for (const kind of Object.keys(ACCESS)) await grant(tenants, kind, random);
+  for (const kind of Object.keys(ACCESS))
+    if (!ACCESS[kind].isNew || (await tenants[0].world.supports(ACCESS[kind].format)))
+      await grant(tenants, kind, random);
 }
 
 /** The work between two events, in production or in a drill. @param {import('./world.mjs').World} world */

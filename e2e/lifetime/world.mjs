@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { GoogleSigning } from '../../libs/testing/dist/clouds/index.js';
 import { commandWithOwnLogs, logsOf } from '../cluster/own-logs.mjs';
 import { Site } from '../cluster/sites.mjs';
 import { RELEASE_TIMING } from '../releases/releases.mjs';
@@ -50,6 +51,7 @@ export class World {
 
   /** @param {Program} program */
   async start(program) {
+    this.kms = await new GoogleSigning().open();
     this.database = await Database.start();
     this.primary = await this.startSite('a', program, this.plan.shamirSite === 'a' ? undefined : newSealKey());
     this.other = await this.startSite('b', program, this.plan.shamirSite === 'b' ? undefined : newSealKey());
@@ -133,6 +135,7 @@ export class World {
       await site.stop();
     }
     await this.database?.stop();
+    await this.kms?.close();
     if (!keepsLogs) rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { mountTypeNames } from '../../libs/base/kernel/src/text/mount-types.ts';
+import { GoogleSigning, SoftHsm } from '../../libs/testing/dist/clouds/index.js';
 import { Cluster, call, must, startDevServer } from '../cluster.mjs';
 import { isLong } from '../long.mjs';
 import { coffer, root } from '../program.mjs';
@@ -326,6 +327,34 @@ describe('a mount of each type name', { skip }, () => {
     assert.match(await workspace.apply(), /0 added, 0 changed, 0 destroyed/);
     assert.deepEqual([await read('sys/mounts'), await read('sys/auth')], mounts);
     assert.deepEqual(await read('generic/db'), { password: 'kept' });
+  });
+});
+
+describe('vault_managed_keys', { skip }, () => {
+  it('configures each type, backs two CAs, plans nothing more, and is destroyed', async (t) => {
+    const hsm = new SoftHsm();
+    const [directory, config] = ['terraform', 'hsm.hcl'].map((name) => join(hsm.folder, name));
+    writeFileSync(config, hsm.kmsLibrary);
+    const server = await startDevServer({ flags: [`-config=${config}`], env: { SOFTHSM2_CONF: hsm.settings } });
+    t.after(async () => {
+      await server.stop();
+      hsm.remove();
+    });
+    cpSync(join(import.meta.dirname, 'terraform/managed-keys'), directory, { recursive: true });
+    const workspace = new Workspace(directory, server);
+    workspace.setVariables({ pin: hsm.pin, google_credentials: new GoogleSigning().credentials });
+    await workspace.run('init');
+    await workspace.apply();
+    const [{ uuid }] = workspace.attributes('vault_managed_keys.all').pkcs;
+    for (const path of ['pki/key/default', 'ssh/config/ca'])
+      assert.equal((await must(server, 'GET', path)).data.managed_key_id, uuid);
+    assert.deepEqual(await workspace.plan(), []);
+    await workspace.destroy();
+    for (const type of ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'])
+      assert.equal(
+        (await call(server.url, 'GET', `sys/managed-keys/${type}?list=true`, { token: server.token })).status,
+        404,
+      );
   });
 });
 

@@ -75,7 +75,7 @@ const DEBIAN_TABLE = [
   ['pebble', programs('pebble'), /runPebble/],
   ['knot', programs('knotd'), /runKnot/],
   ['rsyslog', programs('rsyslogd'), /rsyslogd/],
-  ['softhsm2', programs('softhsm2-util'), /soft-?hsm/i],
+  ['softhsm2 opensc', programs('softhsm2-util', 'pkcs11-tool'), /soft-?hsm/i],
   ['oathtool', programs('oathtool'), /'oathtool'/],
   ['chromium', programs('chromium'), /chromium\.mjs/],
   ['wrk', programs('wrk'), /'wrk'/],

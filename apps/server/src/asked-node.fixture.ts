@@ -11,8 +11,15 @@ export interface Asked {
 }
 
 /** A node of its own, asked by any token. */
-export async function askedNode(clock?: Clock) {
-  const { node, handle, rootToken, close } = await wholeNode(new InmemBackend(), 1 << 24, clock);
+export async function askedNode(clock?: Clock, kmsLibraries?: Readonly<Record<string, string>>) {
+  const { node, handle, rootToken, close } = await wholeNode(
+    new InmemBackend(),
+    1 << 24,
+    clock,
+    undefined,
+    undefined,
+    kmsLibraries,
+  );
   /** @param token '' for none; that of root if left out */
   const ask = async (operation: Operation, path: string, data: Data = {}, token = rootToken): Promise<Asked> => {
     const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);

@@ -126,6 +126,7 @@ async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
     registersPlugins: flags.devPluginDir !== undefined,
     ...(flags.devData === undefined ? {} : { kept: await keptIn(flags.devData) }),
     seeds: configured.seeds,
+    kmsLibraries: configured.kmsLibraries,
     ...(tls ? { tls } : {}),
   };
   const settings = devSettings(options);
@@ -147,11 +148,17 @@ async function keptIn(folder: string): Promise<NonNullable<DevOptions['kept']>> 
   return { folder, storage: devStorage(folder) };
 }
 
-/** A development server reads only the `initialize` blocks and `plugin_directory`. @throws ConfigError */
-async function devConfigOf(paths: readonly string[]): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory'>> {
+/** A development server reads only the `initialize` and `kms_library` blocks and `plugin_directory`. @throws ConfigError */
+async function devConfigOf(
+  paths: readonly string[],
+): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory' | 'kmsLibraries'>> {
   if (paths.length === 0) return { seeds: [] };
-  const { loadPluginDirectory, loadSeeds } = await import('@coffer/config');
-  return { seeds: loadSeeds(paths), pluginDirectory: loadPluginDirectory(paths) };
+  const { loadKmsLibraries, loadPluginDirectory, loadSeeds } = await import('@coffer/config');
+  return {
+    seeds: loadSeeds(paths),
+    pluginDirectory: loadPluginDirectory(paths),
+    kmsLibraries: loadKmsLibraries(paths),
+  };
 }
 
 async function devTls(flags: ServerFlags): Promise<DevCertificate> {

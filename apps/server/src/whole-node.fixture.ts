@@ -10,6 +10,7 @@ import { CofferNode } from '@coffer/node';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
 import { PluginRegistry, PluginRegistryModule } from '@coffer/sdk-nest';
+import { managedKeyProviders } from '@coffer/seals';
 import { alwaysActive } from '@coffer/storage';
 import type { InmemBackend } from '@coffer/storage';
 import { PLUGINS } from './plugins.ts';
@@ -34,6 +35,7 @@ export async function wholeNode(
   clock: Clock = systemClock,
   compatibility?: '0.3',
   sizeLimits?: Partial<SizeLimits>,
+  kmsLibraries?: Readonly<Record<string, string>>,
 ): Promise<WholeNode> {
   const application = await NestFactory.createApplicationContext(PluginRegistryModule.forRoot(PLUGINS), {
     logger: false,
@@ -52,6 +54,7 @@ export async function wholeNode(
     rawStorageEndpoint: true,
     compatibility,
     sizeLimits,
+    managedKeyProviders: managedKeyProviders(kmsLibraries),
     auditLogFolders: [],
     sanitizedConfig: {},
     logLevels: { all: () => new Map(), set: () => false, reset: () => false },

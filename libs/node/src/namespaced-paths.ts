@@ -28,6 +28,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'leader',
   'leases',
   'locked-users',
+  'managed-keys',
   'mfa',
   'mounts',
   'namespaces',

@@ -12,7 +12,7 @@ import type {
 } from '@coffer/core-system';
 import type { Metrics, Reading } from '@coffer/metrics';
 import type { Backend, HaCoordinator } from '@coffer/storage';
-import type { ReservedFolder } from '@coffer/sdk';
+import type { ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ConfiguredSeal, SealEntropy } from './seals/configured-seal.ts';
 import type { ReplicationParts } from './replication/replication-deps.ts';
@@ -42,6 +42,7 @@ export interface NodeParts {
   readonly wrapsNothing?: boolean;
   readonly plugins: PluginSource;
   readonly externalPlugins?: PluginSettings | undefined;
+  readonly managedKeyProviders?: ManagedKeyProviders | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;

@@ -21,7 +21,7 @@ import type { CoreServices, StatePosition } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
-import type { IsLegacy, ReservedFolder } from '@coffer/sdk';
+import type { IsLegacy, ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
 import type { CompatibilityState } from './compatibility.ts';
 import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
 import { diskReserve } from './limits/disk-reserve.ts';
@@ -65,6 +65,7 @@ export interface ServiceDeps {
   readonly sizeLimits?: Partial<SizeLimits> | undefined;
   readonly userLockout?: NodeLockout;
   readonly externalPlugins?: PluginSettings | undefined;
+  readonly managedKeyProviders?: ManagedKeyProviders | undefined;
 }
 
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
@@ -109,6 +110,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       userLockout: deps.userLockout ?? {},
       othersWrite: deps.othersWrite ?? false,
       externalPlugins: deps.externalPlugins,
+      managedKeyProviders: deps.managedKeyProviders,
     },
     isLegacy,
     plugins: deps.plugins,

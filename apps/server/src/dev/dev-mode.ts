@@ -28,6 +28,7 @@ import { authorityTimes } from '@coffer/node/cluster-tls';
 export interface DevOptions {
   /** `-dev-plugin-dir`, or `plugin_directory` of a configuration file. */
   readonly pluginDirectory?: string | undefined;
+  readonly kmsLibraries?: Readonly<Record<string, string>> | undefined;
   /** Whether all plugins in it are registered at the start. */
   readonly registersPlugins?: boolean;
   readonly rootTokenId: string;
@@ -87,6 +88,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     rawStorageEndpoint: true,
     compatibility: compatibilityFrom(process.env),
     ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' }, pluginDirectory }),
+    kmsLibraries: options.kmsLibraries,
     externalPlugins: pluginSettings(pluginDirectory === undefined ? {} : { pluginDirectory }, false),
     userLockout: lockoutSettings(undefined, process.env),
     ui: true,

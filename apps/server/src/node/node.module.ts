@@ -7,6 +7,7 @@ import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
 import { PluginRegistry, PluginRegistryModule } from '@coffer/sdk-nest';
+import { managedKeyProviders } from '@coffer/seals';
 import { WatchedImports } from '../importing/watched-imports.ts';
 import { LogLevels } from '../logging/log-levels.ts';
 import { LogMonitors } from '../logging/log-monitors.ts';
@@ -81,6 +82,7 @@ function makeNode(
     wrapsNothing: settings.wrapsNothing ?? false,
     plugins,
     externalPlugins: settings.externalPlugins,
+    managedKeyProviders: managedKeyProviders(settings.kmsLibraries),
     clock: systemClock,
     random: settings.entropy?.random ?? systemRandom,
     log,

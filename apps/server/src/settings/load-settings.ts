@@ -81,6 +81,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
     externalPlugins: pluginSettings(config, switchOf(env, 'ENABLE_FILE_PERMISSIONS_CHECK') ?? false),
+    kmsLibraries: config.kmsLibraries,
     sizeLimits: config.sizeLimits,
     irrevocableLeaseSecondsMax: config.irrevocableLeaseSecondsMax,
     userLockout: lockoutSettings(config.userLockout, env),

@@ -31,3 +31,4 @@ export * from './part-stage.ts';
 export * from './receipts.ts';
 export type * from './replication.ts';
 export * from './tenant-quotas.ts';
+export * from './managed-keys.ts';

@@ -11,6 +11,7 @@ import type { StepUpMfa } from './step-up-mfa.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
 import type { TenantQuotas } from './tenant-quotas.ts';
 import type { TokenBelongings, TokenLineage, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
+import type { ManagedKeyRegistry } from './managed-keys.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
 export interface KnownParts {
@@ -21,6 +22,7 @@ export interface KnownParts {
   readonly events: EventSender;
   readonly externalPlugins: ExternalPlugins;
   readonly identity: Identity;
+  readonly managedKeys: ManagedKeyRegistry;
   readonly mfa: SecondFactor & StepUpMfa;
   readonly namespaces: NamespaceTree;
   readonly passwords: Passwords;

@@ -35,7 +35,7 @@ export interface MountTuning {
   readonly delegatedAuthAccessors?: readonly string[];
   /** A write to a path that ends with a slash is authorized and served as one to the path without it. */
   readonly trimsTrailingSlashes?: boolean;
-  /** Only read back: there are no managed keys. */
+  /** Names or UUIDs. */
   readonly allowedManagedKeys?: readonly string[];
   /** The named key that signs the mount's plugin identity tokens. */
   readonly identityTokenKey?: string;

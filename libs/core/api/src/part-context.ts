@@ -2,7 +2,7 @@ import type { Barrier } from '@coffer/barrier';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import type { Transactor } from '@coffer/storage';
-import type { IsLegacy, ReservedFolder } from '@coffer/sdk';
+import type { IsLegacy, ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
 import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
 import type { PluginSettings } from './external-plugins.ts';
@@ -30,6 +30,7 @@ export interface PartSettings {
   readonly sizeLimits: SizeLimits;
   readonly userLockout: NodeLockout;
   readonly externalPlugins?: PluginSettings | undefined;
+  readonly managedKeyProviders?: ManagedKeyProviders | undefined;
   /** Others than nodes may write to the storage. */
   readonly othersWrite: boolean;
 }

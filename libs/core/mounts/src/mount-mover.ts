@@ -17,8 +17,8 @@ export interface MountMoverDeps {
   readonly log: Log;
   readonly builtIn: readonly BuiltInMount[];
   readonly externalPlugins?: ExternalPlugins;
-  /** See `TenantQuotas.checkMove`. */
-  readonly checkMoveQuota: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
+  /** See `TenantQuotas.checkMove` and `ManagedKeyRegistry.checkMove`. */
+  readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
   /** See `Identity.requireTokenKey`. */
   readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   readonly list: (table: MountEntry['table'], namespace: NamespaceRef) => readonly MountEntry[];
@@ -71,7 +71,7 @@ export class MountMover {
     await this.#deps.externalPlugins?.checkMove(source, to.namespace);
     const key = source.tuning.identityTokenKey;
     if (key && from.namespace.id !== to.namespace.id) await this.#deps.requireTokenKey(to.namespace, key);
-    await this.#deps.checkMoveQuota(source, to.namespace);
+    await this.#deps.checkMove(source, to.namespace);
     const record: MoveRecord = {
       id: random.uuid(),
       sourceMount: from.namespace.path + prefixOf(source),

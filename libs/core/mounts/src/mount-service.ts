@@ -52,8 +52,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly resumeLeases: () => void;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
-  /** See `TenantQuotas.checkMove`. */
-  readonly checkMoveQuota: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
+  /** See `TenantQuotas.checkMove` and `ManagedKeyRegistry.checkMove`. */
+  readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
   /** See `Identity.requireTokenKey`. */
   readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   /** Takes the quotas of a mount along into the namespace that it has now. */

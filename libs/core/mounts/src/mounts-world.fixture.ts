@@ -171,7 +171,7 @@ export function world() {
       systemViewOf: () => ({}) as SystemView,
       requireTokenKey: () => Promise.resolve(),
       forgetLogins: (_, accessor) => void log.push(`forget ${accessor.replace(/_[^_]*$/, '')}`),
-      checkMoveQuota: () => undefined,
+      checkMove: () => undefined,
       moveQuotas: () => undefined,
       hasNamespace: () => false,
       refuseEnding: (_, { path }) => {

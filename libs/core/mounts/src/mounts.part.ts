@@ -12,13 +12,14 @@ import {
 } from '@coffer/core-records';
 import type { Identity, MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
 import { importHoldPaths } from './import-hold.path.ts';
+import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
 import { claimWellKnown } from './well-known.ts';
 
 /** The mount tables, and the engines that serve them. */
 export const mounts = definePart({
   name: 'mounts',
-  needs: ['router', 'externalPlugins', 'identity', 'passwords', 'policies'],
+  needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
   uses: ['events', 'leases', 'namespaces', 'quotas', 'tenantQuotas'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
@@ -29,11 +30,15 @@ export const mounts = definePart({
       sendEvent: (transaction, entry, event) => events().send(transaction, entry, event),
       systemViewOf: (entry) => {
         const system = systemView(context, entry, { passwords, router, identity });
-        return { ...system, databasePlugins: context.externalPlugins.databasesFor(entry, system) };
+        const managedKeys = context.managedKeys.forMount(entry, () => storagePrefixOf(entry()));
+        return { ...system, managedKeys, databasePlugins: context.externalPlugins.databasesFor(entry, system) };
       },
       requireTokenKey: (namespace, name) => identity.requireTokenKey(namespace, name),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
-      checkMoveQuota: (entry, to) => tenantQuotas().checkMove(entry, to),
+      checkMove: async (entry, to) => {
+        await context.managedKeys.checkMove(entry, to);
+        await tenantQuotas().checkMove(entry, to);
+      },
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),

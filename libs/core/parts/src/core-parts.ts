@@ -4,6 +4,7 @@ import { events } from '@coffer/core-events';
 import { identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
 import { lockout } from '@coffer/core-lockout';
+import { managedKeys } from '@coffer/core-managed-keys';
 import { mfa } from '@coffer/core-mfa';
 import { mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
@@ -37,6 +38,7 @@ export const CORE_PARTS = [
   incidents,
   leases,
   lockout,
+  managedKeys,
   mfa,
   mounts,
   namespaces,

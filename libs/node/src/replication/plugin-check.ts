@@ -4,12 +4,13 @@ import type { ReplicationDeps } from './replication-deps.ts';
 /** Anybody can read the status, so the disk is looked at no more often than this, in milliseconds. */
 const FRESH_MS = 1000;
 
-/** Whether this node has the programs of the plugins that the primary has registered. */
+/** Whether this node has the programs of the plugins that the primary has registered, and its managed keys. */
 export class PluginCheck {
   readonly #deps: ReplicationDeps;
   #last: { readonly atMs: number; readonly done: Promise<void> } | undefined;
   /** As of the last `refresh`. */
   lacksFiles = false;
+  managedKeyProblem: string | undefined;
 
   constructor(deps: ReplicationDeps) {
     this.#deps = deps;
@@ -26,8 +27,9 @@ export class PluginCheck {
     const services = this.#deps.services();
     try {
       if (services) this.lacksFiles = await lacksPluginFiles(services.externalPlugins);
+      this.managedKeyProblem = await services?.managedKeys.readiness.problem();
     } catch (error) {
-      this.#deps.log.warn('failed to look for the files of external plugins', { error });
+      this.#deps.log.warn('failed to check external plugins and managed keys', { error });
     }
   }
 }

@@ -133,6 +133,7 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
     [!deps.seal.wrap.isOpen, 'its seal cannot decrypt the seal wrap keys'],
     [deps.services()?.mounts.hasUnavailable === true, 'a mount cannot be loaded here'],
     [replication.plugins.lacksFiles, 'the file of an external plugin is missing'],
+    [replication.plugins.managedKeyProblem !== undefined, replication.plugins.managedKeyProblem ?? ''],
   ];
   return reasons.flatMap(([holds, reason]) => (holds ? [reason] : []));
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@coffer/kernel';
 import type { NodeIdentity } from './engine.ts';
-import type { SignatureScheme } from './managed-key.ts';
+import type { ProviderPublicKey, SignatureScheme } from './managed-key.ts';
 import type { KeyTelemetry } from './seal.ts';
 
 export type ManagedKeyType = 'pkcs11' | 'awskms' | 'azurekeyvault' | 'gcpckms';
@@ -12,13 +12,6 @@ export interface KeyAlgorithm {
   readonly type: 'rsa' | 'ec';
   /** Of the modulus or the curve; undefined accepts any. */
   readonly bits: number | undefined;
-}
-
-export interface ProviderPublicKey {
-  /** SubjectPublicKeyInfo in base64. */
-  readonly publicKey: string;
-  /** Where the provider rotates keys under one name: the version to go on using. */
-  readonly version?: string | undefined;
 }
 
 /** A fault in a key or its settings, which a retry does not fix. */

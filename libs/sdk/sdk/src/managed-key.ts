@@ -12,10 +12,19 @@ export interface SignatureScheme {
   readonly padding: 'pkcs1v15' | 'pss';
 }
 
+export interface ProviderPublicKey {
+  /** SubjectPublicKeyInfo in base64. */
+  readonly publicKey: string;
+  /** Where the provider rotates keys under one name: the version to go on using. */
+  readonly version?: string | undefined;
+}
+
 /** What an engine stores in place of a private key. */
 export interface ManagedKeyRef {
   readonly id: string;
   readonly name: string;
+  /** Here too, because an engine signs before the transaction that pins the key has committed. */
+  readonly pinned: ProviderPublicKey;
   /** What the key is restricted to. */
   readonly scheme: Partial<SignatureScheme>;
 }

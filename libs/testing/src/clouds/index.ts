@@ -8,3 +8,4 @@ export { AzureTenant } from './azure-tenant.ts';
 export { GoogleProject } from './google-project.ts';
 export type { GoogleAccount } from './google-project.ts';
 export { rsaKey, signJwt, verifiedClaims } from './multi-host-cloud.ts';
+export { AzureSigning, GoogleSigning } from './signing-clouds.ts';

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,8 @@ export class SoftHsm {
   readonly pin = 'canary-of-a-pin';
   readonly folder = mkdtempSync(join(tmpdir(), 'coffer-hsm-'));
   readonly settings = join(this.folder, 'softhsm2.conf');
+  /** For the server's configuration. */
+  readonly kmsLibrary = `kms_library "pkcs11" {\n  name = "hsm"\n  library = "${this.library}"\n}\n`;
   readonly slot: string;
   readonly #tokens = join(this.folder, 'tokens');
 
@@ -21,15 +24,40 @@ export class SoftHsm {
     this.slot = /reassigned to slot (\d+)/.exec(said)?.[1] ?? '';
   }
 
-  /** @param id in hex @param kind an AES key, or the bits of an RSA key */
-  addKey(label: string, id: string, kind: 'aes' | number): void {
+  /** @param id in hex @param kind an AES key, a private key, or the bits of an RSA key */
+  addKey(label: string, id: string, kind: 'aes' | number | KeyObject): void {
     const file = join(this.folder, 'key');
-    const rsaKey = (modulusLength: number): string | Buffer =>
-      generateKeyPairSync('rsa', { modulusLength }).privateKey.export({ format: 'pem', type: 'pkcs8' });
+    const pemOf = (key: number | KeyObject): string | Buffer =>
+      (typeof key === 'number' ? generateKeyPairSync('rsa', { modulusLength: key }).privateKey : key).export({
+        format: 'pem',
+        type: 'pkcs8',
+      });
     // The tool reads an AES key as a line of text: a line end or a zero among its 32 bytes would cut it short.
-    writeFileSync(file, kind === 'aes' ? randomBytes(24).toString('base64') : rsaKey(kind));
+    writeFileSync(file, kind === 'aes' ? randomBytes(24).toString('base64') : pemOf(kind));
     const how = kind === 'aes' ? ['--aes'] : [];
     this.#run('--import', file, ...how, '--token', this.label, '--label', label, '--id', id);
+  }
+
+  /** The fields of a managed key that is generated in this token. */
+  managedKey(label: string, type: 'rsa' | 'ec'): Readonly<Record<string, unknown>> {
+    const algorithm = type === 'ec' ? { mechanism: '0x1041', curve: 'P256' } : { mechanism: '0x0001', key_bits: 2048 };
+    const token = { library: 'hsm', token_label: this.label, pin: this.pin };
+    return { ...token, ...algorithm, key_label: label, allow_generate_key: true };
+  }
+
+  deleteKey(label: string): void {
+    for (const type of ['privkey', 'pubkey'])
+      this.#logIn(this.pin, '--delete-object', '--type', type, '--label', label);
+  }
+
+  changePin(from: string, to: string): void {
+    this.#logIn(from, '--change-pin', '--new-pin', to);
+  }
+
+  /** OpenSC's tool does what SoftHSM's own cannot. */
+  #logIn(pin: string, ...args: readonly string[]): void {
+    const login = ['--module', this.library, '--token-label', this.label, '--login', '--pin', pin];
+    execFileSync('pkcs11-tool', [...login, ...args], { env: { ...process.env, SOFTHSM2_CONF: this.settings } });
   }
 
   unplug(): void {

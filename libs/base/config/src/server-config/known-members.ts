@@ -20,7 +20,6 @@ export const TOP_NOT_IN_EFFECT: Readonly<Record<string, MemberKind>> = {
   experiments: 'texts',
   imprecise_lease_role_tracking: 'bool',
   reporting: 'block',
-  kms_library: 'block',
   log_requests_level: 'text',
   detect_deadlocks: 'text',
   administrative_namespace_path: 'text',

@@ -8,6 +8,7 @@ import type { SeedRequest } from './initialize-config.ts';
 import { withScheme } from './address-template.ts';
 import { ADDRESSES_IN_STORAGE, readAddresses } from './read-addresses.ts';
 import { readInitialize } from './read-initialize.ts';
+import { readKmsLibraries } from './read-kms-libraries.ts';
 import { optional, readListener } from './read-listener.ts';
 import { readPluginFiles } from './read-plugin-files.ts';
 import { readStorage } from './read-storage.ts';
@@ -57,6 +58,14 @@ export const loadPluginDirectory = (paths: readonly string[]): string | undefine
     .map(({ name, body }) => new BlockReader(name, body).text('plugin_directory'))
     .findLast(Boolean);
 
+/** The `kms_library` blocks alone, for a development server. @throws ConfigError */
+export function loadKmsLibraries(paths: readonly string[]): ServerConfig['kmsLibraries'] {
+  let libraries: ServerConfig['kmsLibraries'];
+  for (const { name, body } of paths.flatMap(filesOf).map(parseFile))
+    libraries = readKmsLibraries(name, new BlockReader(name, body), libraries).kmsLibraries ?? libraries;
+  return libraries;
+}
+
 /** The same from texts, by name. @throws ConfigError */
 export function parseServerConfig(text: string, name = 'configuration'): ServerConfig {
   return combine([{ name, body: parseHclOrJson(text, name) }]);
@@ -100,6 +109,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     const { notes: notesOfRegistration, ...registration } = readRegistration(name, reader);
     const { notes: notesOfSwitches, ...switches } = readSwitches(reader);
     const { notes: notesOfPlugins, ...pluginFiles } = readPluginFiles(reader);
+    const { notes: notesOfLibraries, ...libraries } = readKmsLibraries(name, reader, top.kmsLibraries);
     const advertising = elected ?? found;
     top = merge(top, {
       ...readAddresses(reader, advertising && new BlockReader(name, advertising.body)),
@@ -107,13 +117,14 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
       ...switches,
       ...readSizeLimits(reader, top.sizeLimits),
       ...pluginFiles,
+      ...libraries,
       ...optional('telemetry', telemetry.telemetry),
       ...registration,
       ...(reader.has('user_lockout') ? { userLockout: { ...top.userLockout, ...lockout.byType } } : {}),
       ...optional('entropy', readEntropy(name, reader)),
     });
     notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches, ...notesOfPlugins);
-    notes.push(...reader.notInEffect(TOP_NOT_IN_EFFECT));
+    notes.push(...notesOfLibraries, ...reader.notInEffect(TOP_NOT_IN_EFFECT));
     notes.push(...reader.withoutEffect('reader_threads', 'it is deprecated, because one thread serves all requests'));
     // Memory is never locked here: only the wish to do it has no effect.
     if (reader.bool('disable_mlock') === false) notes.push(...reader.notInEffect({ disable_mlock: 'bool' }));

@@ -309,6 +309,8 @@ export interface ServerConfig {
   readonly auditLogFolders?: readonly string[];
   /** `plugin_directory`: the programs of external plugins. */
   readonly pluginDirectory?: string;
+  /** The paths of PKCS#11 libraries for managed keys, by lower-case name. */
+  readonly kmsLibraries?: Readonly<Record<string, string>>;
   readonly pluginTmpdir?: string;
   readonly pluginFileUid?: number;
   /** `plugin_file_permissions`. */

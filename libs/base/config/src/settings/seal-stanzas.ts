@@ -79,6 +79,11 @@ const ENTROPY: Settings = {
   seal_name: ['string', 'Seal that supplies the bytes. Unset: the first that responds.'],
 };
 
+const KMS_LIBRARY: Settings = {
+  name: ['string', 'What managed keys give as `library`. Case-insensitive.'],
+  library: ['string', 'Path of the PKCS#11 library.'],
+};
+
 /** Auto-unseal. `@coffer/seals` reads the settings of each type. */
 export const SEAL_STANZAS: readonly Stanza[] = [
   { name: 'seal', help: 'Settings of every seal type.', settings: SEAL },
@@ -94,4 +99,5 @@ export const SEAL_STANZAS: readonly Stanza[] = [
   { name: 'seal "transit"', settings: TRANSIT },
   { name: 'seal "static"', settings: STATIC },
   { name: 'entropy "seal"', settings: ENTROPY },
+  { name: 'kms_library "pkcs11"', settings: KMS_LIBRARY },
 ];

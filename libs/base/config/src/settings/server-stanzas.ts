@@ -71,6 +71,7 @@ const TOP: Settings = {
   listener: ['block', 'Where the API is served. At least one is required.'],
   seal: ['block', 'Auto-unseal. Without it, the node is unsealed with key shares.'],
   entropy: ['block', 'Adds random bytes from the seal to generated keys.'],
+  kms_library: ['block', 'A PKCS#11 library for managed keys.'],
   service_registration: ['block', "Publishes the node's state to Consul or Kubernetes."],
   telemetry: ['block', 'Metrics and traces.'],
   user_lockout: ['block', 'Lockout after failed logins.'],

@@ -28,6 +28,7 @@ const SAMPLES: Readonly<Record<string, readonly [text: string, undocumented?: st
   'service_registration "consul"': [`${BOTH}\nservice_registration "consul" {}`],
   'service_registration "kubernetes"': [`${BOTH}\nservice_registration "kubernetes" {}`],
   seal: [`${BOTH}\nseal "static" {}`],
+  'kms_library "pkcs11"': [`${BOTH}\nkms_library "pkcs11" {}`],
   'entropy "seal"': [`${BOTH}\nentropy "seal" { mode = "augmentation" }`],
 };
 

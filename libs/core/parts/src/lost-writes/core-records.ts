@@ -1,6 +1,7 @@
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { lostIdentityRecords } from '@coffer/core-identity';
+import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
 import { lostVersions } from '@coffer/sdk';
@@ -70,6 +71,7 @@ export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers =>
   ...lostTokensAndLeases(comparison),
   ...lostIdentityRecords,
   ...lostPolicyRecords,
+  ...lostManagedKeyRecords,
   'core/mounts/': (record) => lostMount(record, comparison),
   'core/duties/': (record) => lostDuty(record, comparison),
 });

@@ -41,9 +41,7 @@ export const tuneFields = {
   user_lockout_config: field.map('User lockout settings for failed logins.'),
   plugin_version: field.string('Version of the plugin.'),
   trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.'),
-  allowed_managed_keys: field.commaStrings('Managed keys that the mount may use.', {
-    noEffect: 'managed keys are not supported',
-  }),
+  allowed_managed_keys: field.commaStrings('Managed keys that the mount may use, by name or UUID.'),
   identity_token_key: field.string(
     "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'.",
   ),

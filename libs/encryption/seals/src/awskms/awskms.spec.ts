@@ -1,9 +1,12 @@
+import { constants, createHash, verify } from 'node:crypto';
 import { CreateAliasCommand, CreateKeyCommand, KMSClient, UpdateAliasCommand } from '@aws-sdk/client-kms';
+import type { SigningHost } from '@coffer/sdk';
 import { describeKeyService, freePort } from '@coffer/testing';
 import { runMoto } from '@coffer/testing/databases';
 import type { RunningMoto } from '@coffer/testing/databases';
 import { openSeal } from '../options.fixture.ts';
 import { awskms } from './awskms.seal.ts';
+import { awsSigner } from './awskms.signer.ts';
 
 const credentials = { access_key: 'id', secret_key: 'canary-of-aws' };
 
@@ -30,6 +33,33 @@ describe('seal "awskms"', () => {
     open: () => open(keys[0] ?? ''),
     openNewer: () => open(keys[1] ?? ''),
   }));
+
+  it.each([
+    ['ECDSA', 384, 'sha384', 'pkcs1v15'],
+    ['RSA', 2048, 'sha256', 'pkcs1v15'],
+    ['RSA', 2048, 'sha512', 'pss'],
+  ] as const)(
+    'generates a managed key, and signs more than 4 KB: %s %d %s %s',
+    async (key_type, bits, hash, padding) => {
+      const { signal } = new AbortController();
+      const settings = { ...credentials, key_type, kms_key: hash, endpoint: moto.url, region: 'us-east-1' };
+      const service = awsSigner(settings, 'never').open({} as SigningHost, false);
+      expect(await service.find(undefined, signal)).toBeUndefined();
+      const pinned = await service.generate(bits, signal);
+      expect(await service.find(undefined, signal)).toEqual(pinned);
+      const message = Buffer.alloc(5000);
+      const signature = await service.sign(
+        createHash(hash).update(message).digest(),
+        { hash, padding },
+        pinned,
+        signal,
+      );
+      service.close();
+      const key = { key: Buffer.from(pinned.publicKey, 'base64'), format: 'der', type: 'spki' } as const;
+      const pss = padding === 'pss' && { padding: constants.RSA_PKCS1_PSS_PADDING };
+      expect(verify(hash, message, { ...key, ...pss }, signature)).toBe(true);
+    },
+  );
 
   it('follows an alias to another key', async () => {
     const { signal } = new AbortController();

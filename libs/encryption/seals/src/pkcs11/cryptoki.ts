@@ -56,10 +56,10 @@ export class Cryptoki {
   /** @throws CryptokiError */
   call(name: keyof typeof PLACES, ...words: readonly Word[]): void {
     const address = koffi.decode(this.#functions, PLACES[name] * WORD_BYTES, 'void *') as bigint;
-    const type = prototypes[words.length] ??= koffi.proto(
+    const type = (prototypes[words.length] ??= koffi.proto(
       'unsigned long',
       words.map(() => 'unsigned long'),
-    );
+    ));
     const returned = Number(koffi.call(address, type, ...words.map((word) => this.#numberOf(word))));
     if (returned !== 0) throw new CryptokiError(name, returned);
   }

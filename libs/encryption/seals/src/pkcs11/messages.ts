@@ -60,7 +60,12 @@ export type Work =
   | { readonly kind: 'login' }
   | { readonly kind: 'public-key'; readonly key: SigningKeyChoice }
   | { readonly kind: 'generate'; readonly key: SigningKeyChoice; readonly bits: number }
-  | { readonly kind: 'sign'; readonly key: SigningKeyChoice; readonly digest: Uint8Array; readonly scheme: SignatureScheme }
+  | {
+      readonly kind: 'sign';
+      readonly key: SigningKeyChoice;
+      readonly digest: Uint8Array;
+      readonly scheme: SignatureScheme;
+    }
   | { readonly kind: 'random'; readonly count: number }
   | {
       readonly kind: 'decrypt';

@@ -1,4 +1,4 @@
-import { SerialQueue, assert, messageOf } from '@coffer/kernel';
+import { Backoff, SerialQueue, assert, messageOf, sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
 import { KeyConfigurationError, KeyRefusal } from '@coffer/sdk';
 import type { SigningHost } from '@coffer/sdk';
@@ -23,6 +23,8 @@ export class TokenLine {
   readonly #clock: Clock;
   readonly #options: LineOptions;
   readonly #turns = new SerialQueue();
+  /** Keeps the clients of managed keys from starting processes back to back during an outage. */
+  readonly #backoff = new Backoff(10, 1000);
   readonly #closed = new AbortController();
   #process: LibraryProcess | undefined;
   #cancelIdling: CancelTimer | undefined;
@@ -64,6 +66,7 @@ export class TokenLine {
     // Libraries differ in how they tell of a module that was restarted, and in whether they get over it.
     if (wasOpen && !this.#process) answer = await this.#try(work, signal);
     if ('failure' in answer) throw this.#errorOf(answer);
+    this.#backoff.reset();
     return answer;
   }
 
@@ -87,6 +90,7 @@ export class TokenLine {
     const { log, meter, acquireLogin } = this.#options;
     const access = this.#access;
     if (this.#restartReason !== undefined) {
+      if (acquireLogin) await sleep(this.#clock, this.#backoff.next(), signal);
       const labels = { used_by: acquireLogin ? 'managed_key' : 'seal' };
       const fields = { library: access.library, reason: this.#restartReason, ...labels };
       log?.warn('restarting the PKCS#11 library process', fields);

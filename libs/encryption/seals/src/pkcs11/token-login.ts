@@ -44,7 +44,7 @@ export async function guardedLogin(attempt: LoginAttempt, logIn: () => Promise<A
   let outcome = 'unknown' as Parameters<LoginPermit['release']>[0];
   try {
     return await logins.run(credential, async () => {
-      if (permit?.pin === 'allowed' && rejections.get(credential) === 'stored') rejections.delete(credential);
+      if (permit && permit.pin !== 'rejected' && rejections.get(credential) === 'stored') rejections.delete(credential);
       const result = obstacleTo(attempt, permit, rejections.has(credential)) ?? (await logIn());
       if (!('failure' in result)) {
         outcome = 'accepted';
@@ -56,7 +56,8 @@ export async function guardedLogin(attempt: LoginAttempt, logIn: () => Promise<A
       return result;
     });
   } finally {
-    if ((await permit?.release(outcome)) && outcome === 'rejected') rejections.set(credential, 'stored');
+    const isStored = (await permit?.release(outcome)) === true || permit?.pin === 'rejected';
+    if (isStored && outcome === 'rejected') rejections.set(credential, 'stored');
   }
 }
 

@@ -32,7 +32,8 @@ export function sharedToken(host: SigningHost, access: TokenAccess, parallel: nu
   pool.users++;
   const count = Math.min(parallel, SESSIONS_MAX);
   // A line starts its process at first use.
-  while (pool.sessions.length < count) pool.sessions.push({ line: new TokenLine(access, host.clock, host), pending: 0 });
+  while (pool.sessions.length < count)
+    pool.sessions.push({ line: new TokenLine(access, host.clock, host), pending: 0 });
   const sessions = pool.sessions.slice(0, count);
   return {
     async ask(work, signal) {

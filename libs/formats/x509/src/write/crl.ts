@@ -1,6 +1,6 @@
 import { der, mapSharing } from '@coffer/kernel';
 import { extension } from './extensions.ts';
-import type { Signer } from './signed.ts';
+import type { AnySigner } from './signed.ts';
 import { algorithmOf } from './signed.ts';
 
 const { explicit, integer, sequence, time } = der;
@@ -30,7 +30,7 @@ export interface ListParts {
  * The signed part of a CRL (RFC 5280, section 5.1). `X509CrlGenerator` compares each entry with all earlier ones, which
  * rules out large CRLs, and writes an empty `crlEntryExtensions`, which the RFC forbids.
  */
-export async function tbsCertList(parts: ListParts, signer: Signer): Promise<Buffer> {
+export async function tbsCertList(parts: ListParts, signer: AnySigner): Promise<Buffer> {
   const revoked = await mapSharing(parts.revoked, ({ serialNumber, revokedMs, extensions = [] }) =>
     sequence(integer(serialNumber), time(revokedMs), ...(extensions.length === 0 ? [] : [sequence(...extensions)])),
   );

@@ -8,7 +8,7 @@ import { DOCUMENT_BYTES_MAX } from '../bounds.ts';
 import { derElements } from '../der.ts';
 import * as x509 from '../library.ts';
 import { algorithmIdentifierOf, signatureOf, signatureOfSync } from './signed.ts';
-import type { Signer } from './signed.ts';
+import type { AnySigner, Signer } from './signed.ts';
 
 const { integer, objectId } = derWriter;
 
@@ -31,7 +31,7 @@ export interface CertificateParts extends RequestParts {
 }
 
 /** @returns a certificate as DER (RFC 5280, section 4.1). @throws RequestError */
-export async function writeCertificate(parts: CertificateParts, signer: Signer, offLoop: OffLoop): Promise<Buffer> {
+export async function writeCertificate(parts: CertificateParts, signer: AnySigner, offLoop: OffLoop): Promise<Buffer> {
   checkSize('certificate', parts);
   const certificate = await x509.X509CertificateGenerator.create(
     {
@@ -51,7 +51,7 @@ export async function writeCertificate(parts: CertificateParts, signer: Signer, 
 }
 
 /** @returns a CSR as DER (RFC 2986, section 4). @throws RequestError */
-export async function writeRequest(parts: RequestParts, signer: Signer, offLoop: OffLoop): Promise<Buffer> {
+export async function writeRequest(parts: RequestParts, signer: AnySigner, offLoop: OffLoop): Promise<Buffer> {
   checkSize('CSR', parts);
   const extensions = parts.extensions.map(extensionOf);
   const request = await x509.Pkcs10CertificateRequestGenerator.create(
@@ -96,7 +96,7 @@ const KEY_HANDLE = { algorithm: {} } as Parameters<Provider['subtle']['sign']>[1
  * The two WebCrypto operations that the generators call. `@peculiar/webcrypto` has neither ML-DSA nor SLH-DSA, and it
  * would sign with slow keys on the event loop.
  */
-function providerOf(signer: Signer, publicKey: Uint8Array, offLoop: OffLoop): Provider {
+function providerOf(signer: AnySigner, publicKey: Uint8Array, offLoop: OffLoop): Provider {
   const subtle = {
     exportKey: async (): Promise<ArrayBuffer> => copyOf(publicKey),
     sign: async (_algorithm: unknown, _key: unknown, content: ArrayBuffer): Promise<ArrayBuffer> =>
@@ -106,7 +106,7 @@ function providerOf(signer: Signer, publicKey: Uint8Array, offLoop: OffLoop): Pr
 }
 
 /** Named by its OID, so that the generators embed the signature as OpenSSL encodes it. */
-function signingAlgorithmOf(signer: Signer): { name: string } {
+function signingAlgorithmOf(signer: AnySigner): { name: string } {
   const { algorithm, parameters } = algorithmIdentifierOf(signer);
   return { name: algorithm, ...(parameters === undefined ? {} : { parameters }) };
 }

@@ -7,6 +7,6 @@ export * as extensions from './extensions.ts';
 export { writeOtherNames, writeSubject } from './names.ts';
 export type { OtherNames, SubjectParts } from './names.ts';
 export { newCertificate } from './new-certificate.ts';
-export { algorithmOf, signatureOf, signed } from './signed.ts';
-export type { Signer } from './signed.ts';
+export { algorithmOf, managedSigner, signatureOf, signed } from './signed.ts';
+export type { AnySigner, Signer } from './signed.ts';
 export type { Policy } from './extensions.ts';

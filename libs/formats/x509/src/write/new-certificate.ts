@@ -3,7 +3,7 @@ import type { OffLoop } from '@coffer/sdk';
 import { authorityKeyId, keyIdOf, subjectKeyId } from './extensions.ts';
 import { writeCertificate } from './generate.ts';
 import type { CertificateParts } from './generate.ts';
-import type { Signer } from './signed.ts';
+import type { AnySigner } from './signed.ts';
 
 export interface NewCertificate extends Omit<CertificateParts, 'serialNumber'> {
   /** Of the key that signs. */
@@ -18,7 +18,7 @@ const SERIAL_BYTES = 20;
 /** Signs a certificate with a number of chance, which names both keys. */
 export async function newCertificate(
   random: Random,
-  signer: Signer,
+  signer: AnySigner,
   parts: NewCertificate,
   offLoop: OffLoop,
 ): Promise<{ readonly der: Buffer; readonly serialNumber: Buffer }> {

@@ -6,7 +6,8 @@ import { der } from '@coffer/kernel';
 import { WHOLE_SIGNERS, isWholeSigner } from '../whole-signers.ts';
 import type { WholeSigner } from '../whole-signers.ts';
 import { signDer, signingDer } from './sign-der.work.ts';
-import type { OffLoop } from '@coffer/sdk';
+import { managedKeysOf } from '@coffer/sdk';
+import type { ManagedKeyRef, OffLoop, SystemView } from '@coffer/sdk';
 
 /** A key that signs certificates and lists. */
 export interface Signer {
@@ -18,6 +19,25 @@ export interface Signer {
   readonly isPss: boolean;
 }
 
+/** A key in an HSM or KMS. */
+export interface ExternalSigner extends Omit<Signer, 'secret'> {
+  readonly sign: (content: Uint8Array) => Promise<Uint8Array>;
+}
+
+export type AnySigner = Signer | ExternalSigner;
+
+/** Signs with a managed key. A hash or PSS padding that the key requires overrides `wanted`. */
+export function managedSigner(system: SystemView, key: ManagedKeyRef, wanted: Omit<Signer, 'secret'>): ExternalSigner {
+  const hash = key.scheme.hash ?? `sha${String(wanted.hashBits)}`;
+  const isPss = wanted.isPss || key.scheme.padding === 'pss';
+  return {
+    type: wanted.type,
+    hashBits: Number(hash.slice(3)),
+    isPss,
+    sign: (content) => managedKeysOf(system).sign(key, content, { hash, padding: isPss ? 'pss' : 'pkcs1v15' }),
+  };
+}
+
 const HASHES: Readonly<
   Record<number, { readonly hash: string; readonly rsa: string; readonly ec: string; readonly oid: string }>
 > = {
@@ -26,10 +46,10 @@ const HASHES: Readonly<
   512: { hash: 'sha512', rsa: '1.2.840.113549.1.1.13', ec: '1.2.840.10045.4.3.4', oid: '2.16.840.1.101.3.4.2.3' },
 };
 
-const hashOf = ({ hashBits }: Signer) => HASHES[hashBits] ?? { hash: 'sha256', rsa: '', ec: '', oid: '' };
+const hashOf = ({ hashBits }: AnySigner) => HASHES[hashBits] ?? { hash: 'sha256', rsa: '', ec: '', oid: '' };
 
 /** The signature algorithm of a signer. */
-export function algorithmIdentifierOf(signer: Signer): AlgorithmIdentifier {
+export function algorithmIdentifierOf(signer: AnySigner): AlgorithmIdentifier {
   if (isWholeSigner(signer.type)) return new AlgorithmIdentifier({ algorithm: WHOLE_SIGNERS[signer.type] });
   const { rsa, ec, oid } = hashOf(signer);
   if (signer.type === 'ec') return new AlgorithmIdentifier({ algorithm: ec });
@@ -45,18 +65,19 @@ export function algorithmIdentifierOf(signer: Signer): AlgorithmIdentifier {
 }
 
 /** The same as DER. */
-export const algorithmOf = (signer: Signer): Buffer => Buffer.from(AsnConvert.serialize(algorithmIdentifierOf(signer)));
+export const algorithmOf = (signer: AnySigner): Buffer =>
+  Buffer.from(AsnConvert.serialize(algorithmIdentifierOf(signer)));
 
-const digestOf = (signer: Signer): string | null => (isWholeSigner(signer.type) ? null : hashOf(signer).hash);
+const digestOf = (signer: AnySigner): string | null => (isWholeSigner(signer.type) ? null : hashOf(signer).hash);
 
 /** The signature of some DER. */
-export const signatureOf = (signer: Signer, content: Uint8Array, offLoop: OffLoop): Promise<Uint8Array> =>
-  offLoop(signingDer, signer.secret, digestOf(signer), signer.isPss, content);
+export const signatureOf = (signer: AnySigner, content: Uint8Array, offLoop: OffLoop): Promise<Uint8Array> =>
+  'sign' in signer ? signer.sign(content) : offLoop(signingDer, signer.secret, digestOf(signer), signer.isPss, content);
 
 export const signatureOfSync = (signer: Signer, content: Uint8Array): Uint8Array =>
   signDer(signer.secret, digestOf(signer), signer.isPss, content);
 
 /** Content, algorithm and signature: the outer structure of a CRL. */
-export async function signed(signer: Signer, content: Uint8Array, offLoop: OffLoop): Promise<Buffer> {
+export async function signed(signer: AnySigner, content: Uint8Array, offLoop: OffLoop): Promise<Buffer> {
   return der.sequence(content, algorithmOf(signer), der.bits(await signatureOf(signer, content, offLoop)));
 }

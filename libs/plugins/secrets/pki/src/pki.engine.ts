@@ -1,3 +1,4 @@
+import { KeyedLock } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { acmePaths, acmeTasks, beginAcme, isPublicAcmeOff } from './acme/acme.ts';
@@ -18,6 +19,7 @@ import { certificateSecret, issuePaths } from './issuing/issue.path.ts';
 import { issuerPaths } from './issuers/issuers.path.ts';
 import { keyPaths } from './issuers/keys.path.ts';
 import { metadataPaths } from './inventory/metadata.path.ts';
+import { OcspBudget } from './revocation/ocsp-budget.ts';
 import { ocspPaths } from './revocation/ocsp.path.ts';
 import { beginOrdering, orderingByEnd } from './inventory/order-by-end.ts';
 import type { Pki } from './pki.ts';
@@ -84,6 +86,8 @@ export class PkiEngine implements EngineType<Pki> {
       isPublicAcmeOff: isPublicAcmeOff(this.environment),
       nonces: new Nonces(mount),
       acmeLimits: new AcmeLimits(mount.clock),
+      ocspBudget: new OcspBudget(mount.clock),
+      crlSigning: new KeyedLock(),
       loadedMs: mount.clock.nowMs(),
       startup: { tidyFromMs: 0 },
     };

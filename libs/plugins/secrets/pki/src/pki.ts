@@ -1,8 +1,9 @@
 import { pageOf } from '@coffer/sdk';
-import type { MountContext, Page } from '@coffer/sdk';
+import type { KeyedLock, MountContext, Page } from '@coffer/sdk';
 import type { Certificate } from '@coffer/x509';
 import type { AcmeLimits } from './acme/limits.ts';
 import type { Nonces } from './acme/nonces.ts';
+import type { OcspBudget } from './revocation/ocsp-budget.ts';
 
 /** One mount. */
 export interface Pki {
@@ -11,6 +12,9 @@ export interface Pki {
   readonly isPublicAcmeOff: boolean;
   readonly nonces: Nonces;
   readonly acmeLimits: AcmeLimits;
+  readonly ocspBudget: OcspBudget;
+  /** By issuer ID, for CRLs that are signed outside a transaction. */
+  readonly crlSigning: KeyedLock;
   /** When this node loaded the mount, in wall-clock milliseconds. */
   readonly loadedMs: number;
   /** Auto-tidy waits until this wall-clock time. Set when the node becomes the active one. */

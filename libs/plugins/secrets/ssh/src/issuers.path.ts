@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, managedKeyFields, pageFields, pageOf } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import {
   allIssuers,
@@ -16,9 +16,6 @@ import { readPublicKey } from './public-key.ts';
 import { roles } from './role.ts';
 import type { Ssh } from './ssh.ts';
 
-/** Managed keys are rejected: a key in our storage must not pass for one in an HSM. */
-const NO_MANAGED_KEYS = { rejected: 'managed keys are not supported' };
-
 export const keyFields = {
   private_key: field.string('Private key of an existing CA key pair, in PEM format.', { default: '', secret: true }),
   public_key: field.string('Public key of that pair, in authorized_keys format.', { default: '' }),
@@ -27,14 +24,18 @@ export const keyFields = {
     default: 'ssh-rsa',
   }),
   key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
-  managed_key_name: field.string('Name of a managed key.', NO_MANAGED_KEYS),
-  managed_key_id: field.string('ID of a managed key.', NO_MANAGED_KEYS),
+  ...managedKeyFields,
 };
 
 const reference = field.name('Issuer ID, issuer name, or `default`.', { word: true });
 
 const shown = ({ id, issuer }: FoundIssuer): Response => ({
-  data: { issuer_id: id, issuer_name: issuer.name, public_key: issuer.publicKey },
+  data: {
+    issuer_id: id,
+    issuer_name: issuer.name,
+    public_key: issuer.publicKey,
+    ...(issuer.managedKey && { managed_key_id: issuer.managedKey.id, managed_key_name: issuer.managedKey.name }),
+  },
 });
 
 export async function addIssuer(
@@ -45,11 +46,14 @@ export async function addIssuer(
 ): Promise<Response> {
   const { view, warn } = context;
   if (name !== '') await checkIssuerName(view, name);
-  const issuer = { name, ...(await newIssuer(ssh, sent, context)) };
+  const newId = wantedId ?? ssh.mount.random.uuid();
+  const issuer = { name, ...(await newIssuer(ssh, newId, sent, context)) };
   const all = await allIssuers(view);
   const { blob } = readPublicKey(issuer.publicKey);
   const same = all.find((each) => readPublicKey(each.issuer.publicKey).blob.equals(blob));
-  const id = same?.id ?? wantedId ?? ssh.mount.random.uuid();
+  if (same && issuer.managedKey && same.issuer.managedKey?.id !== issuer.managedKey.id)
+    throw badRequest(`issuer ${same.id} has the same public key as the managed key: delete it first`);
+  const id = same?.id ?? newId;
   if (same) warn('An issuer with the provided public key already exists, returning the existing issuer');
   else issuers.put(view, id, issuer);
   if (isDefault || all.length === 0) defaultIssuer.put(view, { id });

@@ -1,5 +1,5 @@
 import { badRequest, collection, singleton } from '@coffer/sdk';
-import type { ReadableView, StorageView } from '@coffer/sdk';
+import type { ManagedKeyRef, ReadableView, StorageView } from '@coffer/sdk';
 
 /** A key that certifies others. */
 export interface Issuer {
@@ -7,8 +7,9 @@ export interface Issuer {
   readonly name: string;
   /** A line of `authorized_keys`, as it was sent. */
   readonly publicKey: string;
-  /** PKCS #8 in base64. */
+  /** PKCS #8 in base64; empty for a managed key. */
   readonly secret: string;
+  readonly managedKey?: ManagedKeyRef;
 }
 
 export interface FoundIssuer {

@@ -1,8 +1,9 @@
 import { createPublicKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { isSoundKey } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import { badRequest, managedKeysOf } from '@coffer/sdk';
+import type { ManagedKeySelector, RequestContext } from '@coffer/sdk';
+import { issuers } from './issuers.ts';
 import type { Issuer } from './issuers.ts';
 import { makeKey } from './make-key.ts';
 import { readPrivateKey } from './private-key.ts';
@@ -11,7 +12,7 @@ import type { Ssh } from './ssh.ts';
 import { WireError } from './wire.ts';
 
 /** Where a key comes from. */
-export interface KeySource {
+export interface KeySource extends ManagedKeySelector {
   readonly public_key: string;
   readonly private_key: string;
   readonly generate_signing_key: boolean | undefined;
@@ -20,9 +21,24 @@ export interface KeySource {
 }
 
 /** Makes or takes the key of an issuer. @throws RequestError */
-export async function newIssuer(ssh: Ssh, sent: KeySource, context: RequestContext): Promise<Omit<Issuer, 'name'>> {
+export async function newIssuer(
+  ssh: Ssh,
+  id: string,
+  sent: KeySource,
+  context: RequestContext,
+): Promise<Omit<Issuer, 'name'>> {
   const { public_key: line, private_key: pem, generate_signing_key: generates } = sent;
   const given = [line, pem].filter((text) => text !== '').length;
+  if (sent.managed_key_name || sent.managed_key_id) {
+    if (given > 0) throw badRequest('public_key and private_key must not be set together with a managed key');
+    if (sent.key_bits !== 0 || !['', 'ssh-rsa'].includes(sent.key_type))
+      context.warn('key_type and key_bits have no effect: the managed key determines them');
+    const { managedKey, publicKey } = await managedKeysOf(ssh.mount.system).bind(context.view, sent, issuers.key(id));
+    if (managedKey.scheme.padding === 'pss')
+      throw badRequest(`managed key "${managedKey.name}" signs only with PSS padding, which SSH does not use`);
+    const parsed = createPublicKey({ key: Buffer.from(publicKey, 'base64'), format: 'der', type: 'spki' });
+    return { publicKey: lineOf(publicBlob(parsed)), secret: '', managedKey };
+  }
   if (generates && given > 0)
     throw badRequest('public_key and private_key must not be set when generate_signing_key is set to true');
   if (given === 1)

@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, managedKeysOf } from '@coffer/sdk';
 import type { MountContext, RequestContext, Response } from '@coffer/sdk';
 import { checkKey, checkWanted } from './allowed-key.ts';
 import { certify } from './certificate.ts';
@@ -11,18 +11,29 @@ import { writePrivateKey } from './private-key.ts';
 import { lineOf, publicBlob, readPublicKey } from './public-key.ts';
 import type { PublicKey } from './public-key.ts';
 import { roles } from './role.ts';
-import { signingBytes } from './sign.work.ts';
+import { HASHES, signingBytes } from './sign.work.ts';
 import { termFields, termsFor } from './terms.ts';
 import type { Asked, SentTerms } from './terms.ts';
 import { WireError } from './wire.ts';
 import type { Ssh } from './ssh.ts';
 
 /** @throws RequestError where the role wants an algorithm that the issuer's key does not have */
-function signerFor(issuer: Issuer, wanted: string, { offLoop }: RequestContext): CertificateSigner {
+function signerFor(
+  { system }: MountContext,
+  issuer: Issuer,
+  wanted: string,
+  { offLoop }: RequestContext,
+): CertificateSigner {
   const { blob, algorithm: own, family } = readPublicKey(issuer.publicKey);
   if (family !== 'rsa' && wanted !== 'default')
     throw badRequest(`algorithm_signer of the role is ${wanted}, for RSA keys, and the issuer's key is ${own}`);
-  const algorithm = family !== 'rsa' ? own : wanted === 'default' ? 'rsa-sha2-256' : wanted;
+  const { managedKey } = issuer;
+  const ofRsa = managedKey?.scheme.hash === 'sha512' ? 'rsa-sha2-512' : 'rsa-sha2-256';
+  const algorithm = family !== 'rsa' ? own : wanted === 'default' ? ofRsa : wanted;
+  if (managedKey) {
+    const options = { hash: HASHES[algorithm] ?? algorithm, padding: 'pkcs1v15', encoding: 'ieee-p1363' } as const;
+    return { blob, algorithm, sign: (bytes) => managedKeysOf(system).sign(managedKey, bytes, options) };
+  }
   return { blob, algorithm, sign: (bytes) => offLoop(signingBytes, issuer.secret, bytes, algorithm) };
 }
 
@@ -34,7 +45,7 @@ async function signed(
 ): Promise<Readonly<Record<string, unknown>>> {
   const terms = await termsFor(mount, asked, sent, context);
   const { id, issuer } = await findIssuer(context.view, asked.role.issuer_ref);
-  const signer = signerFor(issuer, asked.role.algorithm_signer, context);
+  const signer = signerFor(mount, issuer, asked.role.algorithm_signer, context);
   const serial = mount.random.bytes(8);
   const line = await certify(asked.key, terms, signer, { nonce: mount.random.bytes(32), serial });
   return { issuer_id: id, serial_number: Buffer.from(serial).readBigUInt64BE().toString(16), signed_key: line };

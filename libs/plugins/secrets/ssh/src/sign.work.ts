@@ -2,7 +2,7 @@ import { createPrivateKey, sign } from 'node:crypto';
 import { offLoopWork } from '@coffer/sdk';
 
 /** By the algorithm's name in the signature. Ed25519 has a hash of its own. */
-const HASHES: Readonly<Record<string, string | undefined>> = {
+export const HASHES: Readonly<Record<string, string | undefined>> = {
   'ssh-rsa': 'sha1',
   'rsa-sha2-256': 'sha256',
   'rsa-sha2-512': 'sha512',

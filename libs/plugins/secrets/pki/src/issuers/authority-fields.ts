@@ -1,8 +1,8 @@
-import { RequestError, badRequest, field } from '@coffer/sdk';
-import type { FieldValues, ReadableView, RequestContext } from '@coffer/sdk';
+import { RequestError, badRequest, field, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
+import type { FieldValues, ManagedKeySelector, ReadableView, RequestContext } from '@coffer/sdk';
 import { extensions, writeOtherNames, writeSubject } from '@coffer/x509';
 import type { FoundIssuer } from './issuers.ts';
-import { findKey, keepKey, managedKeyFields, makeKey, checkKeyName } from './keys.ts';
+import { findKey, keepKey, makeKey, checkKeyName } from './keys.ts';
 import type { Key, KindWish } from './keys.ts';
 import { formatFields } from '../issuing/formats.ts';
 import { subjectFields, timeFields } from '../issuing/issue.path.ts';
@@ -15,6 +15,7 @@ import { namesOf, partsOf, withCommonName } from '../names/subject.ts';
 import type { FixedParts, SentSubject } from '../names/subject.ts';
 import { unknownUsages, usageExtensions } from '../issuing/usages.ts';
 import { nameLimitFields, nameLimits } from '../names/name-limits.ts';
+import { KMS_PATH, addManagedKey } from './managed-key.ts';
 
 const { ou, organization, country, locality, province, street_address, postal_code } = roleFields;
 
@@ -48,7 +49,8 @@ export const usageFields = {
 
 export const keyFields = {
   exported: field.name(
-    'internal: never return the private key. exported: return it once. existing: use the key in key_ref.',
+    'internal: never return the private key. exported: return it once. existing: use the key in key_ref. ' +
+      'kms: use a managed key.',
   ),
   key_type: field.string('Key type: rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
   key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
@@ -58,7 +60,7 @@ export const keyFields = {
   ...managedKeyFields,
 };
 
-interface KeyWish extends KindWish {
+interface KeyWish extends KindWish, ManagedKeySelector {
   readonly exported: string;
   readonly key_name: string;
   readonly key_ref: string;
@@ -68,16 +70,18 @@ interface KeyWish extends KindWish {
 export async function keyFor(
   pki: Pki,
   sent: KeyWish,
-  { view, offLoop, request }: RequestContext,
+  context: RequestContext,
 ): Promise<{ readonly id: string; readonly key: Key }> {
+  const { view, offLoop, request, warn } = context;
   if (!['internal', 'exported', 'existing', 'kms'].includes(sent.exported))
     throw badRequest('the "exported" path parameter must be "internal", "existing", exported" or "kms"');
+  if (sent.exported !== 'kms') await rejectManagedKey(pki.mount.system, sent, KMS_PATH, warn);
   if (sent.exported === 'existing' || sent.exported === 'kms') {
     if (request.data.key_type !== undefined || request.data.key_bits !== undefined)
       throw badRequest(
         'invalid parameter for the kms/existing path parameter, key_type nor key_bits arguments can be set in this mode',
       );
-    if (sent.exported === 'kms') throw badRequest('kms: managed keys are not supported');
+    if (sent.exported === 'kms') return addManagedKey(pki, sent, context);
     return existingKey(view, sent.key_ref);
   }
   await checkKeyName(view, sent.key_name);

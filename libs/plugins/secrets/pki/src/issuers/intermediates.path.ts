@@ -1,5 +1,5 @@
 import { loopShare } from '@coffer/kernel';
-import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
+import { badRequest, definePath, field, refuseDearKey, rejectManagedKey } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { extensions, pemOf, writeRequest } from '@coffer/x509';
 import {
@@ -41,6 +41,7 @@ const requestFields = {
 };
 
 async function newRequest(
+  pki: Pki,
   sent: FieldValues<typeof requestFields>,
   context: RequestContext,
   { id, key }: Awaited<ReturnType<typeof keyFor>>,
@@ -50,7 +51,7 @@ async function newRequest(
   const usages = usageExtensions({ key_usage: sent.key_usage, ext_key_usage: [], ext_key_usage_oids: [] });
   const asked = [...names, ...usages, ...(sent.add_basic_constraints ? [extensions.basicConstraints(true)] : [])];
   const parts = { subject, publicKey: Buffer.from(key.publicKey, 'base64'), extensions: asked };
-  const signer = signerOf(key, sent.signature_bits, sent.use_pss);
+  const signer = signerOf(pki.mount, key, sent.signature_bits, sent.use_pss);
   const request = (await writeRequest(parts, signer, context.offLoop)).toString('base64');
   if (!hasUrls(await urlsOfMount(context.view))) context.warn(NO_URLS_WARNING);
   const csr = sent.format === 'der' ? request : pemOf('CERTIFICATE REQUEST', request);
@@ -76,7 +77,7 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
       summary: 'The CSR',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         checkFormat(sent);
-        return newRequest(sent, context, await keyFor(pki, sent, context));
+        return newRequest(pki, sent, context, await keyFor(pki, sent, context));
       },
     },
   });
@@ -95,9 +96,10 @@ const crossSignPath = definePath('intermediate/cross-sign', {
   effect: 'ordinary',
   update: {
     summary: 'The CSR for cross-signing',
-    handler: async (_: Pki, sent, context): Promise<Response> => {
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
       checkFormat(sent);
-      return newRequest({ ...sent, exported: 'existing' }, context, await existingKey(context.view, sent.key_ref));
+      await rejectManagedKey(pki.mount.system, sent, 'keys/generate/kms, and then key_ref', context.warn);
+      return newRequest(pki, { ...sent, exported: 'existing' }, context, await existingKey(context.view, sent.key_ref));
     },
   },
 });

@@ -1,8 +1,8 @@
 import { loopShare, onceForEach } from '@coffer/kernel';
 import { badRequest, collection, failedOrBadRequest, singleton } from '@coffer/sdk';
 import type { ReadableView, RequestContext, StorageView } from '@coffer/sdk';
-import { extensions, pemOf, readCertificate } from '@coffer/x509';
-import type { Certificate, Signer } from '@coffer/x509';
+import { extensions, managedSigner, pemOf, readCertificate } from '@coffer/x509';
+import type { Certificate, AnySigner } from '@coffer/x509';
 import { checkHashBits, checkName, keys, secretOf, wholeSignerOf } from './keys.ts';
 import type { Key } from './keys.ts';
 import type { Pki } from '../pki.ts';
@@ -169,17 +169,17 @@ export const usagesOf = ({ maySignLists = true }: Certificate): readonly string[
   USAGES.filter((usage) => maySignLists || usage !== 'crl-signing');
 
 /** @param hashBits of signatures by RSA; 0 for 256. @throws RequestError for others */
-export function signerOf(key: Key, hashBits = 0, isPss = false): Signer {
+export function signerOf({ system }: Pki['mount'], key: Key, hashBits = 0, isPss = false): AnySigner {
   checkHashBits(hashBits);
   const { type, bits } = key;
   const ofCurve = bits <= 256 ? 256 : bits === 384 ? 384 : 512;
   const signerType = type === 'rsa' || type === 'ec' ? type : wholeSignerOf(key);
-  return {
+  const algorithm = {
     type: signerType,
-    secret: secretOf(key),
     hashBits: type === 'ec' ? ofCurve : hashBits || 256,
     isPss: isPss && type === 'rsa',
   };
+  return key.managedKey ? managedSigner(system, key.managedKey, algorithm) : { ...algorithm, secret: secretOf(key) };
 }
 
 /** @param der of a certificate. @throws RequestError */

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
 import { allIssuers } from './issuers.ts';
@@ -11,7 +11,6 @@ import {
   idsByPublicKey,
   keys,
   makeKey,
-  managedKeyFields,
   readKey,
 } from './keys.ts';
 import { serialText } from '../pki.ts';
@@ -20,6 +19,7 @@ import { roleFields } from '../issuing/role.ts';
 import { secretPem } from '../issuing/secret-form.ts';
 import { readBundle } from './read-bundle.ts';
 import { importKey } from './import-key.ts';
+import { KMS_PATH, addManagedKey } from './managed-key.ts';
 
 const keysPath = definePath('keys', {
   fields: {},
@@ -39,7 +39,7 @@ const keysPath = definePath('keys', {
 
 const generatePath = definePath('keys/generate/:exported', {
   fields: {
-    exported: field.name('internal: never return the private key. exported: return it once.'),
+    exported: field.name('internal: never return the private key. exported: return it once. kms: use a managed key.'),
     key_name: field.string('Name of the key.', { default: '' }),
     key_type: field.string('Key type: rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
     key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
@@ -50,9 +50,17 @@ const generatePath = definePath('keys/generate/:exported', {
   effect: 'ordinary',
   update: {
     summary: 'A new key',
-    handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
+      const { view, offLoop, request, warn } = context;
+      if (sent.exported === 'kms') {
+        const { id, key } = await addManagedKey(pki, sent, context);
+        if ((request.data.key_type && sent.key_type !== key.type) || (sent.key_bits && sent.key_bits !== key.bits))
+          warn('key_type and key_bits have no effect: the managed key determines them');
+        return { data: { key_id: id, key_name: key.name, key_type: key.type } };
+      }
+      await rejectManagedKey(pki.mount.system, sent, KMS_PATH, warn);
       if (sent.exported !== 'internal' && sent.exported !== 'exported')
-        throw badRequest('the "exported" path parameter must be "internal" or "exported"');
+        throw badRequest('the "exported" path parameter must be "internal", "exported" or "kms"');
       await checkKeyName(view, sent.key_name);
       try {
         checkedBits(sent);
@@ -104,7 +112,8 @@ const keyPath = definePath('key/:key_ref', {
     handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response> => {
       const { id, key } = await findKey(view, reference);
       const keyId = serialText(extensions.keyIdOf(Buffer.from(key.publicKey, 'base64')));
-      return { data: { key_id: id, key_name: key.name, key_type: key.type, subject_key_id: keyId } };
+      const managed = key.managedKey && { managed_key_id: key.managedKey.id, managed_key_name: key.managedKey.name };
+      return { data: { key_id: id, key_name: key.name, key_type: key.type, subject_key_id: keyId, ...managed } };
     },
   },
   update: {

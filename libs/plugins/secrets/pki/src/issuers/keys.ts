@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { isSoundKey, normalizePem, onceForEach } from '@coffer/kernel';
-import { badRequest, collection, field, refuseDearKey, singleton } from '@coffer/sdk';
-import type { OffLoop, ReadableView } from '@coffer/sdk';
+import { badRequest, collection, refuseDearKey, singleton } from '@coffer/sdk';
+import type { ManagedKeyRef, OffLoop, ReadableView } from '@coffer/sdk';
 import { makingPair } from '@coffer/x509';
 import type { WholeSigner } from '@coffer/x509';
 import type { Pki } from '../pki.ts';
@@ -14,8 +14,9 @@ export interface Key {
   readonly type: KeyKind;
   /** Of ML-DSA the number of its parameter set; 0 for Ed25519. */
   readonly bits: number;
-  /** Secret. PKCS #8 as base64. */
+  /** Secret. PKCS #8 as base64; empty for a managed key. */
   readonly secret: string;
+  readonly managedKey?: ManagedKeyRef;
   /** SubjectPublicKeyInfo as base64. */
   readonly publicKey: string;
 }
@@ -39,14 +40,6 @@ export interface KindWish {
   readonly key_bits: number;
   readonly parameter_set?: string | undefined;
 }
-
-const NO_MANAGED_KEYS = { noEffect: 'managed keys are not supported; the key is kept in this mount' };
-
-/** Vault Enterprise's. They count only with the key type `kms`, which is rejected. */
-export const managedKeyFields = {
-  managed_key_name: field.string('Name of a managed key.', NO_MANAGED_KEYS),
-  managed_key_id: field.string('ID of a managed key.', NO_MANAGED_KEYS),
-};
 
 const PARAMETER_SETS: readonly string[] = ['44', '65', '87'];
 

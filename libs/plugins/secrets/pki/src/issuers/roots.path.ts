@@ -83,7 +83,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
         if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
         warnOfRoot(sent, warn);
         const publicKey = Buffer.from(key.publicKey, 'base64');
-        const signer = signerOf(key, sent.signature_bits, sent.use_pss);
+        const signer = signerOf(pki.mount, key, sent.signature_bits, sent.use_pss);
         const { certificate, serial } = await issueCertificate(
           pki.mount,
           signer,
@@ -196,7 +196,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
         if (!hasUrls(urls)) warn(NO_URLS_WARNING);
         const { certificate, serial } = await issueCertificate(
           pki.mount,
-          signerOf(issuer.key, sent.signature_bits, sent.use_pss),
+          signerOf(pki.mount, issuer.key, sent.signature_bits, sent.use_pss),
           {
             issuer: Buffer.from(issuer.certificate.subjectName, 'hex'),
             subject: sent.use_csr_values ? csr.subjectDer : subject,

@@ -41,14 +41,14 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
     effect: 'ordinary',
     update: {
       summary: 'Cross-sign a root certificate',
-      handler: async (_: Pki, sent, { view, offLoop }): Promise<Response> => {
+      handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
         const root = rootIn(sent.certificate);
         const issuer = await signingIssuer(view, sent.issuer_ref);
         const { type } = kindOf(root.publicKey);
         if (sent.require_matching_certificate_algorithms && type !== issuer.key.type)
           throw badRequest(`certificate: its key type is ${type}, but that of the issuer is ${issuer.key.type}`);
         const own = [...root.extensions].filter(([oid]) => !OF_SIGNER.includes(oid));
-        const signer = signerOf(issuer.key);
+        const signer = signerOf(pki.mount, issuer.key);
         const signed = await writeCertificate(
           {
             serialNumber: serialBytes(serialTextOf(root)),

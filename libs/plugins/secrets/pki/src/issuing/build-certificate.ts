@@ -1,7 +1,7 @@
 import { badRequest } from '@coffer/sdk';
 import type { MountContext, RequestContext } from '@coffer/sdk';
 import { DOCUMENT_BYTES_MAX, extensions, newCertificate } from '@coffer/x509';
-import type { Signer } from '@coffer/x509';
+import type { AnySigner } from '@coffer/x509';
 import { serialText } from '../pki.ts';
 import type { Validity } from './validity.ts';
 
@@ -33,7 +33,7 @@ const DRILL_WARNING =
 /** Signs a certificate with a number of chance. @throws RequestError for one that is too long */
 export async function issueCertificate(
   { random, system }: Pick<MountContext, 'random' | 'system'>,
-  signer: Signer,
+  signer: AnySigner,
   parts: Issuance,
   { offLoop, warn }: Pick<RequestContext, 'offLoop' | 'warn'>,
 ): Promise<Issued> {

@@ -112,7 +112,7 @@ export async function signAndKeep(
   if (names.some((name) => name.endsWith('.'))) refuseEndDots(names, await chainOf(view, issuer));
   const issued = await issueCertificate(
     mount,
-    signerOf(issuer.key, role.signature_bits, role.use_pss),
+    signerOf(mount, issuer.key, role.signature_bits, role.use_pss),
     {
       issuer: Buffer.from(issuer.certificate.subjectName, 'hex'),
       subject,

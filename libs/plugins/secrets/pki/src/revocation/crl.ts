@@ -1,5 +1,5 @@
-import { loopShare, parseDurationSeconds } from '@coffer/kernel';
-import { collection, defineTask, singleton } from '@coffer/sdk';
+import { loopShare, messageOf, parseDurationSeconds, sleep } from '@coffer/kernel';
+import { RequestError, collection, defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, OffLoop, ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import { extensions, tbsCertList, signed } from '@coffer/x509';
 import type { Certificate, ListMember } from '@coffer/x509';
@@ -62,11 +62,15 @@ const AT_ONCE_MAX = 2000;
 /** Many revocations make one long list in this time, not one each. */
 const LONG_PAUSE_MS = 10_000;
 
+/** For `afterManagedCrls`: the issuers whose CRLs a transaction has left to their managed keys. */
+const signedAfterCommit = new WeakMap<StorageView, readonly string[]>();
+
 /**
  * Signs new lists, and sees that they are signed again before they end.
  *
  * @param only the issuers that are the same authority as this one; all if left out
- * @returns why a CRL stays as it was, where one would exceed `max_crl_entries`; the log has it, too
+ * @param wanted `revocation`: a whole CRL, which a managed key signs only after the commit
+ * @returns why a CRL stays as it was: it would exceed `max_crl_entries`, or its managed key fails; the log has it, too
  */
 export async function rebuildLists(
   { mount }: Pick<Pki, 'mount'>,
@@ -74,8 +78,9 @@ export async function rebuildLists(
   offLoop: OffLoop,
   nowMs: number,
   only?: string,
-  what: Wanted = 'whole',
+  wanted: Wanted | 'revocation' = 'whole',
 ): Promise<string | undefined> {
+  const what = wanted === 'delta' ? 'delta' : 'whole';
   let failure: string | undefined;
   const authority = only === undefined ? undefined : await authorityWithId(view, only);
   for (const [each, same] of Map.groupBy(await allIssuers(view), ({ issuer }) => authorityOf(issuer))) {
@@ -93,11 +98,35 @@ export async function rebuildLists(
       failure ??= exceeded;
       if (revoked === 'long') await askForLong(mount, view, plan);
       else if (exceeded) await putOff(mount, view, plan, count);
-      else await keepSigned(mount, view, plan, await signLists(offLoop, plan, revoked));
+      else if (wanted === 'revocation' && plan.key.managedKey) {
+        await askForLong(mount, view, plan);
+        signedAfterCommit.set(view, [...(signedAfterCommit.get(view) ?? []), plan.id]);
+      } else failure = (await signOrDefer(mount, view, offLoop, plan, revoked)) ?? failure;
     }
   }
   if (only === undefined) await scheduleDeltas(mount, view, await crlConfigOf(view), nowMs);
   return failure;
+}
+
+const deferredText = (reason: string): string => `the CRL will be signed in the background: ${reason}`;
+
+/** A managed key that fails holds up neither the transaction nor the CRLs of other issuers. @returns why it failed */
+async function signOrDefer(
+  mount: MountContext,
+  view: StorageView,
+  offLoop: OffLoop,
+  plan: Plan,
+  revoked: readonly Revoked[],
+): Promise<string | undefined> {
+  try {
+    await keepSigned(mount, view, plan, await signLists(mount, offLoop, plan, revoked));
+    return undefined;
+  } catch (error) {
+    if (!plan.key.managedKey || !(error instanceof RequestError)) throw error;
+    mount.log.warn('a CRL was not rebuilt: its managed key failed', { issuer: plan.id, error });
+    await askForLong(mount, view, plan);
+    return deferredText(error.message);
+  }
 }
 
 /** Tidy or a higher limit may have made room by then. */
@@ -171,12 +200,17 @@ async function isLong(view: ReadableView, { ids }: Plan): Promise<boolean> {
   return count > AT_ONCE_MAX;
 }
 
-async function signLists(offLoop: OffLoop, plan: Plan, all: readonly Revoked[]): Promise<Required<Lists>> {
+async function signLists(
+  mount: MountContext,
+  offLoop: OffLoop,
+  plan: Plan,
+  all: readonly Revoked[],
+): Promise<Required<Lists>> {
   const { issuer, certificate, key, before, number, nowMs } = plan;
   // A list that names its own signer says that it is not to be believed.
   const ownKey = toSerialKey(serialTextOf(certificate));
   const revoked = all.filter(({ serial }) => serial !== ownKey);
-  const signer = listSigner(issuer, key);
+  const signer = listSigner(mount, issuer, key);
   /** @param base the whole list that it adds to */
   const list = async (own: number, base?: Pick<Lists, 'wholeNumber' | 'builtMs'>): Promise<string> => {
     const content = await tbsCertList(
@@ -224,7 +258,7 @@ async function revokedBy(view: ReadableView, { ids }: Plan): Promise<readonly Re
   return found;
 }
 
-/** Long lists that are to be signed, by their issuers. The mark tells whether somebody has asked again meanwhile. */
+/** CRLs to sign in the background, by issuer: long ones, and those of managed keys. Each request has a new mark. */
 const askedFor = collection<{ readonly what: Wanted; readonly mark: string }>('asked-crl/');
 
 async function askForLong(mount: MountContext, view: StorageView, { id, what, before, nowMs }: Plan): Promise<void> {
@@ -237,30 +271,57 @@ async function askForLong(mount: MountContext, view: StorageView, { id, what, be
 /** Signs outside of any transaction, which each revocation would have begin again. */
 export const signingLongLists = defineTask('long-lists', {
   runsWhileHeld: true,
-  async run({ mount }: Pki, id: string): Promise<void> {
-    const asked = await askedFor.get(mount.view, id);
-    const found = await lookUpIssuer(mount.view, id);
-    const plan = asked && found && (await planFor(mount.view, found, asked.what, mount.clock.nowMs()));
-    if (!plan) return mount.transact((view) => askedFor.delete(view, id));
-    const revoked = await revokedBy(mount.view, plan);
-    if (exceededLimit(plan.config, revoked.length))
-      return mount.transact(async (view) => {
-        await putOff(mount, view, plan, revoked.length);
-        if ((await askedFor.get(view, id))?.mark === asked.mark) askedFor.delete(view, id);
-        else await signingLongLists.at(mount, view, id, mount.clock.nowMs() + LONG_PAUSE_MS);
-      });
-    const made = await signLists((work, ...args) => mount.offLoop(work, ...args), plan, revoked);
-    const kept = async (list: StoredList) => (typeof list === 'string' ? keepInPieces(mount, id, list) : list);
-    const stored = { ...made, whole: await kept(made.whole), delta: await kept(made.delta) };
+  run: ({ mount, crlSigning }: Pki, id: string): Promise<void> => crlSigning.run(id, () => signAskedFor(mount, id)),
+});
+
+/** How long the response to a revocation waits for the CRL. */
+const MANAGED_CRL_WAIT_MS = 5000;
+
+/** The response to a revocation. After the commit it waits for the CRLs that managed keys sign, and warns without. */
+export function afterManagedCrls<R extends object>(
+  { mount, crlSigning }: Pki,
+  view: StorageView,
+  response: R,
+): R & { readonly afterCommit?: () => Promise<R> } {
+  const ids = signedAfterCommit.get(view);
+  if (!ids) return response;
+  const signAll = async (signal: AbortSignal): Promise<void> => {
+    for (const id of ids) await crlSigning.run(id, async () => (signal.aborted ? undefined : signAskedFor(mount, id)));
+  };
+  const afterCommit = async (): Promise<R> => {
+    const ended = new AbortController();
+    const late = sleep(mount.clock, MANAGED_CRL_WAIT_MS, ended.signal).then(() => 'its managed key is slow to respond');
+    const failure = await Promise.race([signAll(ended.signal).then(() => undefined, messageOf), late]);
+    ended.abort();
+    return failure === undefined ? response : { ...response, warnings: [deferredText(failure)] };
+  };
+  return { ...response, afterCommit };
+}
+
+async function signAskedFor(mount: MountContext, id: string): Promise<void> {
+  const asked = await askedFor.get(mount.view, id);
+  if (!asked) return;
+  const found = await lookUpIssuer(mount.view, id);
+  const plan = found && (await planFor(mount.view, found, asked.what, mount.clock.nowMs()));
+  if (!plan) return mount.transact((view) => askedFor.delete(view, id));
+  const revoked = await revokedBy(mount.view, plan);
+  if (exceededLimit(plan.config, revoked.length))
     return mount.transact(async (view) => {
-      // A short list may have been signed meanwhile.
-      const isNext = (await lists.get(view, id))?.number === plan.before?.number;
-      if (isNext) await keepSigned(mount, view, plan, stored);
-      if (isNext && (await askedFor.get(view, id))?.mark === asked.mark) askedFor.delete(view, id);
+      await putOff(mount, view, plan, revoked.length);
+      if ((await askedFor.get(view, id))?.mark === asked.mark) askedFor.delete(view, id);
       else await signingLongLists.at(mount, view, id, mount.clock.nowMs() + LONG_PAUSE_MS);
     });
-  },
-});
+  const made = await signLists(mount, (work, ...args) => mount.offLoop(work, ...args), plan, revoked);
+  const kept = async (list: StoredList) => (typeof list === 'string' ? keepInPieces(mount, id, list) : list);
+  const stored = { ...made, whole: await kept(made.whole), delta: await kept(made.delta) };
+  return mount.transact(async (view) => {
+    // A short list may have been signed meanwhile.
+    const isNext = (await lists.get(view, id))?.number === plan.before?.number;
+    if (isNext) await keepSigned(mount, view, plan, stored);
+    if (isNext && (await askedFor.get(view, id))?.mark === asked.mark) askedFor.delete(view, id);
+    else await signingLongLists.at(mount, view, id, mount.clock.nowMs() + LONG_PAUSE_MS);
+  });
+}
 
 /** The task that signs what came since the whole lists; all others are named for their issuers. */
 const DELTAS = 'delta';

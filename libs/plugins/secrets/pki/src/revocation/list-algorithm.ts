@@ -1,5 +1,6 @@
 import { badRequest } from '@coffer/sdk';
-import type { Signer } from '@coffer/x509';
+import type { MountContext } from '@coffer/sdk';
+import type { AnySigner } from '@coffer/x509';
 import { signerOf } from '../issuers/issuers.ts';
 import type { Issuer } from '../issuers/issuers.ts';
 import type { Key } from '../issuers/keys.ts';
@@ -7,16 +8,16 @@ import type { Key } from '../issuers/keys.ts';
 const BY_RSA = /^SHA(256|384|512)WithRSA(PSS)?$/i;
 
 /** As Go calls them. */
-export function algorithmName({ type, hashBits }: Signer): string {
+export function algorithmName({ type, hashBits }: AnySigner): string {
   if (type === 'rsa') return `SHA${String(hashBits)}WithRSA`;
   if (type === 'ec') return `ECDSAWithSHA${String(hashBits)}`;
   return type === 'ed25519' ? 'Ed25519' : type.toUpperCase();
 }
 
 /** How an issuer signs lists. Only RSA leaves a choice: a curve has the hash of its size. */
-export function listSigner(issuer: Issuer, key: Key): Signer {
+export function listSigner(mount: MountContext, issuer: Issuer, key: Key): AnySigner {
   const [, hashBits = 0, pss] = BY_RSA.exec(issuer.signatureAlgorithm) ?? [];
-  return signerOf(key, Number(hashBits), pss !== undefined);
+  return signerOf(mount, key, Number(hashBits), pss !== undefined);
 }
 
 const BY_KEY_TYPE: Readonly<Record<string, { readonly names: RegExp; readonly example: string }>> = {

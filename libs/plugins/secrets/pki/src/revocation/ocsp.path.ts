@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { parseDurationSeconds } from '@coffer/kernel';
-import { definePath, field } from '@coffer/sdk';
+import { RequestError, definePath, field } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from '../issuers/authority.ts';
@@ -14,6 +14,7 @@ import type { Pki } from '../pki.ts';
 
 /** RFC 6960, section 4.2.1, and the statuses that Vault answers with. */
 const MALFORMED = { code: 1, status: 400 };
+const TRY_LATER = { code: 3, status: 503 };
 const UNAUTHORIZED = { code: 6, status: 401 };
 
 const answer = (status: number, body: Uint8Array): Response => ({
@@ -83,7 +84,11 @@ async function statusOf(view: ReadableView, { issuer }: FoundIssuer, key: string
   return (await issuers.get(view, stored.issuerId))?.certificate === stored.certificate ? GOOD : UNKNOWN;
 }
 
-async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestContext): Promise<Response> {
+async function respond(
+  pki: Pki,
+  bytes: Uint8Array,
+  { request, view, nowMs, offLoop }: RequestContext,
+): Promise<Response> {
   const config = await crlConfigOf(view);
   if (config.ocsp_disable) return refusal(UNAUTHORIZED);
   let question: Question;
@@ -108,10 +113,22 @@ async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestConte
     ...(expiryMs > 0 ? [der.explicit(0, der.generalizedTime(nowMs + expiryMs))] : []),
   );
   const data = der.sequence(der.explicit(2, der.octets(keyId)), der.generalizedTime(nowMs), der.sequence(single));
-  const signer = signerOf(key);
-  const basic = der.sequence(data, algorithmOf(signer), der.bits(await signatureOf(signer, data, offLoop)));
-  const whole = der.sequence(der.objectId('1.3.6.1.5.5.7.48.1.1'), der.octets(basic));
-  return answer(200, der.sequence(der.enumerated(0), der.explicit(0, whole)));
+  const signer = signerOf(pki.mount, key);
+  const sign = async (): Promise<Uint8Array> => {
+    const basic = der.sequence(data, algorithmOf(signer), der.bits(await signatureOf(signer, data, offLoop)));
+    const whole = der.sequence(der.objectId('1.3.6.1.5.5.7.48.1.1'), der.octets(basic));
+    return der.sequence(der.enumerated(0), der.explicit(0, whole));
+  };
+  if (!key.managedKey) return answer(200, await sign());
+  try {
+    const subject = Buffer.concat([question.id, status, Buffer.from(config.ocsp_expiry)]).toString('base64');
+    return answer(200, await pki.ocspBudget.respond(request, subject, expiryMs, sign));
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    // The reason names keys and accounts, and the client has no token.
+    pki.mount.log.debug('an OCSP response was not signed', { issuer: issuer.id, error });
+    return refusal(TRY_LATER);
+  }
 }
 
 const getPath = definePath('ocsp/:request+', {
@@ -120,10 +137,10 @@ const getPath = definePath('ocsp/:request+', {
   unauthenticated: true,
   read: {
     summary: 'The status of a certificate',
-    handler: (_: Pki, { request }, context): Promise<Response> | Response => {
+    handler: (pki: Pki, { request }, context): Promise<Response> | Response => {
       const text = request.replaceAll(' ', '+');
       if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length > BYTES_MAX * 2) return refusal(MALFORMED);
-      return respond(Buffer.from(text, 'base64'), context);
+      return respond(pki, Buffer.from(text, 'base64'), context);
     },
   },
 });
@@ -136,9 +153,9 @@ const postPath = definePath('ocsp', {
   update: {
     summary: 'The status of a certificate',
     runs: 'any',
-    handler: (_: Pki, _fields, context): Promise<Response> | Response => {
+    handler: (pki: Pki, _fields, context): Promise<Response> | Response => {
       const { rawBody = new Uint8Array() } = context.request;
-      return rawBody.length === 0 || rawBody.length > BYTES_MAX ? refusal(MALFORMED) : respond(rawBody, context);
+      return rawBody.length === 0 || rawBody.length > BYTES_MAX ? refusal(MALFORMED) : respond(pki, rawBody, context);
     },
   },
 });

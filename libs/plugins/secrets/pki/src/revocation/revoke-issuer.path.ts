@@ -3,6 +3,7 @@ import type { Response } from '@coffer/sdk';
 import { describeIssuer } from '../issuers/issuers.path.ts';
 import { findIssuer, isSelfSigned, issuersConfig } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
+import { afterManagedCrls } from './crl.ts';
 import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
 
 export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
@@ -25,7 +26,7 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
         warn('No other issuer of this mount signed it, so it appears on no CRL here. Also revoke it at its parent CA.');
       if ((await issuersConfig.get(view))?.defaultId === found.id)
         warn('It is the default issuer: write config/issuers to choose another.');
-      return describeIssuer(context, revoked);
+      return afterManagedCrls(pki, view, await describeIssuer(context, revoked));
     },
   },
 });

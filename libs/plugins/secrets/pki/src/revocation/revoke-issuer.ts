@@ -45,7 +45,7 @@ export async function listRevokedIssuer(pki: Pki, context: Context, found: Found
   }
   // Another certificate has its number, such as the root that `sign-self-issued` made it of. That record stays.
   else if (above) revocations.put(view, `${above.id}/${key}`, { revokedMs, notAfterMs });
-  const failure = above && (await rebuildLists(pki, view, offLoop, nowMs, above.id));
+  const failure = above && (await rebuildLists(pki, view, offLoop, nowMs, above.id, 'revocation'));
   if (failure) context.warn(failure);
   return above !== undefined;
 }

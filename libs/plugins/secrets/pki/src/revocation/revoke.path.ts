@@ -3,7 +3,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from '../inventory/certificate-store.ts';
-import { hasLists } from './crl.ts';
+import { afterManagedCrls, hasLists } from './crl.ts';
 import { failAfterCommit } from './crl-limit.ts';
 import { signerIn } from '../issuers/issuer-chain.ts';
 import { readSentCertificate } from '../issuers/issuers.ts';
@@ -44,7 +44,7 @@ async function revokeOne(
     warn(
       'The certificate is on no CRL: its issuer was deleted or cannot sign CRLs. It is added when the issuer next signs one.',
     );
-  return { data: { state: 'revoked', ...revocationTimes(revokedMs) } };
+  return afterManagedCrls(pki, view, { data: { state: 'revoked', ...revocationTimes(revokedMs) } });
 }
 
 export const revokePath = definePath('revoke', {

@@ -40,6 +40,8 @@ export async function revoke(
   const config = await crlConfigOf(view);
   if (stored.notAfterMs < nowMs && !config.allow_expired_cert_revocation) return stored;
   markRevoked(view, key, stored, nowMs);
-  const crlFailure = config.auto_rebuild ? undefined : await rebuildLists(pki, view, offLoop, nowMs, stored.issuerId);
+  const crlFailure = config.auto_rebuild
+    ? undefined
+    : await rebuildLists(pki, view, offLoop, nowMs, stored.issuerId, 'revocation');
   return { ...stored, revokedMs: nowMs, crlFailure };
 }

@@ -35,6 +35,7 @@ async function listIssuer(view: ReadableView, reference: string): Promise<FoundI
 
 /** A list as its caller wants it. It is given out, and not kept. @throws RequestError */
 async function signList(
+  { mount }: Pki,
   sent: FieldValues<typeof listFields>,
   { issuer, certificate, key }: FoundIssuer & { readonly key: Key },
   content: Pick<ListParts, 'revoked' | 'extensions'>,
@@ -44,7 +45,7 @@ async function signList(
   if (sent.crl_number < 0) throw badRequest('crl_number parameter must be 0 or greater');
   const base = sent.delta_crl_base_number;
   if (base < -1) throw badRequest('delta_crl_base_number parameter must be -1 or greater');
-  const signer = listSigner(issuer, key);
+  const signer = listSigner(mount, issuer, key);
   const list = await signed(
     signer,
     await tbsCertList(
@@ -102,7 +103,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   effect: 'ordinary',
   update: {
     summary: 'Combine and re-sign CRLs',
-    handler: async (_: Pki, sent, context): Promise<Response> => {
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
       checkListFormat(sent.format);
       const issuer = await listIssuer(context.view, sent.issuer_ref);
       const oldest = new Map<string, number>();
@@ -119,7 +120,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
         serialNumber: serialBytes(serialTextOf({ serialNumber: serial })),
         revokedMs,
       }));
-      return signList(sent, issuer, { revoked }, context);
+      return signList(pki, sent, issuer, { revoked }, context);
     },
   },
 });
@@ -186,13 +187,13 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
   effect: 'ordinary',
   update: {
     summary: 'Sign a CRL',
-    handler: async (_: Pki, sent, context): Promise<Response> => {
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
       checkListFormat(sent.format);
       const content = {
         revoked: await revokedIn(sent.revoked_certs),
         extensions: extensionsOf(sent.extensions, 'extensions'),
       };
-      return signList(sent, await listIssuer(context.view, sent.issuer_ref), content, context);
+      return signList(pki, sent, await listIssuer(context.view, sent.issuer_ref), content, context);
     },
   },
 });

@@ -154,7 +154,7 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
     handler: async (_: Transit, { destination, source, version, hash }, { view }): Promise<Response> => {
       const to = await usableKey(view, destination, 'no such destination key to export to');
       const from = await usableKey(view, source, 'no such source key for export');
-      if (!typeOf(to).rsaBits)
+      if (!typeOf(to).rsaBits || to.managedType)
         throw badRequest(`message signing not supported for key type ${to.type}: expected an RSA key`);
       if (!from.isExportable) throw badRequest('key is not exportable');
       const wanted = version === 'latest' ? String(from.latestVersion) : version?.replace(/^v(?=.)/, '');

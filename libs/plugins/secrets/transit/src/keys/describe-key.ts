@@ -68,7 +68,8 @@ async function versionsOf(
       type.aead
         ? Math.floor(version.createdMs / 1000)
         : {
-            name: type.curve?.shownAs ?? type.wholeSigner ?? type.kem ?? key.type,
+            name: type.curve?.shownAs ?? type.wholeSigner ?? type.kem ?? type.name,
+            ...(version.managedKey && { managed_key_id: version.managedKey.id }),
             creation_time: timeText(version.createdMs),
             // Vault ends a PEM with a line break here.
             public_key: publicText(key, version, context) + (type.isEd25519 ? '' : '\n'),

@@ -1,11 +1,11 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
 import type { Response, StorageView } from '@coffer/sdk';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
 import { checkInUse, keys } from './key.ts';
 import type { Key } from './key.ts';
 import { changedKey } from './key-settings.ts';
-import { managedKeyFields } from './managed-key-fields.ts';
+import { MANAGED_TYPE, checkManagedSettings, withManagedVersion } from './managed-key.ts';
 import { newVersion, rotated } from './new-version.ts';
 import type { Transit } from '../transit.ts';
 
@@ -39,6 +39,7 @@ export const keyConfigPath = definePath('keys/:name/config', {
     handler: async ({ mount }: Transit, sent, { view, nowMs }): Promise<Response> => {
       const before = await presentKey(view, sent.name);
       const key = changedKey(before, sent);
+      if (key.managedType) checkManagedSettings(key);
       if (key.autoRotateSeconds !== before.autoRotateSeconds)
         await rotation.schedule(mount, view, sent.name, key, nowMs);
       return save(view, sent.name, key);
@@ -52,10 +53,13 @@ export const rotatePath = definePath('keys/:name/rotate', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate a key',
-    handler: async ({ mount }: Transit, { name }, { view, offLoop, nowMs }): Promise<Response> => {
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
+      const { name } = sent;
       const key = await keys.get(view, name);
       if (!key) throw badRequest('key not found');
       checkInUse(key);
+      if (key.managedType) return save(view, name, await withManagedVersion(mount, view, sent, key));
+      await rejectManagedKey(mount.system, sent, MANAGED_TYPE, warn);
       if (key.isImported && !key.allowsImportedRotation)
         throw badRequest(`imported key ${name} does not allow rotation within Vault`);
       const next = rotated(key, await newVersion(mount, offLoop, key));

@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import type { WholeSigner } from '@coffer/x509';
 
 /** How a key encrypts with associated data, by OpenSSL's name. */
@@ -20,6 +21,8 @@ export interface KeyType {
   /** By OpenSSL's name: a pair that agrees on a key for each text. */
   readonly kem?: string;
   readonly isHmac?: true;
+  /** The private key is in an HSM or KMS, and only signs. */
+  readonly isManaged?: true;
   /** The number that Vault's backups have for it. From 1000 on: those that Vault cannot read. */
   readonly vaultNumber: number;
 }
@@ -59,6 +62,14 @@ const TYPES: readonly KeyType[] = [
 
 export const KEY_TYPE_NAMES: readonly string[] = [...new Set(TYPES.map(({ name }) => name))];
 
+/** The `type` of keys whose versions are managed keys. */
+export const MANAGED_KEY = 'managed_key';
+
+/** The name of the type that has the algorithm of an RSA or ECDSA key. */
+export const managedTypeFor = ({ asymmetricKeyDetails: details }: KeyObject): string | undefined =>
+  TYPES.find(({ rsaBits, curve }) => (rsaBits ?? curve?.name) === (details?.modulusLength ?? details?.namedCurve ?? ''))
+    ?.name;
+
 /** @param parameterSet counts for types that have several */
 export const keyTypeNamed = (name: string, parameterSet = ''): KeyType | undefined =>
   TYPES.find((type) => type.name === name && (type.parameterSet ?? parameterSet) === parameterSet);
@@ -71,7 +82,8 @@ export const keyTypeNumbered = (number: number, parameterSet = ''): KeyType | un
 export const parameterSetsOf = (name: string): readonly string[] =>
   TYPES.flatMap((type) => (type.name === name ? (type.parameterSet ?? []) : []));
 
-export const encrypts = ({ aead, rsaBits, kem }: KeyType): boolean => Boolean(aead ?? rsaBits ?? kem);
+export const encrypts = ({ aead, rsaBits, kem, isManaged }: KeyType): boolean =>
+  !isManaged && Boolean(aead ?? rsaBits ?? kem);
 export const signs = ({ curve, isEd25519, rsaBits, wholeSigner }: KeyType): boolean =>
   Boolean(curve ?? isEd25519 ?? rsaBits ?? wholeSigner);
 /** Whether requests can have keys of their own, made from this one and a context. */

@@ -1,6 +1,6 @@
 import { assert } from '@coffer/kernel';
 import { badRequest, collection } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { ManagedKeyRef, ReadableView } from '@coffer/sdk';
 import { keyTypeNamed } from './key-types.ts';
 import type { KeyType } from './key-types.ts';
 
@@ -15,6 +15,8 @@ export interface KeyVersion {
   readonly hmacKey: string;
   /** Of a pair, as SubjectPublicKeyInfo; empty for others. */
   readonly publicKey: string;
+  /** In place of `secret`. */
+  readonly managedKey?: ManagedKeyRef;
   /** The certificate of this version first, each as DER. */
   readonly certificates?: readonly string[];
 }
@@ -29,6 +31,8 @@ export interface Key {
   readonly type: string;
   /** Of types that have several. */
   readonly parameterSet?: string;
+  /** Of the type `managed_key`: the type that has the algorithm of its versions. */
+  readonly managedType?: string;
   /** By their numbers. */
   readonly versions: Readonly<Record<string, KeyVersion>>;
   readonly latestVersion: number;
@@ -58,10 +62,10 @@ export interface Key {
 
 export const keys = collection<Key>('key/');
 
-export function typeOf(key: Pick<Key, 'type' | 'parameterSet'>): KeyType {
-  const type = keyTypeNamed(key.type, key.parameterSet);
+export function typeOf(key: Pick<Key, 'type' | 'parameterSet' | 'managedType'>): KeyType {
+  const type = keyTypeNamed(key.managedType ?? key.type, key.parameterSet);
   assert(type !== undefined, 'a stored key has a known type');
-  return type;
+  return key.managedType ? { ...type, isManaged: true } : type;
 }
 
 /** @throws RequestError for a key that was deleted softly */

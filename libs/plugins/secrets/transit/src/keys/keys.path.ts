@@ -1,12 +1,12 @@
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import { badRequest, definePath, field, managedKeyFields, rejectManagedKey, listPath } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
 import { keys } from './key.ts';
 import type { Key } from './key.ts';
-import { KEY_TYPE_NAMES } from './key-types.ts';
-import { managedKeyFields } from './managed-key-fields.ts';
+import { KEY_TYPE_NAMES, MANAGED_KEY } from './key-types.ts';
+import { MANAGED_TYPE, checkManagedSettings, withManagedVersion } from './managed-key.ts';
 import { checkWish, newKey } from './new-key.ts';
 import type { KeyWish } from './new-key.ts';
 import type { Transit } from '../transit.ts';
@@ -30,7 +30,7 @@ export const keyPath = definePath('keys/:name', {
     name: field.name('Name of the key.', { word: true }),
     type: field.string('Key type, which determines the algorithm and the supported operations.', {
       default: 'aes256-gcm96',
-      allowedValues: KEY_TYPE_NAMES,
+      allowedValues: [...KEY_TYPE_NAMES, MANAGED_KEY],
     }),
     parameter_set: parameterSetField,
     key_size: field.int('Key size in bytes, for type hmac.', { default: 0 }),
@@ -72,13 +72,19 @@ export const keyPath = definePath('keys/:name', {
         allowsPlaintextBackup: sent.allow_plaintext_backup,
         autoRotateSeconds: sent.auto_rotate_period,
       };
-      checkWish(wish);
+      const isManaged = wish.type === MANAGED_KEY;
+      if (isManaged) checkManagedSettings(wish);
+      else {
+        checkWish(wish);
+        await rejectManagedKey(mount.system, sent, MANAGED_TYPE, warn);
+      }
       const before = await keys.get(view, name);
       if (before) {
-        if (differs(before, wish)) warn(`key ${name} already existed, and keeps its type and settings`);
+        if (isManaged && !before.managedType) throw badRequest(`key ${name} already exists, and is not a managed key`);
+        if (isManaged || differs(before, wish)) warn(`key ${name} already existed, and keeps its type and settings`);
         return { data: await describeKey(name, before) };
       }
-      const key = await newKey(mount, offLoop, wish);
+      const key = await (isManaged ? withManagedVersion(mount, view, sent) : newKey(mount, offLoop, wish));
       keys.put(view, name, key);
       await rotation.schedule(mount, view, name, key, nowMs);
       return { data: await describeKey(name, key) };

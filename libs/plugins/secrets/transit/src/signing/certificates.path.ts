@@ -3,6 +3,7 @@ import type { RequestContext, Response } from '@coffer/sdk';
 import {
   X509Error,
   allPemBlocks,
+  managedSigner,
   pemBlocks,
   pemOf,
   readCertificate,
@@ -10,7 +11,7 @@ import {
   writeRequest,
   writeSubject,
 } from '@coffer/x509';
-import type { Certificate, CertificateRequest, Signer } from '@coffer/x509';
+import type { Certificate, CertificateRequest, AnySigner } from '@coffer/x509';
 import { keys, typeOf, usableKey, versionOf } from '../keys/key.ts';
 import type { Key, KeyVersion } from '../keys/key.ts';
 import { privateKeyOf } from '../keys/key-material.ts';
@@ -30,12 +31,13 @@ async function signingKey(name: string, { view }: Pick<RequestContext, 'view'>):
   return key;
 }
 
-function signerOf(key: Key, version: KeyVersion): Signer {
-  if (version.secret === '') throw badRequest('this key version has no private key');
+function signerOf({ mount }: Transit, key: Key, version: KeyVersion): AnySigner {
   const { curve, isEd25519, wholeSigner } = typeOf(key);
   // A curve goes with a hash of its own length.
   const hashBits = curve?.shownAs === 'P-384' ? 384 : curve?.shownAs === 'P-521' ? 512 : 256;
   const type = wholeSigner ?? (isEd25519 ? 'ed25519' : curve ? 'ec' : 'rsa');
+  if (version.managedKey) return managedSigner(mount.system, version.managedKey, { type, hashBits, isPss: false });
+  if (version.secret === '') throw badRequest('this key version has no private key');
   return { type, secret: privateKeyOf(version), hashBits, isPss: false };
 }
 
@@ -62,7 +64,7 @@ export const csrPath = definePath('keys/:name/csr', {
   update: {
     summary: 'A CSR signed by the key',
     runs: 'any',
-    handler: async (_: Transit, { name, version: wanted, csr }, context): Promise<Response> => {
+    handler: async (transit: Transit, { name, version: wanted, csr }, context): Promise<Response> => {
       const key = await signingKey(name, context);
       const version = versionOf(key, wanted === 0 ? key.latestVersion : wanted);
       const template = templateFrom(csr);
@@ -71,7 +73,7 @@ export const csrPath = definePath('keys/:name/csr', {
         publicKey: Buffer.from(version.publicKey, 'base64'),
         extensions: [...(template?.extensions.values() ?? [])],
       };
-      const request = await writeRequest(parts, signerOf(key, version), context.offLoop);
+      const request = await writeRequest(parts, signerOf(transit, key, version), context.offLoop);
       return { data: { csr: pemOf('CERTIFICATE REQUEST', request.toString('base64')), name, type: key.type } };
     },
   },

@@ -52,7 +52,7 @@ export const signPaths = both((end) =>
     update: {
       summary: 'Sign',
       runs: 'any',
-      handler: async (_: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+      handler: async ({ mount }: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
         const key = await usableKey(view, sent.name, 'signing key not found');
         if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support signing`);
         const options = signatureOptions(sent, typeOf(key));
@@ -62,7 +62,7 @@ export const signPaths = both((end) =>
         // In a batch the public key has another name, as in Vault.
         const one = async (item: BatchItem, keyField: string): Promise<BatchResult> => {
           const input = await inputOf(item);
-          const signed = await signText(key, input, sent.key_version, contextOf(item), options, offLoop);
+          const signed = await signText(key, input, sent.key_version, contextOf(item), options, offLoop, mount.system);
           if (!isWarned && isOddDigest(key, input, options)) {
             warn(ODD_DIGEST);
             isWarned = true;
@@ -131,11 +131,11 @@ export const verifyPaths = both((end) =>
     update: {
       summary: 'Verify',
       runs: 'any',
-      handler: async (_: Transit, sent, context): Promise<Response> => {
+      handler: async (transit: Transit, sent, context): Promise<Response> => {
         const batch = batchOf(sent.batch_input, context.warn);
         const kind = kindOf(batch ?? [sent]);
         const key = await usableKey(context.view, sent.name, 'signature verification key not found');
-        const judge = kind === 'hmac' ? hmacJudge(key, sent, context) : signatureJudge(key, sent, context);
+        const judge = kind === 'hmac' ? hmacJudge(key, sent, context) : signatureJudge(transit, key, sent, context);
         const one = async (item: BatchItem): Promise<BatchResult> => ({ valid: await judge(item) });
         if (!batch) return { data: await one({ ...sent, input: sent.input ?? '' }) };
         return { data: { batch_results: (await eachOf(batch, one, { valid: false })).results } };
@@ -155,7 +155,12 @@ function kindOf(items: readonly BatchItem[]): 'signature' | 'hmac' {
   return kind;
 }
 
-function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { offLoop }: RequestContext): Judge {
+function signatureJudge(
+  { mount }: Transit,
+  key: Key,
+  sent: Parameters<typeof signatureOptions>[0],
+  { offLoop }: RequestContext,
+): Judge {
   if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support verification`);
   const options = signatureOptions(sent, typeOf(key));
   return async (item) =>
@@ -166,6 +171,7 @@ function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], 
       contextOf(item),
       options,
       offLoop,
+      mount.system,
     );
 }
 

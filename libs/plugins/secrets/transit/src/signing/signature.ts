@@ -1,4 +1,4 @@
-import { badRequest, doOrHandOver } from '@coffer/sdk';
+import { badRequest, doOrHandOver, managedKeysOf } from '@coffer/sdk';
 import { base64Fault } from '@coffer/byte-tools';
 import { derElements } from '@coffer/x509';
 import { MISSING_CONTEXT, derived } from '../keys/derive.ts';
@@ -9,7 +9,7 @@ import { signing, verifying } from './sign.work.ts';
 import type { SignatureOptions } from './signature-options.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import { signingWhole, verifyingWhole } from './whole-signature.work.ts';
-import type { OffLoop } from '@coffer/sdk';
+import type { OffLoop, SystemView } from '@coffer/sdk';
 
 export interface Signed {
   readonly signature: string;
@@ -26,15 +26,25 @@ export async function signText(
   context: Buffer,
   options: SignatureOptions,
   offLoop: OffLoop,
+  system: Pick<SystemView, 'managedKeys'> = {},
 ): Promise<Signed> {
   const keyVersion = versionFor(key, wanted, 'signing');
   const version = versionOf(key, keyVersion);
-  if (version.secret === '') throw badRequest('requested version for signing does not contain a private part');
   const answer = (made: Uint8Array) => ({
     signature: versionedText(keyVersion, Buffer.from(made).toString(options.form === 'jws' ? 'base64url' : 'base64')),
     keyVersion,
   });
   const { isEd25519, rsaBits, wholeSigner } = typeOf(key);
+  if (version.managedKey) {
+    const { hash, padding, saltLength, isHashed, form } = options;
+    if (rsaBits && padding === 'pss' && typeof saltLength === 'number' && saltLength !== HASH_BYTES[hash])
+      throw badRequest('salt_length: a managed key uses the length of the hash');
+    const verify = (made: Uint8Array) => doOrHandOver(offLoop, verifying, publicKeyOf(version), input, made, options);
+    const encoding = form === 'jws' ? 'ieee-p1363' : 'der';
+    const how = { hash, padding, encoding, verifyPrehashed: isHashed ? verify : undefined } as const;
+    return answer(await managedKeysOf(system).sign(version.managedKey, input, how));
+  }
+  if (version.secret === '') throw badRequest('requested version for signing does not contain a private part');
   if (wholeSigner) {
     checkWhole(key, options);
     return answer(await doOrHandOver(offLoop, signingWhole, privateKeyOf(version), input));
@@ -59,9 +69,11 @@ export async function isSigned(
   context: Buffer,
   options: SignatureOptions,
   offLoop: OffLoop,
+  system: Pick<SystemView, 'managedKeys'> = {},
 ): Promise<boolean> {
   const { version: number, text } = readVersioned(key, signature, 'signature');
   const version = versionOf(key, number);
+  if (version.managedKey) await managedKeysOf(system).authorizeVerify(version.managedKey);
   const isReadable = options.form === 'jws' ? /^[\w-]*$/.test(text) : base64Fault(text) === undefined;
   if (!isReadable) throw badRequest('invalid base64 signature value');
   const made = Buffer.from(text, options.form === 'jws' ? 'base64url' : 'base64');

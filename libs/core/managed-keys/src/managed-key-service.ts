@@ -1,0 +1,93 @@
+import { MountView } from '@coffer/core-records';
+import type { ManagedKeyRegistry, MountEntry, PartContext } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
+import { badRequest } from '@coffer/sdk';
+import type { BoundManagedKey, ManagedKeyRef, ManagedKeySelector, ManagedKeys, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { KeyOperations } from './key-operations.ts';
+import { KeyReadiness } from './key-readiness.ts';
+import { allKeys, findUse, keys, readRegistry, uses, writeRegistry } from './records.ts';
+import type { KeyRecord, KeyUse, PinnedKey } from './records.ts';
+
+type Usage = 'sign' | 'verify';
+
+/** Decides what each mount may do with the managed keys of its namespace. */
+export class ManagedKeyService implements ManagedKeyRegistry {
+  readonly context: PartContext;
+  readonly operations: KeyOperations;
+  readonly readiness: KeyReadiness;
+
+  constructor(context: PartContext) {
+    this.context = context;
+    this.operations = new KeyOperations(context);
+    this.readiness = new KeyReadiness(context, this.operations);
+  }
+
+  forMount(entry: () => MountEntry, storagePrefix: () => string): ManagedKeys {
+    return {
+      bind: (view, selector, storageKey) =>
+        this.#bind(MountView.storeOf(view), entry(), selector, { storagePrefix: storagePrefix(), storageKey }),
+      sign: async (ref, input, options) => this.operations.sign(await this.#get(entry(), ref, 'sign'), input, options),
+      authorizeVerify: async (ref) => void (await this.#get(entry(), ref, 'verify')),
+      exists: async (selector) => (await select(this.context.barrier, entry(), selector)) !== undefined,
+    };
+  }
+
+  async checkMove({ namespace, uuid }: MountEntry, to: NamespaceRef): Promise<void> {
+    const { barrier } = this.context;
+    if (namespace.id === to.id) return;
+    for (const key of await allKeys(readRegistry(barrier, namespace)))
+      if (await findUse(barrier, key, uuid))
+        throw badRequest(`the mount uses the managed key "${key.name}", so it cannot leave its namespace`);
+  }
+
+  async #bind(
+    tx: Transaction,
+    mount: MountEntry,
+    selector: ManagedKeySelector,
+    place: Pick<KeyUse, 'storagePrefix' | 'storageKey'>,
+  ): Promise<BoundManagedKey> {
+    const { managed_key_name: sentName, managed_key_id: sentId } = selector;
+    if (!sentName === !sentId) throw badRequest('exactly one of managed_key_name and managed_key_id is required');
+    const found = await select(tx, mount, selector);
+    if (!found) throw badRequest(`managed_key_${sentName ? 'name' : 'id'}: this namespace has no such managed key`);
+    authorize(found, mount, 'sign');
+    const key = await this.operations.pin(found);
+    // In a token the public key is an object of its own, which need not belong to the private key.
+    await this.operations.test(key);
+    const { id, name } = key;
+    const view = writeRegistry(tx, mount.namespace);
+    keys.put(view, name, key);
+    const { scheme } = await this.operations.configure(key);
+    const use = { ...place, scheme, mountUuid: mount.uuid, mountAccessor: mount.accessor };
+    uses.put(view, `${id}/${mount.uuid}.${encodeURIComponent(place.storageKey)}`, use);
+    return { managedKey: { id, name, pinned: key.pinned, scheme }, publicKey: key.pinned.publicKey };
+  }
+
+  async #get(mount: MountEntry, { id, name, pinned }: ManagedKeyRef, usage: Usage): Promise<PinnedKey> {
+    const key = await keys.get(readRegistry(this.context.barrier, mount.namespace), name);
+    if (key?.id !== id) throw badRequest(`managed key "${name}" does not exist in this namespace`);
+    authorize(key, mount, usage);
+    return { ...key, pinned };
+  }
+}
+
+async function select(
+  reader: ParsingReader,
+  { namespace }: MountEntry,
+  { managed_key_name: name, managed_key_id: id }: ManagedKeySelector,
+): Promise<KeyRecord | undefined> {
+  const all = await allKeys(readRegistry(reader, namespace));
+  return all.find((key) => (name ? key.name === name : key.id === id?.toLowerCase()));
+}
+
+function authorize(key: KeyRecord, { tuning: { allowedManagedKeys = [] } }: MountEntry, usage: Usage): void {
+  if (!key.options.any_mount && !allowedManagedKeys.includes(key.name) && !allowedManagedKeys.includes(key.id))
+    throw badRequest(`managed key "${key.name}" is not in allowed_managed_keys of this mount`);
+  requireUsage(key, usage);
+}
+
+/** @throws RequestError */
+export function requireUsage({ name, options }: KeyRecord, usage: Usage): void {
+  if (!options.usages.includes(usage)) throw badRequest(`the usages of managed key "${name}" do not include ${usage}`);
+}

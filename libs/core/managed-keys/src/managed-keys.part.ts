@@ -1,0 +1,12 @@
+import { definePart } from '@coffer/core-define-part';
+import { ManagedKeyService } from './managed-key-service.ts';
+import { managedKeyPaths } from './managed-keys.path.ts';
+
+/** Signing keys in an HSM or KMS. */
+export const managedKeys = definePart({
+  name: 'managedKeys',
+  needs: [],
+  create: (context) => new ManagedKeyService({ ...context, log: context.log.named('managed-keys') }),
+  stop: (service) => service.operations.close(),
+  paths: managedKeyPaths,
+});

@@ -1,0 +1,98 @@
+import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
+import type { ParsingReader } from '@coffer/core-records';
+import { loopShare } from '@coffer/kernel';
+import { collection, lostAccessRecord, singleton } from '@coffer/sdk';
+import type {
+  LostRecordDescribers,
+  ManagedKeyRef,
+  ManagedKeySettings,
+  ManagedKeyType,
+  NamespaceRef,
+  ProviderPublicKey,
+  ReadableView,
+  StorageView,
+} from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+
+export interface KeyRecord {
+  readonly id: string;
+  readonly name: string;
+  readonly namespace: Pick<NamespaceRef, 'id' | 'path'>;
+  readonly type: ManagedKeyType;
+  /** With credentials. */
+  readonly settings: ManagedKeySettings;
+  /** Changes with `settings`. */
+  readonly revision: string;
+  /** By their names in the API. */
+  readonly options: {
+    readonly allow_generate_key: boolean;
+    readonly allow_replace_key: boolean;
+    readonly allow_store_key: boolean;
+    readonly any_mount: boolean;
+    readonly usages: readonly string[];
+  };
+  /** What every signature must verify with. Undefined until the key has been seen. */
+  readonly pinned?: ProviderPublicKey | undefined;
+}
+
+export type PinnedKey = KeyRecord & { readonly pinned: ProviderPublicKey };
+
+/** A record in which a mount stored a reference. It counts only while the reference is still there. */
+export interface KeyUse {
+  readonly mountUuid: string;
+  readonly mountAccessor: string;
+  readonly storagePrefix: string;
+  readonly storageKey: string;
+  /** As the reference has it. */
+  readonly scheme: ManagedKeyRef['scheme'];
+}
+
+const PREFIX = 'sys/managed-keys/';
+
+/** By name. */
+export const keys = collection<KeyRecord>('key/');
+/** Below the ID of the key. */
+export const uses = collection<KeyUse>('use/');
+/** In the root namespace: the IDs of those that have had keys, so that nobody has to search them all. */
+export const namespaceIndex = collection<true>('namespace/');
+/** In the root namespace. One record, because storage keys are not encrypted and a short PIN's hash reveals it. */
+export const rejectedPins = singleton<readonly string[]>('rejected-pins');
+
+export const readRegistry = (reader: ParsingReader, { id }: Pick<NamespaceRef, 'id'>): ReadableView =>
+  new ReadOnlyMountView(reader, placeOf(id) + PREFIX);
+
+export const writeRegistry = (tx: Transaction, { id }: Pick<NamespaceRef, 'id'>): StorageView =>
+  new MountView(tx, placeOf(id) + PREFIX);
+
+export async function allKeys(view: ReadableView): Promise<readonly KeyRecord[]> {
+  const found: KeyRecord[] = [];
+  for (const name of await keys.list(view)) {
+    await loopShare();
+    const key = await keys.get(view, name);
+    if (key) found.push(key);
+  }
+  return found;
+}
+
+/** A record that refers to the key now. @param mountUuid only in this mount */
+export async function findUse(reader: ParsingReader, key: KeyRecord, mountUuid?: string): Promise<KeyUse | undefined> {
+  const view = readRegistry(reader, key.namespace);
+  for (const name of await uses.list(view, `${key.id}/`)) {
+    const use = await uses.get(view, `${key.id}/${name}`);
+    if (!use || (mountUuid ?? use.mountUuid) !== use.mountUuid) continue;
+    const stored = await reader.get(use.storagePrefix + use.storageKey);
+    if (stored && new TextDecoder().decode(stored).includes(key.id)) return use;
+  }
+  return undefined;
+}
+
+export const describeUse = ({ storageKey, mountAccessor }: KeyUse): string =>
+  `in use by ${storageKey} of the mount with the accessor ${mountAccessor}`;
+
+/** For the report of a DR failback. */
+export const lostManagedKeyRecords: LostRecordDescribers = {
+  [PREFIX + keys.prefix]: lostAccessRecord('managed-key'),
+  [PREFIX + uses.prefix]: null,
+  [PREFIX + namespaceIndex.prefix]: null,
+  [PREFIX + rejectedPins.key]: null,
+};
