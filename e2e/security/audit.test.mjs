@@ -191,12 +191,12 @@ describe('a server with an audit log', () => {
     assert.match(body.errors[0], /program directory/);
   });
 
-  it('has no filter: an operator would rely on it', async () => {
+  it('is not created with a filter that does not parse', async () => {
     const { status, body } = await enable('extra', join(folder, 'b.log'), {
-      filter: 'operation == update',
+      filter: 'operation ==',
     });
     assert.equal(status, 400);
-    assert.match(body.errors[0], /"filter" is not supported/);
+    assert.match(body.errors[0], /filter: expected a value/);
     assert.ok(!existsSync(join(folder, 'b.log')));
   });
 

@@ -127,6 +127,7 @@ const FORMAT_5: readonly Feature[] = [
   { types: SYSTEM, path: /^audit\//, values: { 'options.file_path': NEW_STREAMS, 'options.path': NEW_STREAMS } },
   { types: SYSTEM, path: /^mfa\/method\// },
   { types: SYSTEM, path: /^(?:control-group\/(?:reject|run)|internal\/ui\/session)$/ },
+  { types: SYSTEM, path: /^audit\//, fields: ['options.filter', 'options.fallback'] },
   { types: SYSTEM, path: /^quotas\/tenant/ },
   { types: SYSTEM, path: /^managed-keys\// },
   { types: ['pki'], path: /^(?:root|intermediate|issuers|keys)\/(?:generate|rotate)\/(?:\w+\/)?kms$/ },

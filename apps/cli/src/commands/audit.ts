@@ -26,6 +26,7 @@ const auditList: Command = {
       print.line('No audit devices are enabled.');
       return 2;
     }
+    print.warnings(answer);
     const detailed = flags.bool('detailed');
     const rows = paths.map((path) => {
       const device = devices[path] ?? {};
@@ -66,10 +67,11 @@ const auditEnable: Command = {
       options: textsOf(parseKeyValues(pairs, readInput)),
       local: flags.bool('local'),
     };
-    await withErrorPrefix(
+    const response = await withErrorPrefix(
       'Error enabling audit device',
       client.send({ method: 'PUT', path: `sys/audit/${path}`, body }),
     );
+    if (response) print.warnings(response);
     print.line(`Success! Enabled the ${type} audit device at: ${path}`);
     return 0;
   },
@@ -84,7 +86,8 @@ const auditDisable: Command = {
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const path = mountPath(args[0] ?? '');
-    await withErrorPrefix('Error disabling audit device', client.send({ method: 'DELETE', path: `sys/audit/${path}` }));
+    const response = await withErrorPrefix('Error disabling audit device', client.send({ method: 'DELETE', path: `sys/audit/${path}` }));
+    if (response) print.warnings(response);
     print.line(`Success! Disabled audit device (if it was enabled) at: ${path}`);
     return 0;
   },

@@ -40,6 +40,15 @@ resource "vault_password_policy" "services" {
   HCL
 }
 
+resource "vault_audit" "deletions" {
+  type = "file"
+  path = "deletions"
+  options = {
+    file_path = "${dirname(var.outside.audit_file)}/deletions.log"
+    filter    = "operation == \"delete\""
+  }
+}
+
 resource "vault_audit" "file" {
   type        = "file"
   path        = "compliance"

@@ -242,6 +242,8 @@ export const COUNTERS = {
   'audit.log_response_failure': { help: 'Responses that no audit device recorded.' },
   'audit.log_failure': { help: 'Audit entries that no device recorded.' },
   'audit.entries_missed': { help: 'Audit entries that a device missed, summed over all devices.' },
+  'audit.fallback.miss': { help: 'Audit entries dropped because they matched no filter.' },
+  'audit.fallback.success': { help: 'Audit entries written to the fallback device.' },
   'audit.{device}.log_request_failure': {
     help: 'Requests that the audit device failed to record.',
     labels: ['device'],

@@ -10,6 +10,8 @@ export interface AuditDeviceRecord {
   readonly salt: string;
   /** Its options were judged by the rules of where files may lie. Missing: it is older than these rules. */
   readonly judged?: true;
+  /** Its `filter` or `fallback` applies. The first release stored any option, and ignored these. */
+  readonly routed?: true;
 }
 
 /**

@@ -31,7 +31,10 @@ import { ChainKey } from './chain/chain-key.ts';
 import { ChainRegistration, concernCoverage } from './chain/chain-registration.ts';
 import type { ChainRegistrationDeps } from './chain/chain-registration.ts';
 import { CoverageStore } from './chain/coverage-store.ts';
-import { checkOptions } from './device-options.ts';
+import { parseDeviceFilter } from './device-filter.ts';
+import type { FilterInput } from './device-filter.ts';
+import { checkOptions, hasRoutingOptions } from './device-options.ts';
+import { devicesFor, isFallback, routeEntry, routingWarnings } from './device-routing.ts';
 import type { EntryType } from './entry-group.ts';
 import { EntryWaits } from './entry-waits.ts';
 import { Digests } from './hasher.ts';
@@ -59,6 +62,8 @@ const FIRST_RETRY_MS = 5_000;
 const RETRY_MS_MAX = 15_000;
 /** How often is looked how much room the devices have left. */
 const MEASURE_MS = 5_000;
+/** A request that enables a device, as filters see it. */
+const ENABLE_REQUEST: FilterInput = { mount_point: 'sys/', mount_type: 'system', namespace: '', operation: 'update', path: 'sys/audit/' };
 
 export interface AuditFigures {
   /** Those that are enabled. */
@@ -103,7 +108,14 @@ export class AuditService implements AuditBroker, AuditLogs {
   }
 
   get works(): boolean {
-    return this.#devices.size === 0 || [...this.#devices.values()].some(({ works }) => works);
+    const devices = [...this.#devices.values()];
+    const usesFallback = devices.every(({ record }) => record.routed);
+    return devices.length === 0 || devices.some(({ works, record }) => works && (usesFallback || !isFallback(record)));
+  }
+
+  /** About the filters and the fallback of the enabled devices. */
+  get warnings(): readonly string[] {
+    return routingWarnings(this.list());
   }
 
   get figures(): AuditFigures {
@@ -125,6 +137,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     });
     this.#registration.start();
     await this.#turns.take(() => this.#reload());
+    for (const warning of this.warnings) this.#deps.log.warn(warning);
   }
 
   async stop(): Promise<void> {
@@ -206,11 +219,14 @@ export class AuditService implements AuditBroker, AuditLogs {
       return;
     }
     const begunMs = this.#deps.clock.monotonicMs();
-    const devices = [...this.#devices.values()];
+    const devices = routeEntry([...this.#devices.values()], event);
+    const [first] = devices;
+    if (!first) return this.#deps.meter?.count('audit.fallback.miss');
     const written = devices.map((device) =>
       device.write(type, begunMs, (formatter) => formatter.format(type, event, this.#headers, digests)),
     );
-    const recorded = this.#waits.recorded(type, begunMs, devices, written);
+    let recorded = this.#waits.recorded(type, begunMs, devices, written);
+    if (isFallback(first.record)) recorded = recorded.then(() => this.#deps.meter?.count('audit.fallback.success'));
     const { pending } = this.#registration;
     return pending ? recorded.then(() => pending) : recorded;
   }
@@ -230,11 +246,13 @@ export class AuditService implements AuditBroker, AuditLogs {
     const clean = asFolder(path);
     const warnings = await checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options);
     const salt = Buffer.from(this.#deps.random.bytes(32)).toString('base64');
-    const record: AuditDeviceRecord = { path: clean, type, description, local, options, salt, judged: true };
+    const record: AuditDeviceRecord = { path: clean, type, description, local, options, salt, judged: true, ...(hasRoutingOptions(options) && { routed: true }) };
     await this.#turns.take(async () => {
       if ([...this.#devices.keys()].some((taken) => taken.startsWith(clean) || clean.startsWith(taken)))
         throw badRequest('path already in use');
-      const device = this.#deviceOf(record, 'new');
+      const fallback = isFallback(record) && this.list().find(isFallback);
+      if (fallback) throw badRequest(`option "fallback": ${fallback.path} is already the fallback device`);
+      const device = await this.#deviceOf(record, 'new');
       try {
         await device.open();
         await this.#deps.transactor.run(async (tx) => {
@@ -248,7 +266,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       }
       this.#devices.set(clean, device);
     });
-    return warnings;
+    return record.routed ? [...warnings, ...this.warnings] : warnings;
   }
 
   async disable(path: string): Promise<void> {
@@ -266,9 +284,10 @@ export class AuditService implements AuditBroker, AuditLogs {
 
   /** Without it every request would be refused, also that which enables another device. */
   #refuseLastWorking(path: string): void {
-    const others = [...this.#devices].filter(([name]) => name !== path);
-    if (others.length === 0 || others.some(([, { works }]) => works)) return;
-    const names = others.map(([name]) => name).join(', ');
+    const remaining = [...this.#devices.values()].filter(({ record }) => record.path !== path);
+    const others = devicesFor(remaining, ENABLE_REQUEST);
+    if (others.length === 0 || others.some(({ works }) => works)) return;
+    const names = others.map(({ record }) => record.path).join(', ');
     throw badRequest(
       `cannot disable the last working audit device: repair or disable the failing devices first (${names})`,
     );
@@ -346,7 +365,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     }
     for (const [path, record] of wanted) {
       if (this.#devices.has(path)) continue;
-      const device = this.#deviceOf(record, record.judged ? 'kept' : 'older');
+      const device = await this.#deviceOf(record, record.judged ? 'kept' : 'older');
       try {
         await device.open();
       } catch (error) {
@@ -384,10 +403,11 @@ export class AuditService implements AuditBroker, AuditLogs {
     return new Map([...alone, ...wanted]);
   }
 
-  #deviceOf(record: AuditDeviceRecord, standing: AuditDeviceContext['standing']): OpenDevice {
+  async #deviceOf(record: AuditDeviceRecord, standing: AuditDeviceContext['standing']): Promise<OpenDevice> {
     const { version, clock, log, meter, random } = this.#deps;
     return new OpenDevice({
       record,
+      filter: record.routed && (await parseDeviceFilter(record.options.filter)),
       version,
       clock,
       log,

@@ -18,6 +18,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       handler: (audit: AuditService): Response => ({
         alsoAtTopLevel: true,
         data: Object.fromEntries(audit.list().map((device) => [device.path, describe(device)])),
+        ...(audit.warnings.length > 0 && { warnings: audit.warnings }),
       }),
     },
   }),
@@ -45,8 +46,10 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     delete: {
       summary: 'Disable a device',
-      handler: async (audit: AuditService, { path }): Promise<undefined> => {
+      handler: async (audit: AuditService, { path }, context): Promise<undefined> => {
+        const before = audit.warnings;
         await audit.disable(path);
+        for (const warning of audit.warnings) if (!before.includes(warning)) context.warn(warning);
       },
     },
   }),

@@ -18,14 +18,11 @@ describe('checkOptions', () => {
   it('warns of all others, and names those that are known', async () => {
     expect(await checkOptions({ file_path: '/a', skip_test: 'true', lograw: 'true' }, OWN)).toEqual([
       'options of the audit device that have no effect: "skip_test", "lograw"; ' +
-        'expected elide_list_responses, exclude, file_path, format, hmac_accessor, log_raw, mode, prefix',
+        'expected elide_list_responses, exclude, fallback, file_path, filter, format, ' +
+        'hmac_accessor, log_raw, mode, prefix',
     ]);
     for (const name of ['Log_Raw', 'log_raw ', '', 'constructor', '__proto__'])
       expect(String(await checkOptions(Object.fromEntries([[name, 'true']]), OWN))).toContain(`: "${name}"; expected`);
-  });
-
-  it.each(['filter', 'fallback'])('rejects %s, which an operator would rely on', async (name) => {
-    await expect(checkOptions({ [name]: 'true' }, OWN)).rejects.toThrow(`"${name}" is not supported`);
   });
 
   it('judges no names for a type that nobody knows: that is the mistake to tell', async () => {

@@ -1,4 +1,5 @@
 import { badRequest } from '@coffer/sdk';
+import { parseDeviceFilter } from './device-filter.ts';
 import { checkExclusions } from './exclusions.ts';
 
 export const isTrue = (text = ''): boolean => /^(?:true|t|1)$/i.test(text);
@@ -7,8 +8,12 @@ const isFalse = (text: string): boolean => /^(?:false|f|0)$/i.test(text);
 /** Whether a device with these options writes JSONx, and not JSON. */
 export const isJsonx = ({ format }: Readonly<Record<string, string>>): boolean => format?.toLowerCase() === 'jsonx';
 
+/** Whether these options ask for only some of the entries. */
+export const hasRoutingOptions = ({ filter = '', fallback }: Readonly<Record<string, string>>): boolean =>
+  filter.trim() !== '' || isTrue(fallback);
+
 /** What all types of devices have. */
-const COMMON_OPTIONS = ['elide_list_responses', 'exclude', 'format', 'hmac_accessor', 'log_raw', 'prefix'];
+const COMMON_OPTIONS = ['elide_list_responses', 'exclude', 'fallback', 'filter', 'format', 'hmac_accessor', 'log_raw', 'prefix'];
 
 /**
  * Judges the names of all options, and the values of those that all types of devices have.
@@ -21,15 +26,16 @@ export async function checkOptions(
   options: Readonly<Record<string, string>>,
   own: readonly string[] | undefined,
 ): Promise<readonly string[]> {
-  const routing = ['filter', 'fallback'].find((name) => Object.hasOwn(options, name));
-  if (routing) throw badRequest(`option "${routing}" is not supported: every device gets every entry`);
-  const { format, prefix, log_raw: raw, hmac_accessor: accessor, elide_list_responses: elide } = options;
+  const { format, prefix } = options;
   if (format !== undefined && !/^jsonx?$/i.test(format))
     throw badRequest(`unknown format type "${format}": expected json or jsonx`);
-  for (const [name, value] of Object.entries({ log_raw: raw, hmac_accessor: accessor, elide_list_responses: elide })) {
+  for (const name of ['log_raw', 'hmac_accessor', 'elide_list_responses', 'fallback']) {
+    const value = options[name];
     if (value !== undefined && !isTrue(value) && !isFalse(value))
       throw badRequest(`option "${name}" must be true or false`);
   }
+  if ((await parseDeviceFilter(options.filter)) && isTrue(options.fallback))
+    throw badRequest('options "filter" and "fallback" cannot be combined: a fallback device gets what no filter matches');
   await checkExclusions(options.exclude);
   // What begins each line must not be a command or a line of cron (CVE-2025-6000). No command ends with a colon, and
   // collectors of logs want no more than "@cee: ".

@@ -2,6 +2,7 @@ import { namesOfPointer, parseCondition } from '@coffer/conditions';
 import type { Condition, ConditionTerms } from '@coffer/conditions';
 import { isRawJson } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import { conditionPatterns } from './condition-patterns.ts';
 import { ENTRY_MEMBERS, VAULTS_MEMBERS } from './entry-members.ts';
 
 /** Takes out of an entry what the lines of a device leave out. @param entry as `parseExactJson` gives it */
@@ -70,22 +71,12 @@ function refuseUnwritten([part = '', member]: readonly string[]): void {
   );
 }
 
-/** Patterns are Go's, and take linear time: strangers choose the texts. Few servers load their code. */
 async function termsOfEntries(): Promise<ConditionTerms<object>> {
-  const { RE2JS, RE2JSException } = await import('re2js');
   return {
     field: FIELD,
     selectors: 'a field of an audit entry, such as "/request/mount_type",',
     select: (names) => (ENTRY_MEMBERS.has(names[0] ?? '') ? (entry) => asWritten(valueAt(entry, names)) : undefined),
-    pattern(source) {
-      try {
-        const pattern = RE2JS.compile(source);
-        return (text) => pattern.matcher(text).find();
-      } catch (error) {
-        if (!(error instanceof RE2JSException)) throw error;
-        throw badRequest(`${FIELD}: invalid regular expression (Go syntax): ${error.message}`);
-      }
-    },
+    pattern: await conditionPatterns(FIELD),
   };
 }
 

@@ -6,6 +6,7 @@ import { inertJson } from './audit-line.ts';
 import { JSONX_FIELD, JSON_FIELD } from './chain/chain-field.ts';
 import type { ChainKey } from './chain/chain-key.ts';
 import { END_PATH, HashChain } from './chain/hash-chain.ts';
+import type { DeviceFilter } from './device-filter.ts';
 import { isJsonx, isTrue } from './device-options.ts';
 import { DeviceRoom } from './device-room.ts';
 import { EntryFormatter } from './entry-formatter.ts';
@@ -34,6 +35,7 @@ interface Lines {
 
 export interface OpenDeviceDeps {
   readonly record: AuditDeviceRecord;
+  readonly filter: DeviceFilter | undefined;
   /** Of this program. */
   readonly version: string;
   readonly clock: Clock;
@@ -53,6 +55,7 @@ export interface OpenDeviceDeps {
 export class OpenDevice {
   readonly record: AuditDeviceRecord;
   readonly hasher: Hasher;
+  readonly filter: DeviceFilter | undefined;
   readonly #room: DeviceRoom;
   readonly #deps: OpenDeviceDeps;
   readonly #formatter: EntryFormatter;
@@ -78,6 +81,7 @@ export class OpenDevice {
     const { options } = record;
     this.#deps = deps;
     this.record = record;
+    this.filter = deps.filter;
     this.#room = new DeviceRoom(record.path, deps.log);
     this.hasher = new Hasher(Buffer.from(record.salt, 'base64'));
     this.#formatter = new EntryFormatter({

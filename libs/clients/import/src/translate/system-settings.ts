@@ -209,9 +209,12 @@ const quoted = (word: string): string =>
 
 /** A device that cannot write blocks every request, so the operator enables it for the new machines. */
 async function* auditDevicesIn(all: Entries): AsyncGenerator<Found> {
+  const devices: OldMount[] = [];
   for (const key of ['core/audit', 'core/local-audit'])
-    for (const { path, type, options } of (await all.json<{ readonly entries: readonly OldMount[] | null }>(key))
-      ?.entries ?? []) {
+    devices.push(...((await all.json<{ readonly entries: readonly OldMount[] | null }>(key))?.entries ?? []));
+  // Filtered devices come last, so that no request goes unaudited between two of the commands.
+  devices.sort((a, b) => Number(Boolean(a.options?.filter)) - Number(Boolean(b.options?.filter)));
+  for (const { path, type, options } of devices) {
       const words = [`-path=${path}`, type, ...Object.entries(options ?? {}).map((option) => option.join('='))];
       yield {
         left: `audit device ${path}`,

@@ -1,5 +1,6 @@
 import { shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { routingGaps } from '../device-routing.ts';
 import type { Findings } from './incident-report.ts';
 import { REQUESTS_MAX } from './investigation.ts';
 import type { Investigation } from './investigation.ts';
@@ -36,6 +37,7 @@ export function gapsOf(investigation: Investigation, findings: Findings): readon
 function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
     ...trail.gaps(startOf(subject, family)),
+    ...routingGaps(scope.device),
     trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
     Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',

@@ -101,6 +101,7 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
 function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): Response {
   const { damaged, missed, unread, silent, unsearchedSites } = rest;
   const warnings = [
+    ...rest.gaps,
     ...silent.map((nodeId) => `node "${nodeId}" did not respond: its entries are missing from the results`),
     ...unsearchedSites.map((id) => `the performance secondary "${id}" was not searched: check its own audit log`),
     ...(unread > 0 ? [`${String(unread)} files of the device could not be read`] : []),
@@ -110,7 +111,7 @@ function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAn
     data: {
       device,
       entries: entries.map(({ nodeId, outcome, entry }) => ({ node_id: nodeId, outcome, entry })),
-      complete: cursor === undefined && silent.length === 0 && unsearchedSites.length === 0,
+      complete: cursor === undefined && silent.length === 0 && unsearchedSites.length === 0 && rest.gaps.length === 0,
       ...(cursor === undefined ? {} : { cursor }),
       ...(searchedBackToMs === undefined ? {} : { searched_back_to: new Date(searchedBackToMs).toISOString() }),
       damaged_lines: damaged,

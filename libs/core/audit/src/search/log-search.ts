@@ -4,6 +4,7 @@ import type { AuditDeviceRecord, Client, NamespaceTree } from '@coffer/core-api'
 import { Semaphore } from '@coffer/kernel';
 import { ROOT_NAMESPACE, overloaded } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import { routingGaps } from '../device-routing.ts';
 import { decodeCursor, encodeCursor } from './cursor.ts';
 import type { Cursor } from './cursor.ts';
 import type { EntryFilter } from './entry-filter.ts';
@@ -47,6 +48,8 @@ export interface LogAnswer {
   readonly silent: readonly string[];
   /** Performance secondaries: what they served themselves is missing. */
   readonly unsearchedSites: readonly string[];
+  /** Why the device does not receive every entry. */
+  readonly gaps: readonly string[];
 }
 
 const KIND = 'audit-search';
@@ -108,6 +111,7 @@ export class LogSearch {
       unread: sum(({ unread }) => unread),
       silent,
       unsearchedSites: await this.#deps.unsearchedSites(filter),
+      gaps: routingGaps(device),
     };
   }
 

@@ -15,7 +15,7 @@ export function loggedForms(audit: AuditLogs, device: AuditDeviceRecord, text: s
   return [audit.hash(device.path, text), ...(inClear ? [text] : [])];
 }
 
-/** The one that is asked for, else one that keeps files, best with hashes and whole entries. @throws RequestError */
+/** The one that is asked for, else one that keeps files, best unfiltered, hashed and whole. @throws RequestError */
 export async function searchableDevice(audit: AuditLogs, name: string | undefined): Promise<AuditDeviceRecord> {
   // Where the folder cannot be read, the search says so for this node; others may have theirs.
   const keepsFiles = (path: string): Promise<boolean> =>
@@ -33,8 +33,8 @@ export async function searchableDevice(audit: AuditLogs, name: string | undefine
     const names = kept.map(({ path }) => `"${path}"`).join(' or ');
     throw badRequest(`device "${name}": expected an audit device that writes to files${names && `: ${names}`}`);
   }
-  const lack = ({ options }: AuditDeviceRecord): number =>
-    Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
+  const lack = ({ options, routed = false }: AuditDeviceRecord): number =>
+    Number(routed) * 4 + Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
   const [best] = kept.toSorted((one, other) => lack(one) - lack(other));
   if (!best) throw badRequest(NO_FILES);
   return best;
