@@ -139,6 +139,13 @@ export const ACCESS = {
     policyToken,
     updating('sys/policies/acl', { policy: READER.replace(']', '] mfa_methods = ["phone"]') }),
   ),
+  'roll-back-policy': {
+    ...token(async (tenant, name) => {
+      await tenant.write(`sys/policies/acl/${name}`, { policy: READER.replace('"read"', '"deny"') });
+      return policyToken(tenant, name);
+    }, updating('sys/policies/rollback/acl', { revision: 1 })),
+    format: 5,
+  },
   'disable-entity': token(readerEntity, updating('identity/entity/name', { disabled: true })),
   'delete-entity': token(readerEntity, deleting('identity/entity/name')),
   'leave-group': token(groupToken, updating('identity/group/name', { member_entity_ids: [] })),

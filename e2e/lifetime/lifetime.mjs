@@ -51,6 +51,11 @@ async function setUp(world) {
     type: 'file',
     options: { file_path: join(world.auditFolder, 'audit.log') },
   });
+  if (await world.supports(5))
+    await root.once('POST', 'sys/audit/deletions', {
+      type: 'file',
+      options: { file_path: join(world.auditFolder, 'deletions.log'), filter: 'operation == delete' },
+    });
   for (const { namespace } of tenants) await root.once('POST', `sys/namespaces/${namespace}`);
   await Promise.all(world.tenants().map((tenant) => tenant.setUp()));
   await firstWork(world.tenants(), new SeededRandom(world.plan.seed));

@@ -25,6 +25,7 @@ const OBJECTS = {
 const MANUAL = [
   'narrow-policy',
   'require-mfa',
+  'roll-back-policy',
   'delete-entity',
   'leave-group',
   'leave-child-group',

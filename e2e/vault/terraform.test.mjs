@@ -358,6 +358,46 @@ describe('vault_managed_keys', { skip }, () => {
   });
 });
 
+describe('the policy proposed from the traffic of a run', { skip }, () => {
+  const rule = (path, capabilities) => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }\n`;
+  const ORIGINAL =
+    rule('*', ['create', 'read', 'update', 'patch', 'delete', 'list', 'sudo']) +
+    rule('sys/audit*', ['read']) +
+    rule('apps/data/payroll/*', ['deny']);
+
+  it('lets the run repeat, and grants nothing new', async (t) => {
+    const server = await startDevServer();
+    const directory = mkdtempSync(join(tmpdir(), 'coffer-terraform-'));
+    t.after(async () => {
+      await server.stop();
+      rmSync(directory, { recursive: true });
+    });
+    cpSync(join(import.meta.dirname, 'terraform/least-privilege'), directory, { recursive: true });
+    const post = (path, body) => must(server, 'POST', path, body);
+    await post('sys/audit/file', { type: 'file', options: { file_path: join(directory, 'audit.log') } });
+    await post('sys/policies/acl/terraform', { policy: ORIGINAL });
+    const token = (await post('auth/token/create', { policies: ['terraform'] })).auth.client_token;
+    const workspace = new Workspace(directory, { url: server.url, token });
+    const run = async () => {
+      assert.match(await workspace.apply(), /7 added/);
+      assert.match(await workspace.destroy(), /7 destroyed/);
+    };
+    await workspace.run('init');
+    await run();
+
+    const { data } = await post('sys/internal/audit/policy-usage/terraform', { exact_paths: true });
+    assert.deepEqual([data.gaps, data.affected], [[], []]);
+    const paths = [...data.proposal.matchAll(/^path "(.*)"/gm)].map(([, path]) => path);
+    t.diagnostic(`${data.requests} requests, ${paths.length} proposed rules`);
+    const { changes, holders } = (await post('sys/policies/trial/acl/terraform', { policy: data.proposal })).data;
+    assert.deepEqual([...changes, ...holders.flatMap((holder) => holder.changes)].flatMap(({ gained }) => gained), []);
+    await post('sys/policies/acl/terraform', { policy: data.proposal });
+    await run();
+    for (const path of ['sys/policies/acl/terraform', 'secret/data/other'])
+      assert.equal((await call(server.url, 'GET', path, { token })).status, 403);
+  });
+});
+
 describe('the example of docs/clients/terraform.md', { skip }, () => {
   it('runs as printed', async (t) => {
     const server = await startDevServer();

@@ -121,6 +121,8 @@ const FORMAT_5: readonly Feature[] = [
   },
   { types: SYSTEM, path: /^replication\/performance\// },
   { types: SYSTEM, path: /^internal\/audit\/verify$/ },
+  { types: SYSTEM, path: /^internal\/audit\/(?:policy-usage\/|policy-replay\/|secret-readers$|unread-secrets$)/ },
+  { types: SYSTEM, path: /^policies\/(?:history|rollback)\// },
   { types: SYSTEM, path: /^config\/control-group$/, when: ({ namespace }) => namespace.path !== '' },
   { types: SYSTEM, path: /^plugins\/(?:catalog|pins)\/[^/]+\/[^/]+\/./ },
   { types: SYSTEM, path: /^auth\//, values: { type: /^aws-ec2$/i } },

@@ -1,3 +1,4 @@
+import type { AuditUsage } from './audit-usage.ts';
 import type { AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorization.ts';
 import type { EventSender } from './events.ts';
@@ -17,6 +18,7 @@ import type { ManagedKeyRegistry } from './managed-keys.ts';
 export interface KnownParts {
   readonly activity: Activity & TokenBelongings;
   readonly audit: AuditLogs;
+  readonly auditUsage: AuditUsage;
   readonly authorizer: Authorizer;
   readonly router: RoutingTable;
   readonly events: EventSender;

@@ -14,9 +14,7 @@ export function ordinaryAccessDenial(
   router: Pick<Router, 'route' | 'isLegacy'>,
 ): string | undefined {
   const { namespace, data = {}, wrapTtlSeconds } = access;
-  for (const [wanted, relativePath, parameters] of ordinaryAccesses(access, route, router.isLegacy)) {
-    const path = route.mount.prefix + relativePath;
-    const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
+  for (const { path, operation, data: parameters } of ordinaryRequests(access, route, router)) {
     const { allowed, controlGroup, mfaMethods } = acl.decide(
       namespace,
       path,
@@ -29,6 +27,16 @@ export function ordinaryAccessDenial(
     if (mfaMethods) return `the request would bypass the MFA of "${path}"`;
   }
   return undefined;
+}
+
+/** The ordinary requests that a route stands for, each with the parameters that it adds. */
+export function ordinaryRequests(access: Access, route: Route, router: Pick<Router, 'route' | 'isLegacy'>): readonly Access[] {
+  const { namespace } = access;
+  return ordinaryAccesses(access, route, router.isLegacy).map(([wanted, relativePath, data]) => {
+    const path = route.mount.prefix + relativePath;
+    const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
+    return { namespace, path, operation, data };
+  });
 }
 
 function ordinaryAccesses(

@@ -1,5 +1,5 @@
 import { activity } from '@coffer/core-activity';
-import { audit, auditSearch, auditVerify, incidents } from '@coffer/core-audit';
+import { audit, auditSearch, auditUsage, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
@@ -10,7 +10,7 @@ import { mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
 import { externalPlugins } from '@coffer/core-plugins';
-import { authorizer, capabilities, evaluations, explanations, policies, policyTrials } from '@coffer/core-policies';
+import { authorizer, capabilities, evaluations, explanations, policies, policyTrials, policyUsage } from '@coffer/core-policies';
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
@@ -26,6 +26,7 @@ export const CORE_PARTS = [
   activity,
   audit,
   auditSearch,
+  auditUsage,
   auditVerify,
   authorizer,
   capabilities,
@@ -45,6 +46,7 @@ export const CORE_PARTS = [
   passwords,
   policies,
   policyTrials,
+  policyUsage,
   quotas,
   receipts,
   router,

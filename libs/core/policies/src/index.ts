@@ -10,6 +10,8 @@ export * from './explain/explain.part.ts';
 export type { Explainer } from './explain/explainer.ts';
 export * from './trial/policy-trial.part.ts';
 export type { PolicyTrial } from './trial/policy-trial.ts';
+export * from './usage/policy-usage.part.ts';
+export type { PolicyUsageDeps } from './usage/policy-usage.ts';
 export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';

@@ -26,7 +26,8 @@ export const lostPolicyRecords: LostRecordDescribers = {
   },
 };
 
-const restricts = (rule: PathRule): boolean =>
+/** Whether a rule denies, or has conditions. */
+export const restricts = (rule: PathRule): boolean =>
   isDeny(rule) || Object.entries(rule).some(([member, value]) => value !== undefined && !GRANTING.has(member));
 
 /** Only the most specific rule for a path applies, so a narrow rule can hide a wider one. Errs towards true. */

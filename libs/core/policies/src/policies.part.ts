@@ -1,5 +1,6 @@
 import { definePart } from '@coffer/core-define-part';
 import { credentialMovesPath } from './credential-moves.path.ts';
+import { policyHistoryPaths } from './history/policy-history.path.ts';
 import { policyPaths } from './policies.path.ts';
 import { PolicyService } from './policy-service.ts';
 import { groupPolicyApplicationPath } from './group-policy-application.path.ts';
@@ -12,5 +13,5 @@ export const policies = definePart({
     new PolicyService({ backend: barrier, transactor, identity, router, clock, meter }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
-  paths: [...policyPaths, credentialMovesPath, groupPolicyApplicationPath],
+  paths: [...policyPaths, ...policyHistoryPaths, credentialMovesPath, groupPolicyApplicationPath],
 });

@@ -4,6 +4,7 @@ import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
+import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 
 /** Kept as it was sent, apart from base64. */
@@ -66,11 +67,9 @@ const write = async (
   if (IMMUTABLE.has(lower)) throw badRequest(`cannot update "${lower}" policy`);
   if (!sent.text) throw badRequest("'policy' parameter not supplied or empty");
   if (lower !== name) context.warn(`Policy name was converted to "${lower}"`);
-  await policies.write(coreContext(context).transaction, context.request.namespace, lower, {
-    ...sent,
-    text: policyText(sent.text),
-    warn: (warning) => context.warn(warning),
-  });
+  const core = coreContext(context);
+  const wanted = { ...sent, text: policyText(sent.text), warn: (warning: string) => context.warn(warning) };
+  await new PolicyHistory(core, lower).record(() => policies.write(core.transaction, core.request.namespace, lower, wanted));
 };
 
 /** Characters of findings that a header holds. */
@@ -116,8 +115,12 @@ async function detailed(
   return { data: { keys, key_info: Object.fromEntries(await Promise.all(info)) } };
 }
 
-const remove = (policies: PolicyService, context: RequestContext, name: string): undefined => {
-  policies.delete(coreContext(context).transaction, context.request.namespace, name);
+const remove = async (policies: PolicyService, context: RequestContext, name: string): Promise<undefined> => {
+  const core = coreContext(context);
+  await new PolicyHistory(core, foldName(name)).record(() => {
+    policies.delete(core.transaction, core.request.namespace, name);
+    return undefined;
+  });
 };
 
 const limits = (

@@ -4,6 +4,8 @@
 export const MOUNT_RECORDS = 'core/mounts/';
 /** The children of a namespace, by name. */
 export const NAMESPACE_RECORDS = 'core/namespaces/';
+/** Earlier revisions of policies. */
+export const POLICY_HISTORY = 'sys/policy-history/';
 /** Service tokens, by salted ID. */
 export const TOKEN_KEYS = 'sys/token/id/';
 /** What mounts have to do in time lies beside their own keys, of which a mount may have any. */

@@ -23,6 +23,8 @@ export interface Wanted {
   /** Only paths behind this one. */
   readonly after: string;
   readonly limit: number;
+  /** Paths to leave out. */
+  readonly except?: ReadonlySet<string>;
 }
 
 export interface FoundSecret {
@@ -103,7 +105,7 @@ async function searchMount(
       const name = key.slice(tree.prefix.length);
       if (hidden !== undefined && name.startsWith(hidden)) continue;
       hidden = sight.hides(name);
-      if (hidden !== undefined || !isWanted(name)) continue;
+      if (hidden !== undefined || !isWanted(name) || wanted.except?.has(mount.prefix + name)) continue;
       if (textsOf && !hasAll(textsOf(name), texts)) continue;
       if (!sight.sees(name)) continue;
       const custom = sight.reads(name) ? await tree.customMetadata?.(view, name) : undefined;

@@ -1,5 +1,5 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import type { Authorizer, CoreRequestContext, Mounts, Principal, Quotas, Router } from '@coffer/core-api';
+import type { AuditUsage, Authorizer, CoreRequestContext, Mounts, Principal, Quotas, Router } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { overloaded } from '@coffer/sdk';
@@ -15,6 +15,7 @@ export interface SecretsServiceDeps {
   readonly router: Router;
   readonly mounts: () => Pick<Mounts, 'stillServes'>;
   readonly authorizer: Authorizer;
+  readonly auditUsage: () => AuditUsage;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
   readonly transactor: Transactor;
   readonly clock: Clock;
@@ -27,6 +28,7 @@ export class SecretsService {
   readonly transactor: Transactor;
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
+  readonly usage: () => AuditUsage;
   readonly #authorizer: Authorizer;
   readonly transfers: Semaphore;
   readonly archives = new ArchiveRoom();
@@ -35,11 +37,12 @@ export class SecretsService {
   readonly #backend: SecretsServiceDeps['backend'];
   #unsubscribe: (() => void) | undefined;
 
-  constructor({ backend, router, mounts, authorizer, quotas, transactor, clock }: SecretsServiceDeps) {
+  constructor({ backend, router, mounts, authorizer, auditUsage, quotas, transactor, clock }: SecretsServiceDeps) {
     this.#backend = backend;
     this.router = router;
     this.mounts = mounts;
     this.#authorizer = authorizer;
+    this.usage = auditUsage;
     this.quotas = quotas;
     this.transactor = transactor;
     this.metadata = new KnownMetadata(clock);

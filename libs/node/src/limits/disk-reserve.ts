@@ -1,5 +1,5 @@
+import { POLICY_HISTORY, TOKEN_KEYS, isRecordOf, tenantOf } from '@coffer/core-records';
 import { pluginMountOf, writerOf } from '@coffer/core-authorizer';
-import { TOKEN_KEYS, isRecordOf, tenantOf } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
 import type { Writer } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
@@ -122,8 +122,10 @@ async function measure(tx: PendingCommit): Promise<Change> {
   for (const op of tx.ops()) {
     const before = await tx.storedSize(op.key);
     const addedBytes = bytesOf(op) - (before === undefined ? 0 : op.key.length + before);
-    if (BOOKKEEPING.test(op.key)) {
-      if (op.key.startsWith(IDEMPOTENCY_KEYS)) change.receiptBytes += addedBytes;
+    // Its history must not keep a policy from being tightened. It is rationed like receipts.
+    const isHistory = isRecordOf(op.key, POLICY_HISTORY);
+    if (isHistory || BOOKKEEPING.test(op.key)) {
+      if (isHistory || op.key.startsWith(IDEMPOTENCY_KEYS)) change.receiptBytes += addedBytes;
       continue;
     }
     change.addsToken ||= op.kind === 'put' && before === undefined && isRecordOf(op.key, TOKEN_KEYS);

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { isWithin } from '@coffer/core-router';
-import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree } from '@coffer/core-api';
+import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree, UsageSelector } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -13,13 +13,15 @@ import { continues } from '../search/node-streams.ts';
 import type { NodePage, NodeStreams } from '../search/node-streams.ts';
 import type { LogPlace } from '../search/scan-logs.work.ts';
 import type { TracedRequest } from '../search/traced-request.ts';
+import type { TallyRow } from '../usage/usage-tally.ts';
 import { noEvidence } from '../verify/line-checker.ts';
 import { Verification, silentNode } from '../verify/verification.ts';
 
 export interface LogTrailDeps {
   readonly audit: Pick<AuditLogs, 'coverage'>;
   readonly streams: Pick<NodeStreams, 'pages'>;
-  readonly scans: Pick<NodeScans, 'scanAll'>;
+  /** For nodes of data format 4. Without it, they count as not responding. */
+  readonly scans?: Pick<NodeScans, 'scanAll'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly clock: Clock;
 }
@@ -78,31 +80,47 @@ export class LogTrail {
    * @param deadlineMs on the monotonic clock
    * @returns false if the deadline came first
    */
-  async search(
+  search(
     callers: Callers,
     fromMs: number,
     deadlineMs: number,
     visit: (request: FoundRequest) => void,
   ): Promise<boolean> {
-    const { audit, streams, clock } = this.#deps;
+    return this.#pass({ callers }, fromMs, deadlineMs, (page) => this.#visitAll(page, callers, visit));
+  }
+
+  /** As `search`, but each node groups the requests. Rows may be of namespaces that are out of scope. */
+  tally(usage: UsageSelector, deadlineMs: number, visit: (nodeId: string, row: TallyRow) => void): Promise<boolean> {
+    return this.#pass({ usage }, 0, deadlineMs, ({ nodeId, page }) => {
+      for (const row of page?.tally ?? []) visit(nodeId, row);
+    });
+  }
+
+  async #pass(
+    { callers, usage }: { readonly callers?: Callers; readonly usage?: UsageSelector },
+    fromMs: number,
+    deadlineMs: number,
+    visit: (page: NodePage) => Promise<void> | void,
+  ): Promise<boolean> {
+    const { audit, streams, scans, clock } = this.#deps;
     const { device, namespace, sinceMs = 0, untilMs, signal } = this.#scope;
     const period = { sinceMs: Math.max(sinceMs, fromMs), ...(untilMs === undefined ? {} : { untilMs }) };
-    const filter = { type: 'response', namespacePath: namespace.path, callers, ...period } as const;
+    const filter = { type: 'response', namespacePath: namespace.path, ...(callers && { callers }), ...period } as const;
     const record = await (this.#record ??= audit.coverage());
     const start = record?.devices.find(({ path }) => path === device.path);
     const toMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
-    const verification = callers.lineage ? undefined : new Verification(record, device.path);
+    const verification = callers?.lineage ? undefined : new Verification(record, device.path);
     // A silent node is not waited for again.
-    const rounds = record
-      ? streams.pages(device.path, { filter, ...period, verifies: verification !== undefined }, this.#silent)
-      : this.#pagesDuringUpgrade(filter, toMs);
+    const rounds = record || !scans
+      ? streams.pages(device.path, { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined }, this.#silent)
+      : this.#pagesDuringUpgrade(scans, filter, toMs);
     for await (const pages of rounds) {
       signal.throwIfAborted();
       const isLate = clock.monotonicMs() >= deadlineMs;
       for (const page of pages) {
         if (page.page) verification?.addPage(page);
         this.#note(page, start, toMs, isLate);
-        await this.#visitAll(page, callers, visit);
+        await visit(page);
       }
       if (isLate && pages.some(continues)) return false;
     }
@@ -138,11 +156,11 @@ export class LogTrail {
   }
 
   /** Nodes of data format 4 can only scan backwards, and verify nothing. */
-  async *#pagesDuringUpgrade(filter: EntryFilter, untilMs: number): AsyncGenerator<readonly NodePage[], void> {
+  async *#pagesDuringUpgrade(nodes: Pick<NodeScans, 'scanAll'>, filter: EntryFilter, untilMs: number): AsyncGenerator<readonly NodePage[], void> {
     const device = this.#scope.device.path;
     const places = new Map<string, LogPlace | null>(this.#silent.map((nodeId) => [nodeId, null]));
     do {
-      const { scans, silent } = await this.#deps.scans.scanAll(
+      const { scans, silent } = await nodes.scanAll(
         { device, untilMs, nodes: Object.fromEntries(places) },
         (from) => ({ device, order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS } }),
       );

@@ -1,8 +1,11 @@
 import { fstatSync } from 'node:fs';
 import { basename } from 'node:path';
+import type { UsageSelector } from '@coffer/core-api';
 import { usingThenWipe } from '@coffer/kernel';
 import { offLoopWork } from '@coffer/sdk';
 import { ChainKey } from '../chain/chain-key.ts';
+import { UsageTally } from '../usage/usage-tally.ts';
+import type { TallyRow } from '../usage/usage-tally.ts';
 import { LineChecker, noEvidence, timeOfLine } from '../verify/line-checker.ts';
 import type { Evidence } from '../verify/line-checker.ts';
 import { LinePreview, fits } from './entry-filter.ts';
@@ -19,13 +22,16 @@ import { tracedOf } from './traced-request.ts';
 /** One pass over the files of a device. */
 export interface StreamQuery extends Pick<EntryFilter, 'sinceMs' | 'untilMs'> {
   /** The requests that are returned, as `TracedRequest`s. */
-  readonly filter?: EntryFilter & Required<Pick<EntryFilter, 'callers'>>;
+  readonly filter?: EntryFilter;
+  /** Returns a `tally` of them instead. */
+  readonly usage?: UsageSelector;
   /** Whether the hash chain is checked. */
   readonly verifies: boolean;
 }
 
 export interface StreamPage {
   readonly found: readonly Omit<FoundLine, 'here'>[];
+  readonly tally?: readonly TallyRow[] | undefined;
   /** Times in milliseconds since 1970: of the oldest entry, and of the first in the last file that is finished. */
   readonly oldestMs: number | undefined;
   readonly reachedMs: number | undefined;
@@ -48,6 +54,7 @@ class LogStream {
   readonly #query: StreamQuery;
   readonly #key: ChainKey;
   readonly #preview: LinePreview | undefined;
+  readonly #tally: UsageTally | undefined;
   readonly #evidence = noEvidence();
   readonly #blocks = this.#readAll();
   readonly #found: Omit<FoundLine, 'here'>[] = [];
@@ -57,6 +64,7 @@ class LogStream {
   constructor(query: StreamQuery, key: ChainKey) {
     this.#query = query;
     this.#key = key;
+    this.#tally = query.usage && new UsageTally(query.usage);
     this.#preview = query.filter && new LinePreview(query.filter);
   }
 
@@ -66,7 +74,7 @@ class LogStream {
     let isDone: boolean | undefined;
     do isDone = (await this.#blocks.next()).done;
     while (!isDone && this.#bytes < PAGE_BYTES && performance.now() < deadlineMs);
-    const page = { found: this.#found.splice(0), oldestMs: this.snapshot.oldestMs, reachedMs: this.#reachedMs };
+    const page = { found: this.#found.splice(0), tally: this.#tally?.take(), oldestMs: this.snapshot.oldestMs, reachedMs: this.#reachedMs };
     return isDone ? { ...page, evidence: this.#evidence } : page;
   }
 
@@ -105,18 +113,22 @@ class LogStream {
         if (wasBeingWritten) break;
         const timeMs = timeOfLine(bytes);
         if (verifies) checker.check(bytes, timeMs);
-        if (timeMs !== undefined && timeMs >= sinceMs && timeMs <= untilMs) this.#select(bytes, timeMs);
+        if (timeMs !== undefined && timeMs >= sinceMs && timeMs <= untilMs) this.#select(bytes, timeMs, file);
       }
       yield;
     }
     if (fstatSync(descriptor).size < file.size) checker.fail('truncated during the read; try again');
   }
 
-  #select(bytes: Buffer, timeMs: number): void {
+  #select(bytes: Buffer, timeMs: number, file: SnapshotFile): void {
     const { filter } = this.#query;
     if (!filter || !this.#preview?.mayFit(bytes.toString('latin1'))) return;
     const entry = parsed(bytes.toString('utf8', bytes.indexOf('{')));
     if (!entry || !fits(entry, filter)) return;
+    if (this.#tally) {
+      this.#bytes += this.#tally.add(entry, timeMs, file.id ?? '');
+      return;
+    }
     const text = JSON.stringify(tracedOf(entry, filter.callers));
     this.#found.push({ timeMs, outcome: outcomeOf(entry), text });
     this.#bytes += text.length;

@@ -17,6 +17,7 @@ const DERIVED = [
   'sys/wrapping/owner/',
   'sys/activity/clients/',
   'sys/lease-counts/',
+  'sys/policy-history/',
   'sys/mfa/waiting-end/',
   'core/audit-coverage',
   'core/events/live/',

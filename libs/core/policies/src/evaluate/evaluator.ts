@@ -82,7 +82,7 @@ export class Evaluator {
       return { decision: 'deny', reason: 'the path requires a token' };
     const { namespace: home } = await this.#deps.namespaces.resolve(request.tokenNamespace, '');
     if (isNowhere(home)) return { decision: 'deny', reason: "the token's namespace does not exist" };
-    const token = { ...tokenLike(request, home), ...(await this.#loginOf(request)) };
+    const token = { ...tokenLike(request, home), ...(await loginOf(this.#deps, request)) };
     const acl = await this.#deps.policies.aclFor(token, request.address);
     if (dependsOnHidden(acl, access, request))
       return { decision: 'unknown', reason: 'a policy restricts the value of a parameter that is not known' };
@@ -98,10 +98,10 @@ export class Evaluator {
     );
     return { decision: allowed ? 'allow' : 'deny', reason };
   }
+}
 
-  /** Templates see the metadata of the alias that a token logged in with. Its display name begins with that mount. */
-  async #loginOf({ entityId, displayName }: RecordedRequest): Promise<Pick<TokenEntry, 'loginAlias'>> {
-    const { identity, router } = this.#deps;
+/** Templates see the metadata of the alias that a token logged in with. Its display name begins with that mount. */
+export async function loginOf({ identity, router }: Pick<EvaluatorDeps, 'identity' | 'router'>, { entityId, displayName }: Pick<RecordedRequest, 'entityId' | 'displayName'>): Promise<Pick<TokenEntry, 'loginAlias'>> {
     const aliases = entityId === '' ? [] : ((await identity.entity(entityId))?.aliases ?? []);
     const prefixOf = (accessor: string): string =>
       (router.byAccessor(accessor)?.prefix ?? accessor).replace(/^auth\//, '').replaceAll('/', '-');
@@ -109,7 +109,6 @@ export class Evaluator {
       .filter(({ mountAccessor }) => aliases.length === 1 || `${displayName}-`.startsWith(prefixOf(mountAccessor)))
       .sort((a, b) => prefixOf(b.mountAccessor).length - prefixOf(a.mountAccessor).length);
     return alias ? { loginAlias: { mountAccessor: alias.mountAccessor, metadata: alias.metadata } } : {};
-  }
 }
 
 function routeStatus(route: Route | undefined, operation: Target['operation']): Evaluation['route'] {

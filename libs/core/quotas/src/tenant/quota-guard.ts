@@ -1,3 +1,4 @@
+import { POLICY_HISTORY, isRecordOf } from '@coffer/core-records';
 import { writerOf } from '@coffer/core-authorizer';
 import type { GraceLogin, Mounts, NamespaceTree, PartContext, QuotaNamespace } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
@@ -103,7 +104,9 @@ export class QuotaGuard {
 
   #check(tx: Transaction, { namespace, changes }: Charge, isOfPlugin: boolean): void {
     const growth = this.#growthOf(changes);
-    const violation = this.violation(namespace, growth, this.#boundOf(tx, growth, isOfPlugin));
+    // Its history must not keep a policy from being tightened: that may use the reserve.
+    const requested = this.#growthOf(changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY)));
+    const violation = this.violation(namespace, growth, this.#boundOf(tx, requested, isOfPlugin));
     if (!violation) return;
     const login = this.#logins.get(tx);
     const account = this.#ledger.get(namespace.id);

@@ -1,0 +1,17 @@
+import { numbers } from '../plain-rules.fixture.ts';
+import { lineDiff } from './line-diff.ts';
+
+it('marks only the lines that changed', () => {
+  expect(lineDiff('a\nb\nc\nd\n', 'a\nx\nc\n')).toBe(' a\n-b\n+x\n c\n-d\n');
+});
+
+it('holds both texts, whatever their size', () => {
+  const below = numbers(1);
+  const text = (length: number) => Array.from({ length }, () => `${'-'.repeat(below(3))}\n`).join('');
+  for (let round = 0; round < 200; round++) {
+    const size = () => (round === 0 ? 2000 : below(8));
+    const [before, after] = [text(size()), text(size())];
+    const diff = lineDiff(before, after);
+    expect([diff.replaceAll(/^\+.*\n|^./gm, ''), diff.replaceAll(/^-.*\n|^./gm, '')]).toEqual([before, after]);
+  }
+});

@@ -1,0 +1,11 @@
+import { definePart } from '@coffer/core-define-part';
+import { policyUsagePaths } from './policy-usage.path.ts';
+import type { PolicyUsageDeps } from './policy-usage.ts';
+
+/** Reports from the audit log whether it is safe to tighten a policy. */
+export const policyUsage = definePart({
+  name: 'policyUsage',
+  needs: ['auditUsage', 'identity', 'mounts', 'namespaces', 'policies', 'router'],
+  create: (deps): PolicyUsageDeps => deps,
+  paths: policyUsagePaths,
+});

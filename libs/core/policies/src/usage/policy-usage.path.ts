@@ -1,0 +1,169 @@
+import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
+import type { UsageGroup, UsagePeriod } from '@coffer/core-api';
+import { isoTime } from '@coffer/kernel';
+import { RequestError, badRequest, definePath, field, policyText, returns, schema } from '@coffer/sdk';
+import type { Infer, OrdinaryAccess, PathDeclaration, RequestContext } from '@coffer/sdk';
+import { IMMUTABLE } from '../built-in-policies.ts';
+import { parsePolicy } from '../parse-policy.ts';
+import { isDeny } from '../rule.ts';
+import type { Narrowed } from './narrow-rules.ts';
+import { PolicyUsage } from './policy-usage.ts';
+import type { PolicyUsageDeps } from './policy-usage.ts';
+import type { RuleUse } from './rule-use.ts';
+
+const ROWS_MAX = 1000;
+/** Their handlers check capabilities on paths that the log does not name. */
+const CHECKS_OTHER_PATHS = /^sys\/(?:secrets\/|events\/subscribe|internal\/audit\/(?:secret-readers|unread-secrets)|policies\/trial\/)/;
+
+const RULE = {
+  path: schema.string('Path of the rule.'),
+  line: schema.int('Its line in the policy.'),
+  capabilities: schema.strings('What it grants.'),
+  unused_capabilities: schema.strings('Those that no recorded request needs.'),
+  requests: schema.int('Number of requests that it granted.'),
+  last_used_time: schema.string('Time of the last one, in RFC 3339.').nullable(),
+  action: schema.enum('What the proposal does with the rule.', ['keep', 'narrow', 'remove']),
+  note: schema.string('Why it is not narrowed further, or empty.'),
+};
+
+const REPLAY = {
+  ...USAGE_COVERAGE,
+  version: schema.int('The version of the policy that was evaluated.'),
+  requests: schema.int('Number of authorized requests by tokens with the policy.'),
+  denied_requests: schema.int('How many of them the new text would deny.'),
+  unknown_requests: schema.int('For how many the audit log cannot show that.'),
+  affected: schema.array(`Both kinds, in up to ${String(ROWS_MAX)} groups, the most recent first.`, {
+    namespace: schema.string('Namespace of the requests.'),
+    path: schema.string('Their path.'),
+    operation: schema.string('Their operation.'),
+    display_name: schema.string('Display name of the client.'),
+    entity_id: schema.string('Its entity, or empty.'),
+    remote_address: schema.string('Its IP address.'),
+    requests: schema.int('Number of requests.'),
+    last_time: schema.string('Time of the last one, in RFC 3339.'),
+    decision: schema.enum('The result under the new text.', ['deny', 'unknown']),
+    reason: schema.string('The reason for it.'),
+  }),
+};
+
+const NAME = field.name('Name of the policy.', { spelling: 'folded' });
+const RIGHTS = 'Also requires the rights to search the audit log and to read the policy. Changes nothing.';
+
+const actsAs = ({ name }: { readonly name: string }): readonly OrdinaryAccess[] => [
+  ['update', 'internal/audit/search'],
+  ['read', `policies/acl/${name}`],
+];
+
+const total = (groups: readonly UsageGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
+
+const describeRule = ({ rule, needed, count, lastMs, action, note = '' }: RuleUse & Narrowed): Infer<typeof RULE> => ({
+  path: rule.path,
+  line: rule.line ?? 0,
+  capabilities: [...rule.capabilities],
+  unused_capabilities: isDeny(rule) ? [] : [...rule.capabilities].filter((one) => !needed.has(one) && one !== 'subscribe'),
+  requests: count,
+  last_used_time: count === 0 ? null : isoTime(lastMs),
+  action,
+  note,
+});
+
+/** Replays the period's requests under the text that `edit` returns. */
+async function report<Edit extends { readonly text: string }>(
+  deps: PolicyUsageDeps,
+  fields: UsagePeriod & { readonly name: string },
+  context: RequestContext,
+  edit: (usage: PolicyUsage) => Edit | Promise<Edit>,
+): Promise<readonly [Infer<typeof REPLAY>, Edit]> {
+  const [{ name }, { request }] = [fields, context];
+  if (IMMUTABLE.has(name)) throw badRequest(`the "${name}" policy cannot be changed`);
+  const policy = await deps.policies.get(request.namespace, name);
+  if (!policy) throw new RequestError('not-found', `policy "${name}" not found`);
+  if (policy.allowSlashes || policy.allowWildcards)
+    context.warn('the result holds only if the policy keeps its allow_*_in_identity_templates settings');
+  const selector = { type: 'policy', name, namespaceId: request.namespace.id } as const;
+  return deps.auditUsage.report(context, fields, selector, async ({ groups, coverage }) => {
+    const usage = await PolicyUsage.of(deps, request, policy, groups);
+    const edited = await edit(usage);
+    const found = await usage.regressions(edited.text);
+    const indirect = groups.find(({ path }) => CHECKS_OTHER_PATHS.test(path));
+    const gaps = [
+      ...coverage.gaps,
+      usage.unattributed > 0 &&
+        `${String(usage.unattributed)} requests that the policy granted match none of its rules today: ` +
+          'a policy or an entity has changed since',
+      indirect !== undefined && `requests to ${indirect.path} use rules for paths that the audit log does not name`,
+    ].filter((gap) => gap !== false);
+    const replayed = {
+      ...coverage,
+      gaps,
+      complete: gaps.length === 0,
+      version: policy.version,
+      requests: total(groups),
+      denied_requests: total(found.filter(({ decision }) => decision === 'deny')),
+      unknown_requests: total(found.filter(({ decision }) => decision === 'unknown')),
+      affected: found.slice(0, ROWS_MAX).map(({ namespace, path, operation, client, count, lastMs, decision, reason }) => ({
+        namespace: namespace.path,
+        path,
+        operation,
+        display_name: client?.displayName ?? '',
+        entity_id: client?.entityId ?? '',
+        remote_address: client?.address ?? '',
+        requests: count,
+        last_time: isoTime(lastMs),
+        decision,
+        reason,
+      })),
+    };
+    return [replayed, edited] as const;
+  });
+}
+
+/** Whether it is safe to tighten a policy. */
+export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
+  definePath('internal/audit/policy-usage/:name+', {
+    fields: {
+      name: NAME,
+      exact_paths: field.bool('Replace wildcards by the paths that were used.', { default: false }),
+      ...USAGE_FIELDS,
+    },
+    help: { synopsis: "Reports each rule's last use, and proposes a narrower policy.", description: RIGHTS },
+    sudo: true,
+    effect: 'ordinary',
+    actsAs,
+    update: {
+      summary: 'Report the usage of a policy',
+      response: returns.data({
+        ...REPLAY,
+        rules: schema.array('The rules of the policy.', RULE),
+        proposal: schema.string('A policy in HCL that grants nothing that the current one does not.'),
+      }),
+      handler: async (deps: PolicyUsageDeps, fields, context) => {
+        const [replayed, { rules, text }] = await report(deps, fields, context, (usage) => usage.propose(fields.exact_paths));
+        return { data: { ...replayed, rules: rules.map(describeRule), proposal: text } };
+      },
+    },
+  }),
+  definePath('internal/audit/policy-replay/:name+', {
+    fields: {
+      name: NAME,
+      policy: field.string('The edited policy. Empty simulates deleting it.', { spelling: 'policy-text', asWritten: true }),
+      ...USAGE_FIELDS,
+    },
+    help: { synopsis: 'Lists the recorded requests that a policy change would deny.', description: RIGHTS },
+    sudo: true,
+    effect: 'ordinary',
+    auditPublicFields: ['name', 'policy'],
+    actsAs,
+    update: {
+      summary: 'Replay recorded requests under an edited policy',
+      response: returns.data(REPLAY),
+      handler: async (deps: PolicyUsageDeps, fields, context) => {
+        if (fields.policy === undefined) throw badRequest('policy: expected the rules, or "" for none');
+        const text = policyText(fields.policy);
+        parsePolicy(fields.name, text);
+        const [data] = await report(deps, fields, context, () => ({ text }));
+        return { data };
+      },
+    },
+  }),
+];

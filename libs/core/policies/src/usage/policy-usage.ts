@@ -1,0 +1,101 @@
+import type { KnownParts, PartContext, StoredPolicy, UsageGroup } from '@coffer/core-api';
+import { BoundedCache, loopShare } from '@coffer/kernel';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
+import type { CompiledAcl } from '../compiled-acl.ts';
+import { loginOf } from '../evaluate/evaluator.ts';
+import { writeRule } from '../explain/write-rule.ts';
+import { load } from '../loaded-policy.ts';
+import type { LoadedPolicy } from '../loaded-policy.ts';
+import { PolicySet } from '../policy-set.ts';
+import type { PathRule } from '../rule.ts';
+import { narrowRules } from './narrow-rules.ts';
+import type { Narrowed } from './narrow-rules.ts';
+import { replay } from './replay.ts';
+import type { Regression } from './replay.ts';
+import { RuleUses } from './rule-use.ts';
+import type { RuleUse } from './rule-use.ts';
+
+export type PolicyUsageDeps = Pick<PartContext, 'clock'> &
+  Pick<KnownParts, 'auditUsage' | 'identity' | 'mounts' | 'namespaces' | 'policies' | 'router'>;
+
+const COMPILED_BYTES_MAX = 2 ** 26;
+const NO_RULES = '# No rule was used.\n';
+
+/** Evaluates the recorded requests of one report against today's policies. */
+export class PolicyUsage {
+  /** Requests that the policy granted at the time, and that none of its rules grants today. */
+  unattributed = 0;
+  readonly #deps: PolicyUsageDeps;
+  readonly #request: Request;
+  readonly #groups: readonly UsageGroup[];
+  readonly #uses: RuleUses;
+  /** The other policies of the namespace, by name. */
+  readonly #others = new Map<string, LoadedPolicy>();
+  readonly #sets = new BoundedCache<string, PolicySet>(COMPILED_BYTES_MAX, (set) => set.bytes);
+
+  private constructor(deps: PolicyUsageDeps, request: Request, policy: StoredPolicy, groups: readonly UsageGroup[]) {
+    this.#deps = deps;
+    this.#request = request;
+    this.#groups = groups;
+    this.#uses = new RuleUses(load(policy), deps.router);
+  }
+
+  static async of(deps: PolicyUsageDeps, request: Request, policy: StoredPolicy, groups: readonly UsageGroup[]): Promise<PolicyUsage> {
+    const { policies, namespaces, mounts } = deps;
+    const usage = new PolicyUsage(deps, request, policy, groups);
+    for (const name of await policies.list(request.namespace)) {
+      await loopShare();
+      const other = name === policy.name ? undefined : await policies.get(request.namespace, name);
+      if (other) usage.#others.set(name, load(other));
+    }
+    for (const id of new Set(groups.map(({ namespace }) => namespace.id))) {
+      const namespace = id === ROOT_NAMESPACE.id ? undefined : await namespaces.byId(id);
+      if (namespace) await mounts.awaken(namespace);
+    }
+    for (const group of groups) {
+      const isAttributed = usage.#uses.add(await usage.#aclOf(group, usage.#uses.policy), group);
+      if (!isAttributed && group.wasGranted) usage.unattributed += group.count;
+    }
+    return usage;
+  }
+
+  /** @throws RequestError `bad-request` for a stored text that no longer parses */
+  async propose(exactPaths: boolean): Promise<{ readonly text: string; readonly rules: readonly (RuleUse & Narrowed)[] }> {
+    const { stored, parsed } = this.#uses.policy;
+    if (parsed.rules.some(({ reach }) => reach !== undefined))
+      throw badRequest(`policy "${stored.name}" cannot be parsed, and denies everything: write it again`);
+    const others = [...this.#others.values()].flatMap((other) => other.parsed.rules);
+    const { signal } = this.#request;
+    const rules = await narrowRules(this.#uses.uses, { others, exactPaths, keepsTemplates: this.unattributed > 0, signal });
+    // Writing the text alone would make a temporary policy permanent.
+    const expiring = (rule: PathRule): PathRule =>
+      stored.expiresMs === 0 ? rule : { ...rule, expiresMs: Math.min(rule.expiresMs ?? Infinity, stored.expiresMs) };
+    return { rules, text: rules.flatMap((one) => one.rules.map(expiring).map(writeRule)).join('\n') || NO_RULES };
+  }
+
+  /** The requests that another text would deny, or might. */
+  async regressions(text: string): Promise<readonly (UsageGroup & Regression)[]> {
+    const { policy } = this.#uses;
+    const changed = load({ ...policy.stored, text, supportsMfa: true });
+    const found: (UsageGroup & Regression)[] = [];
+    for (const group of this.#groups) {
+      const regression = replay(await this.#aclOf(group, policy), await this.#aclOf(group, changed), group, this.#deps.router);
+      if (regression) found.push({ ...group, ...regression });
+    }
+    return found;
+  }
+
+  /** The caller's rules, with one version of the policy. */
+  async #aclOf({ client }: UsageGroup, version: LoadedPolicy): Promise<CompiledAcl> {
+    const { namespace, signal } = this.#request;
+    await loopShare();
+    signal.throwIfAborted();
+    const { policies = [], entityId = '', displayName = '', address = '' } = client ?? {};
+    const loaded = policies.flatMap((name) => (name === version.stored.name ? version : (this.#others.get(name) ?? [])));
+    const set = this.#sets.get(PolicySet.keyOf(namespace, loaded)) ?? new PolicySet(namespace, loaded, this.#deps);
+    const acl = await set.aclFor({ entityId, ...(await loginOf(this.#deps, { entityId, displayName })) });
+    this.#sets.set(set.key, set);
+    return acl.at(address);
+  }
+}

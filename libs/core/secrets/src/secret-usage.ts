@@ -1,0 +1,80 @@
+import type { LiveMount, Router, UsageGroup } from '@coffer/core-api';
+import { isoTime, loopShare } from '@coffer/kernel';
+import { schema } from '@coffer/sdk';
+import type { Infer } from '@coffer/sdk';
+import { allows } from './sight.ts';
+import type { Reach } from './sight.ts';
+
+export const READER = {
+  display_name: schema.string('Display name of the client.'),
+  entity_id: schema.string('Its entity. Empty for a token without one.'),
+  remote_address: schema.string('Its IP address.'),
+  reads: schema.int('Number of reads in the period.'),
+  last_read_time: schema.string('Time of the last read, in RFC 3339.'),
+  version: schema.int('The version that it read last, if known.').nullable(),
+  stale: schema.bool('It has not read the current value.'),
+};
+
+/** When a secret got its current value, in milliseconds since 1970. */
+export interface LastChange {
+  readonly timeMs: number;
+  readonly version: number | undefined;
+}
+
+const dataPrefixOf = ({ type }: LiveMount): string => type.secrets?.readPaths('')[0] ?? '';
+
+/** The secret whose data a logged path stands for, if any. @param path below the mount */
+export function secretNameOf(router: Pick<Router, 'route'>, mount: LiveMount, path: string): string | undefined {
+  const prefix = dataPrefixOf(mount);
+  if (path.startsWith(prefix)) return path.slice(prefix.length);
+  const isEndpoint = router.route(mount.entry.namespace, mount.prefix + path)?.path?.pattern.startsWith(':') === false;
+  // Otherwise it is from before an upgrade from KV version 1.
+  return isEndpoint ? undefined : path;
+}
+
+/** Without versions, a member of that name is the user's data. */
+function versionOf(mount: LiveMount, { path, version }: UsageGroup): number | undefined {
+  const prefix = dataPrefixOf(mount);
+  return prefix !== '' && path.startsWith(prefix) ? version : undefined;
+}
+
+/** From the secret itself if it keeps the time and the caller may read that, else from the last logged write. */
+export async function lastChangeOf(reach: Reach, name: string, write: UsageGroup | undefined): Promise<LastChange | undefined> {
+  const { tree, mount } = reach;
+  const mayRead = tree.readPaths(name).some((path) => allows(reach, path, 'read'));
+  const current = mayRead ? (await tree.take(mount.context.view, name))?.versions.at(-1) : undefined;
+  const logged = write && { timeMs: write.lastMs, version: versionOf(mount, write) };
+  if (!current?.createdMs) return logged;
+  // A copy or move logs no version, and keeps the times of its source.
+  const arrivedMs = logged && logged.version === undefined ? logged.timeMs : 0;
+  return { timeMs: Math.max(current.createdMs, arrivedMs), version: current.version };
+}
+
+/** One row for each client and address, the stale ones first. @param groups the most recent first */
+export async function readersOf(
+  mount: LiveMount,
+  groups: readonly UsageGroup[],
+  change: LastChange | undefined,
+): Promise<readonly Infer<typeof READER>[]> {
+  const readers = new Map<string, Infer<typeof READER>>();
+  for (const group of groups) {
+    const { client, count, lastMs } = group;
+    if (!client) continue;
+    await loopShare();
+    const version = versionOf(mount, group);
+    const isOtherVersion = version !== undefined && version !== (change?.version ?? version);
+    const stale = isOtherVersion || lastMs < (change?.timeMs ?? 0);
+    const key = JSON.stringify(client);
+    const reader = readers.get(key) ?? {
+      display_name: client.displayName,
+      entity_id: client.entityId,
+      remote_address: client.address,
+      reads: 0,
+      last_read_time: isoTime(lastMs),
+      version: version ?? null,
+      stale,
+    };
+    readers.set(key, { ...reader, reads: reader.reads + count, stale: reader.stale && stale });
+  }
+  return [...readers.values()].sort((a, b) => Number(b.stale) - Number(a.stale));
+}

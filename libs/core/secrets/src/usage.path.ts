@@ -1,0 +1,130 @@
+import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount, UsageGroup } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
+import { search } from './search.ts';
+import type { Wanted } from './search.ts';
+import { placeOf } from './secret-place.ts';
+import { READER, lastChangeOf, readersOf, secretNameOf } from './secret-usage.ts';
+import type { SecretsService } from './secrets-service.ts';
+import { Sight } from './sight.ts';
+
+const ROWS_MAX = 10_000;
+const CHANGED_TIME = schema.string('When the secret got its current value, in RFC 3339, if known.').nullable();
+const UNREAD = { path: schema.string('Mount and name of the secret.'), changed_time: CHANGED_TIME };
+
+const readersPath = definePath('internal/audit/secret-readers', {
+  fields: { path: field.string('Mount and name of the secret, such as secret/app/db.', { default: '' }), ...USAGE_FIELDS },
+  help: {
+    synopsis: 'Reports who read a KV secret, and who has not read it since it changed.',
+    description: 'Also requires the right to search the audit log.',
+  },
+  sudo: true,
+  effect: 'ordinary',
+  auditPublicFields: ['path'],
+  actsAs: () => [['update', 'internal/audit/search']],
+  update: {
+    summary: 'Report the readers of a secret',
+    response: returns.data({
+      ...USAGE_COVERAGE,
+      changed_time: CHANGED_TIME,
+      version: schema.int('The current version, if known.').nullable(),
+      readers: schema.array('One row for each client and address, the stale ones first.', READER),
+    }),
+    handler: async (service: SecretsService, fields, context) => {
+      const place = await placeOf(service, coreContext(context), 'path', fields.path);
+      const { mount, tree, name } = place;
+      if (name === '' || name.endsWith('/')) throw badRequest('path: expected a secret, found a folder');
+      const paths = [tree.readPaths(name)[0], name].filter((path) => secretNameOf(service.router, mount, path) === name);
+      const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
+      return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
+        const reach = { ...place, principal: await service.principalOf(coreContext(context)) };
+        // A misspelt path must not look like a secret that nobody reads.
+        if (groups.length === 0 && new Sight(reach).sees(name) && !(await tree.take(mount.context.view, name)))
+          throw badRequest(`path: there is no secret "${fields.path}", and none in the audit log`);
+        const change = await lastChangeOf(reach, name, groups.find(({ operation }) => operation !== 'read'));
+        const all = await readersOf(mount, groups, change);
+        const more = all.length - ROWS_MAX;
+        const gaps = [...coverage.gaps, ...(more > 0 ? [`${String(more)} more readers are not listed`] : [])];
+        const current = { changed_time: change ? isoTime(change.timeMs) : null, version: change?.version ?? null };
+        return { data: { ...coverage, gaps, complete: gaps.length === 0, ...current, readers: all.slice(0, ROWS_MAX) } };
+      });
+    },
+  },
+});
+
+/** @param mounts those that the groups are of, by accessor */
+async function unreadSecrets(
+  service: SecretsService,
+  context: CoreRequestContext,
+  page: Pick<Wanted, 'folder' | 'after' | 'limit'>,
+  mounts: ReadonlyMap<string, LiveMount>,
+  groups: readonly UsageGroup[],
+): Promise<readonly Infer<typeof UNREAD>[]> {
+  const [reads, writes] = [new Set<string>(), new Map<string, UsageGroup>()];
+  for (const group of groups) {
+    await loopShare();
+    const mount = mounts.get(group.mountAccessor ?? '');
+    const name = mount && secretNameOf(service.router, mount, group.path);
+    if (!mount || name === undefined) continue;
+    if (group.operation === 'read') reads.add(mount.prefix + name);
+    else if (!writes.has(mount.prefix + name)) writes.set(mount.prefix + name, group);
+  }
+  const found = await search(service, context, { ...page, text: '', customMetadata: {}, except: reads });
+  const [principal, { namespace }] = [await service.principalOf(context), context.request];
+  const rows: Infer<typeof UNREAD>[] = [];
+  for (const { path } of found) {
+    await loopShare();
+    const mount = service.router.mount(namespace, path);
+    const tree = mount?.type.secrets;
+    if (!tree || mounts.get(mount.entry.accessor)?.prefix !== mount.prefix)
+      throw badRequest(`the mount of "${path}" changed during the report: try again`);
+    const change = await lastChangeOf({ principal, namespace, mount, tree }, path.slice(mount.prefix.length), writes.get(path));
+    rows.push({ path, changed_time: change ? isoTime(change.timeMs) : null });
+  }
+  return rows;
+}
+
+const unreadPath = definePath('internal/audit/unread-secrets', {
+  fields: {
+    path: field.string('A KV mount or a folder in it. Default: all KV mounts of the namespace.', { default: '' }),
+    after: field.string('The value of "next" in the previous page.', { default: '' }),
+    limit: field.int(`Maximum number of secrets, up to ${String(ROWS_MAX)}.`, { default: 1000 }),
+    ...USAGE_FIELDS,
+  },
+  help: {
+    synopsis: 'Lists the KV secrets that nobody read in a period.',
+    description: 'Also requires the right to search the audit log. Returns only secrets that the caller may list or read.',
+  },
+  sudo: true,
+  effect: 'ordinary',
+  auditPublicFields: ['path'],
+  actsAs: () => [['update', 'internal/audit/search']],
+  update: {
+    summary: 'List unread secrets',
+    response: returns.data({
+      ...USAGE_COVERAGE,
+      secrets: schema.array('The secrets without a recorded read, by path.', UNREAD),
+      next: schema.string('Set if there are more: pass it as "after".').nullable(),
+    }),
+    handler: async (service: SecretsService, fields, context) => {
+      const { path, after, limit } = fields;
+      if (limit < 1 || limit > ROWS_MAX) throw badRequest(`limit must be from 1 to ${String(ROWS_MAX)}`);
+      const core = coreContext(context);
+      const wanted = path === '' ? service.router.all(context.request.namespace) : [(await placeOf(service, core, 'path', path)).mount];
+      const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
+      const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
+      const selector = { type: 'secrets', mountAccessors: [...mounts.keys()] } as const;
+      return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
+        const found = await unreadSecrets(service, core, page, mounts, groups);
+        const next = found.length > limit ? found[limit - 1]?.path : undefined;
+        return { data: { ...coverage, secrets: found.slice(0, limit), next: next ?? null } };
+      });
+    },
+  },
+});
+
+/** Whether it is safe to rotate or delete a secret. */
+export const usagePaths: readonly PathDeclaration<SecretsService>[] = [readersPath, unreadPath];
