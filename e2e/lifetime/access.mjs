@@ -140,10 +140,13 @@ export const ACCESS = {
     updating('sys/policies/acl', { policy: READER.replace(']', '] mfa_methods = ["phone"]') }),
   ),
   'roll-back-policy': {
-    ...token(async (tenant, name) => {
-      await tenant.write(`sys/policies/acl/${name}`, { policy: READER.replace('"read"', '"deny"') });
-      return policyToken(tenant, name);
-    }, updating('sys/policies/rollback/acl', { revision: 1 })),
+    ...token(
+      async (tenant, name) => {
+        await tenant.write(`sys/policies/acl/${name}`, { policy: READER.replace('"read"', '"deny"') });
+        return policyToken(tenant, name);
+      },
+      updating('sys/policies/rollback/acl', { revision: 1 }),
+    ),
     format: 5,
   },
   'disable-entity': token(readerEntity, updating('identity/entity/name', { disabled: true })),

@@ -139,6 +139,8 @@ export async function checkAuditLogs(world) {
   const alarms = result.problems.filter(({ type }) => TAMPERING.includes(type));
   ensure(alarms.length === 0, 'untouched audit logs show no tampering', JSON.stringify(alarms));
   if (!(await world.tenant().read('sys/audit'))['deletions/']) return;
-  const { entries } = (await world.tenant().write('sys/internal/audit/search', { device: 'deletions', operation: 'read' })).data;
+  const { entries } = (
+    await world.tenant().write('sys/internal/audit/search', { device: 'deletions', operation: 'read' })
+  ).data;
   ensure(entries.length === 0, 'an audit filter stays in effect', JSON.stringify(entries));
 }

@@ -390,7 +390,10 @@ describe('the policy proposed from the traffic of a run', { skip }, () => {
     const paths = [...data.proposal.matchAll(/^path "(.*)"/gm)].map(([, path]) => path);
     t.diagnostic(`${data.requests} requests, ${paths.length} proposed rules`);
     const { changes, holders } = (await post('sys/policies/trial/acl/terraform', { policy: data.proposal })).data;
-    assert.deepEqual([...changes, ...holders.flatMap((holder) => holder.changes)].flatMap(({ gained }) => gained), []);
+    assert.deepEqual(
+      [...changes, ...holders.flatMap((holder) => holder.changes)].flatMap(({ gained }) => gained),
+      [],
+    );
     await post('sys/policies/acl/terraform', { policy: data.proposal });
     await run();
     for (const path of ['sys/policies/acl/terraform', 'secret/data/other'])

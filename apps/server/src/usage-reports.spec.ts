@@ -78,13 +78,18 @@ describe('secrets', () => {
     await post('sys/secrets/copy', { from: 'kv/u/b', to: 'kv/u/d' });
     const first = await post(UNREAD, { path: 'kv/u', limit: 1 });
     expect(first).toMatchObject({ secrets: [{ path: 'kv/u/c', changed_time: expect.any(String) }], next: 'kv/u/c' });
-    expect(await post(UNREAD, { path: 'kv/u', after: first.next })).toMatchObject({ secrets: [{ path: 'kv/u/d' }], next: null });
+    expect(await post(UNREAD, { path: 'kv/u', after: first.next })).toMatchObject({
+      secrets: [{ path: 'kv/u/d' }],
+      next: null,
+    });
   });
 });
 
 describe('policies', () => {
   it('attributes requests to rules on one line, and not to a namesake in a namespace', async () => {
-    const text = JSON.stringify({ path: { 'kv/data/*': { capabilities: ['read', 'delete', 'sudo'] }, unused: { capabilities: ['read'] } } });
+    const text = JSON.stringify({
+      path: { 'kv/data/*': { capabilities: ['read', 'delete', 'sudo'] }, unused: { capabilities: ['read'] } },
+    });
     await get('kv/data/a', await tokenWith('app', text));
     await get('team/kv/data/a', await tokenWith('app', text, [], 'team/'));
     for (const namespace of ['', 'team/']) {
@@ -93,7 +98,10 @@ describe('policies', () => {
         requests: 1,
         affected: [],
         proposal: rule('kv/data/*', 'read'),
-        rules: [{ requests: 1, unused_capabilities: ['delete', 'sudo'] }, { last_used_time: null, action: 'remove' }],
+        rules: [
+          { requests: 1, unused_capabilities: ['delete', 'sudo'] },
+          { last_used_time: null, action: 'remove' },
+        ],
       });
       expect((await post(`${namespace}${USAGE}app`, { exact_paths: true })).proposal).toBe(rule('kv/data/a', 'read'));
     }
@@ -141,7 +149,12 @@ describe('policies', () => {
 });
 
 describe('every report', () => {
-  const REPORTS = [[READERS, { path: 'kv/a' }], [UNREAD, {}], [`${USAGE}default`, {}], [`${REPLAY}default`, { policy: '' }]] as const;
+  const REPORTS = [
+    [READERS, { path: 'kv/a' }],
+    [UNREAD, {}],
+    [`${USAGE}default`, {}],
+    [`${REPLAY}default`, { policy: '' }],
+  ] as const;
   const all = (more: object) => Promise.all(REPORTS.map(([path, body]) => post(path, { ...body, ...more })));
   const enable = (name: string, options = {}) =>
     post(`sys/audit/${name}`, { type: 'file', options: { file_path: join(folder, `${name}.log`), ...options } });
@@ -172,8 +185,11 @@ describe('every report', () => {
     await get('kv/data/a');
     for (const report of await all({})) expect(report.device).toBe('file/');
     const device = 'a-reads';
-    for (const report of await all({ device })) expect(report).toMatchObject({ complete: false, gaps: containing('has a filter') });
-    expect((await post('sys/incidents/report', { accessor: 'x', device })).warnings).toEqual(containing('has a filter'));
+    for (const report of await all({ device }))
+      expect(report).toMatchObject({ complete: false, gaps: containing('has a filter') });
+    expect((await post('sys/incidents/report', { accessor: 'x', device })).warnings).toEqual(
+      containing('has a filter'),
+    );
     expect((await post(`${AUDIT}search`, { device })).complete).toBe(false);
     await remove('sys/audit/a-reads');
   });
@@ -186,9 +202,13 @@ describe('every report', () => {
     await server.node.reopenAuditFiles();
     writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
     rmSync(file);
-    expect(await post(READERS, { path: 'kv/a', device: 'rotated' })).toMatchObject({ gaps: [], readers: [{ reads: 1 }] });
+    expect(await post(READERS, { path: 'kv/a', device: 'rotated' })).toMatchObject({
+      gaps: [],
+      readers: [{ reads: 1 }],
+    });
     rmSync(`${file}.gz`);
-    for (const report of await all({ device: 'rotated' })) expect(report).toMatchObject({ complete: false, gaps: containing('missing') });
+    for (const report of await all({ device: 'rotated' }))
+      expect(report).toMatchObject({ complete: false, gaps: containing('missing') });
     await remove('sys/audit/rotated');
   });
 
@@ -234,7 +254,10 @@ describe('policy history', () => {
   it.each(['', 'team/'])('begins with the policy that was there, in the namespace %j', async (namespace) => {
     const { policy } = await get(`${namespace}sys/policies/acl/default`);
     await post(`${namespace}sys/policies/acl/default`, { policy: `${String(policy)}\n#` });
-    expect(await get(`${namespace}${HISTORY}default?revision=1`)).toMatchObject({ policy, revisions: [{}, { author: null }] });
+    expect(await get(`${namespace}${HISTORY}default?revision=1`)).toMatchObject({
+      policy,
+      revisions: [{}, { author: null }],
+    });
   });
 
   it.each([
@@ -244,7 +267,10 @@ describe('policy history', () => {
     ['read update', 'mfa_methods = ["phone"]', 403],
   ])('obeys the rule for the policy itself: %s %s', async (capabilities, more, status) => {
     for (const policy of [FIRST, SECOND]) await post('sys/policies/acl/guarded', { policy });
-    const token = await tokenWith('wide', rule('sys/*', 'read update') + rule('sys/policies/acl/guarded', capabilities, more));
+    const token = await tokenWith(
+      'wide',
+      rule('sys/*', 'read update') + rule('sys/policies/acl/guarded', capabilities, more),
+    );
     expect((await server.call({ path: `${HISTORY}Guarded`, token })).status).toBe(status);
     expect((await attempt(`${ROLLBACK}Guarded`, { revision: 1 }, token)).status).toBe(403);
   });
@@ -254,7 +280,11 @@ describe('policy history', () => {
     await post('sys/policies/acl/cas', { policy: SECOND, cas: 1, cas_required: true, ttl: '24h' });
     expect((await attempt(`${ROLLBACK}cas`, { revision: 1 })).text).toContain('check-and-set');
     await post(`${ROLLBACK}cas`, { revision: 1, cas: 2 });
-    expect(await get('sys/policies/acl/cas')).toMatchObject({ policy: FIRST, cas_required: true, expiration: expect.any(String) });
+    expect(await get('sys/policies/acl/cas')).toMatchObject({
+      policy: FIRST,
+      cas_required: true,
+      expiration: expect.any(String),
+    });
   });
 
   it('keeps 20 revisions, and 100 deleted policies', async () => {
@@ -272,7 +302,10 @@ describe('policy history', () => {
     const token = await tokenWith('admin', rule('sys/*', 'update'), [], 'team/');
     await post('team/sys/policy/full', { policy: FIRST });
     await post('sys/quotas/tenant/team', { max_storage_bytes: 1 });
-    await until('the tenant is counted', async () => (await attempt('team/kv/data/a', { data: { a: 'x'.repeat(9000) } })).status > 400);
+    await until(
+      'the tenant is counted',
+      async () => (await attempt('team/kv/data/a', { data: { a: 'x'.repeat(9000) } })).status > 400,
+    );
     expect((await attempt('team/sys/policy/full', { policy: rule('a', 'deny') }, token)).status).toBe(204);
   });
 });

@@ -86,7 +86,10 @@ const auditDisable: Command = {
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const path = mountPath(args[0] ?? '');
-    const response = await withErrorPrefix('Error disabling audit device', client.send({ method: 'DELETE', path: `sys/audit/${path}` }));
+    const response = await withErrorPrefix(
+      'Error disabling audit device',
+      client.send({ method: 'DELETE', path: `sys/audit/${path}` }),
+    );
     if (response) print.warnings(response);
     print.line(`Success! Disabled audit device (if it was enabled) at: ${path}`);
     return 0;

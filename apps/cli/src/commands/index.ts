@@ -13,6 +13,7 @@ import { genericCommands } from './generic.ts';
 import { kvMetadataCommands } from './kv/kv-metadata.ts';
 import { kvRestoreCommands } from './kv/kv-restore.ts';
 import { kvSearchCommands } from './kv/kv-search.ts';
+import { kvUsageCommands } from './kv/kv-usage.ts';
 import { kvTransferCommands } from './kv/kv-transfer.ts';
 import { kvCommands } from './kv/kv.ts';
 import { loginCommands } from './login.ts';
@@ -58,6 +59,7 @@ export const COMMANDS: readonly Command[] = [
   ...kvMetadataCommands,
   ...kvRestoreCommands,
   ...kvSearchCommands,
+  ...kvUsageCommands,
   ...kvTransferCommands,
   ...loginCommands,
   ...versionCommands,

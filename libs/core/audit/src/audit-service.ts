@@ -63,7 +63,13 @@ const RETRY_MS_MAX = 15_000;
 /** How often is looked how much room the devices have left. */
 const MEASURE_MS = 5_000;
 /** A request that enables a device, as filters see it. */
-const ENABLE_REQUEST: FilterInput = { mount_point: 'sys/', mount_type: 'system', namespace: '', operation: 'update', path: 'sys/audit/' };
+const ENABLE_REQUEST: FilterInput = {
+  mount_point: 'sys/',
+  mount_type: 'system',
+  namespace: '',
+  operation: 'update',
+  path: 'sys/audit/',
+};
 
 export interface AuditFigures {
   /** Those that are enabled. */
@@ -246,7 +252,16 @@ export class AuditService implements AuditBroker, AuditLogs {
     const clean = asFolder(path);
     const warnings = await checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options);
     const salt = Buffer.from(this.#deps.random.bytes(32)).toString('base64');
-    const record: AuditDeviceRecord = { path: clean, type, description, local, options, salt, judged: true, ...(hasRoutingOptions(options) && { routed: true }) };
+    const record: AuditDeviceRecord = {
+      path: clean,
+      type,
+      description,
+      local,
+      options,
+      salt,
+      judged: true,
+      ...(hasRoutingOptions(options) && { routed: true }),
+    };
     await this.#turns.take(async () => {
       if ([...this.#devices.keys()].some((taken) => taken.startsWith(clean) || clean.startsWith(taken)))
         throw badRequest('path already in use');

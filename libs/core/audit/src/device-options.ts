@@ -13,7 +13,16 @@ export const hasRoutingOptions = ({ filter = '', fallback }: Readonly<Record<str
   filter.trim() !== '' || isTrue(fallback);
 
 /** What all types of devices have. */
-const COMMON_OPTIONS = ['elide_list_responses', 'exclude', 'fallback', 'filter', 'format', 'hmac_accessor', 'log_raw', 'prefix'];
+const COMMON_OPTIONS = [
+  'elide_list_responses',
+  'exclude',
+  'fallback',
+  'filter',
+  'format',
+  'hmac_accessor',
+  'log_raw',
+  'prefix',
+];
 
 /**
  * Judges the names of all options, and the values of those that all types of devices have.
@@ -35,7 +44,9 @@ export async function checkOptions(
       throw badRequest(`option "${name}" must be true or false`);
   }
   if ((await parseDeviceFilter(options.filter)) && isTrue(options.fallback))
-    throw badRequest('options "filter" and "fallback" cannot be combined: a fallback device gets what no filter matches');
+    throw badRequest(
+      'options "filter" and "fallback" cannot be combined: a fallback device gets what no filter matches',
+    );
   await checkExclusions(options.exclude);
   // What begins each line must not be a command or a line of cron (CVE-2025-6000). No command ends with a colon, and
   // collectors of logs want no more than "@cee: ".

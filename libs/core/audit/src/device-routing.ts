@@ -6,7 +6,8 @@ import type { OpenDevice } from './open-device.ts';
 
 type Devices = readonly OpenDevice[];
 
-export const isFallback = ({ routed, options }: AuditDeviceRecord): boolean => routed === true && isTrue(options.fallback);
+export const isFallback = ({ routed, options }: AuditDeviceRecord): boolean =>
+  routed === true && isTrue(options.fallback);
 
 /** Those without a filter and those whose filter matches; if there are none, the fallback device. */
 export function devicesFor(devices: Devices, input: FilterInput): Devices {
@@ -49,5 +50,7 @@ export function routingWarnings(records: readonly AuditDeviceRecord[]): readonly
 /** Why requests may be missing from the log of a device, if they may. */
 export function routingGaps(device: AuditDeviceRecord): readonly string[] {
   const reason = isFallback(device) ? 'is a fallback device' : 'has a filter';
-  return device.routed ? [`the audit device ${device.path} ${reason}: requests that it did not receive are missing`] : [];
+  return device.routed
+    ? [`the audit device ${device.path} ${reason}: requests that it did not receive are missing`]
+    : [];
 }

@@ -30,7 +30,11 @@ export function ordinaryAccessDenial(
 }
 
 /** The ordinary requests that a route stands for, each with the parameters that it adds. */
-export function ordinaryRequests(access: Access, route: Route, router: Pick<Router, 'route' | 'isLegacy'>): readonly Access[] {
+export function ordinaryRequests(
+  access: Access,
+  route: Route,
+  router: Pick<Router, 'route' | 'isLegacy'>,
+): readonly Access[] {
   const { namespace } = access;
   return ordinaryAccesses(access, route, router.isLegacy).map(([wanted, relativePath, data]) => {
     const path = route.mount.prefix + relativePath;

@@ -10,7 +10,15 @@ import { mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
 import { externalPlugins } from '@coffer/core-plugins';
-import { authorizer, capabilities, evaluations, explanations, policies, policyTrials, policyUsage } from '@coffer/core-policies';
+import {
+  authorizer,
+  capabilities,
+  evaluations,
+  explanations,
+  policies,
+  policyTrials,
+  policyUsage,
+} from '@coffer/core-policies';
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';

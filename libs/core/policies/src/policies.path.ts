@@ -69,7 +69,9 @@ const write = async (
   if (lower !== name) context.warn(`Policy name was converted to "${lower}"`);
   const core = coreContext(context);
   const wanted = { ...sent, text: policyText(sent.text), warn: (warning: string) => context.warn(warning) };
-  await new PolicyHistory(core, lower).record(() => policies.write(core.transaction, core.request.namespace, lower, wanted));
+  await new PolicyHistory(core, lower).record(() =>
+    policies.write(core.transaction, core.request.namespace, lower, wanted),
+  );
 };
 
 /** Characters of findings that a header holds. */

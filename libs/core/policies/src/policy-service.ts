@@ -390,7 +390,8 @@ function checkAndSet(before: StoredPolicy | undefined, cas: number | undefined, 
 const recordsOf = (namespaceId: string): string => `${placeOf(namespaceId)}${POLICY_RECORDS}${namespaceId}/`;
 
 /** Names are one segment, whatever they hold. */
-export const recordKey = (namespaceId: string, name: string): string => recordsOf(namespaceId) + encodeURIComponent(name);
+export const recordKey = (namespaceId: string, name: string): string =>
+  recordsOf(namespaceId) + encodeURIComponent(name);
 
 /** Nothing for a key that no policy has: somebody wrote it into the storage. */
 function nameOfRecord(segment: string): readonly string[] {

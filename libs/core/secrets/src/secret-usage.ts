@@ -39,7 +39,11 @@ function versionOf(mount: LiveMount, { path, version }: UsageGroup): number | un
 }
 
 /** From the secret itself if it keeps the time and the caller may read that, else from the last logged write. */
-export async function lastChangeOf(reach: Reach, name: string, write: UsageGroup | undefined): Promise<LastChange | undefined> {
+export async function lastChangeOf(
+  reach: Reach,
+  name: string,
+  write: UsageGroup | undefined,
+): Promise<LastChange | undefined> {
   const { tree, mount } = reach;
   const mayRead = tree.readPaths(name).some((path) => allows(reach, path, 'read'));
   const current = mayRead ? (await tree.take(mount.context.view, name))?.versions.at(-1) : undefined;

@@ -16,7 +16,10 @@ const CHANGED_TIME = schema.string('When the secret got its current value, in RF
 const UNREAD = { path: schema.string('Mount and name of the secret.'), changed_time: CHANGED_TIME };
 
 const readersPath = definePath('internal/audit/secret-readers', {
-  fields: { path: field.string('Mount and name of the secret, such as secret/app/db.', { default: '' }), ...USAGE_FIELDS },
+  fields: {
+    path: field.string('Mount and name of the secret, such as secret/app/db.', { default: '' }),
+    ...USAGE_FIELDS,
+  },
   help: {
     synopsis: 'Reports who read a KV secret, and who has not read it since it changed.',
     description: 'Also requires the right to search the audit log.',
@@ -37,19 +40,27 @@ const readersPath = definePath('internal/audit/secret-readers', {
       const place = await placeOf(service, coreContext(context), 'path', fields.path);
       const { mount, tree, name } = place;
       if (name === '' || name.endsWith('/')) throw badRequest('path: expected a secret, found a folder');
-      const paths = [tree.readPaths(name)[0], name].filter((path) => secretNameOf(service.router, mount, path) === name);
+      const paths = [tree.readPaths(name)[0], name].filter(
+        (path) => secretNameOf(service.router, mount, path) === name,
+      );
       const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
       return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
         const reach = { ...place, principal: await service.principalOf(coreContext(context)) };
         // A misspelt path must not look like a secret that nobody reads.
         if (groups.length === 0 && new Sight(reach).sees(name) && !(await tree.take(mount.context.view, name)))
           throw badRequest(`path: there is no secret "${fields.path}", and none in the audit log`);
-        const change = await lastChangeOf(reach, name, groups.find(({ operation }) => operation !== 'read'));
+        const change = await lastChangeOf(
+          reach,
+          name,
+          groups.find(({ operation }) => operation !== 'read'),
+        );
         const all = await readersOf(mount, groups, change);
         const more = all.length - ROWS_MAX;
         const gaps = [...coverage.gaps, ...(more > 0 ? [`${String(more)} more readers are not listed`] : [])];
         const current = { changed_time: change ? isoTime(change.timeMs) : null, version: change?.version ?? null };
-        return { data: { ...coverage, gaps, complete: gaps.length === 0, ...current, readers: all.slice(0, ROWS_MAX) } };
+        return {
+          data: { ...coverage, gaps, complete: gaps.length === 0, ...current, readers: all.slice(0, ROWS_MAX) },
+        };
       });
     },
   },
@@ -81,7 +92,11 @@ async function unreadSecrets(
     const tree = mount?.type.secrets;
     if (!tree || mounts.get(mount.entry.accessor)?.prefix !== mount.prefix)
       throw badRequest(`the mount of "${path}" changed during the report: try again`);
-    const change = await lastChangeOf({ principal, namespace, mount, tree }, path.slice(mount.prefix.length), writes.get(path));
+    const change = await lastChangeOf(
+      { principal, namespace, mount, tree },
+      path.slice(mount.prefix.length),
+      writes.get(path),
+    );
     rows.push({ path, changed_time: change ? isoTime(change.timeMs) : null });
   }
   return rows;
@@ -96,7 +111,8 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
   },
   help: {
     synopsis: 'Lists the KV secrets that nobody read in a period.',
-    description: 'Also requires the right to search the audit log. Returns only secrets that the caller may list or read.',
+    description:
+      'Also requires the right to search the audit log. Returns only secrets that the caller may list or read.',
   },
   sudo: true,
   effect: 'ordinary',
@@ -113,7 +129,10 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
       const { path, after, limit } = fields;
       if (limit < 1 || limit > ROWS_MAX) throw badRequest(`limit must be from 1 to ${String(ROWS_MAX)}`);
       const core = coreContext(context);
-      const wanted = path === '' ? service.router.all(context.request.namespace) : [(await placeOf(service, core, 'path', path)).mount];
+      const wanted =
+        path === ''
+          ? service.router.all(context.request.namespace)
+          : [(await placeOf(service, core, 'path', path)).mount];
       const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
       const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
       const selector = { type: 'secrets', mountAccessors: [...mounts.keys()] } as const;

@@ -2,6 +2,7 @@ import { foldName } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { orMissing } from '../generic.ts';
+import { PERIOD_FLAGS, hasPeriod } from '../usage-report.ts';
 import { tryPolicyFile } from './policy-trial.ts';
 
 /** Of the token that stands for the policy: it is asked about at once, and stored nowhere. */
@@ -16,7 +17,7 @@ export const policyTest: Command = {
   name: 'policy test',
   synopsis: 'Shows what a policy allows, and whom a change would affect',
   usage: '[options] NAME|FILE [PATH...]',
-  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one per line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nGiven a file (.hcl, .json, or "-" for standard input), it shows who would gain or lose access if the file replaced the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl',
+  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one per line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nGiven a file (.hcl, .json, or "-" for standard input), it shows who would gain or lose access if the file replaced the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl\n\nWith -since, -until or -device, it lists instead the requests in the audit log that the file would deny. The exit code is then 2 if there may be any.\n\n    $ vault policy test -since=720h dev-policy.hcl',
   http: true,
   output: 'format',
   flags: [
@@ -26,11 +27,13 @@ export const policyTest: Command = {
       value: 'string',
       help: 'Name of the policy that the file would replace. The default is the file name.',
     },
+    ...PERIOD_FLAGS,
   ],
   arguments: { min: 1, max: Number.POSITIVE_INFINITY },
   async run(context) {
     const { client, args, print, readInput } = context;
     if (args[0] === '-' || /\.(hcl|json)$/.test(args[0] ?? '')) return tryPolicyFile(context);
+    if (hasPeriod(context)) throw new CommandError('-since, -until and -device need a policy file', 1);
     const name = foldName((args[0] ?? '').trim());
     const given = args.length > 1 ? args.slice(1) : readInput().split('\n');
     const paths = [...new Set(given.map((path) => path.trim()).filter((path) => path !== ''))];

@@ -5,6 +5,8 @@ import { withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import { readPolicy } from '../../read-policy.ts';
+import { hasPeriod } from '../usage-report.ts';
+import { replayPolicy } from './policy-usage.ts';
 
 interface Change {
   readonly path: string;
@@ -23,12 +25,17 @@ interface Trial {
 }
 
 /** Says what would change if a file were the policy of its name. @returns the exit code */
-export async function tryPolicyFile({ client, args, flags, print, readInput }: CommandContext): Promise<number> {
+export async function tryPolicyFile(context: CommandContext): Promise<number> {
+  const { client, args, flags, print, readInput } = context;
   const [file = '', ...paths] = args;
   if (file === '-' && !flags.text('name'))
     throw new UsageError('A policy on standard input needs a name: use -name=NAME -');
   const name = foldName(flags.text('name') ?? basename(file).replace(/\.(hcl|json)$/, ''));
   const policy = await readPolicy(file, readInput);
+  if (hasPeriod(context)) {
+    if (paths.length > 0) throw new UsageError('Paths cannot be combined with -since, -until or -device');
+    return replayPolicy(context, name, policy);
+  }
   const answer = await withErrorPrefix(
     `Error testing policy named ${name}`,
     client.send({ method: 'POST', path: `sys/policies/trial/acl/${name}`, body: { policy, paths } }),

@@ -6,7 +6,9 @@ import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { reason } from '../../key-values.ts';
 import { orMissing } from '../generic.ts';
 import { policyExplain } from './policy-explain.ts';
+import { policyHistoryCommands } from './policy-history.ts';
 import { policyTest } from './policy-test.ts';
+import { policyUsage } from './policy-usage.ts';
 import { inHome } from '../../in-home.ts';
 import { readPolicy } from '../../read-policy.ts';
 
@@ -129,4 +131,14 @@ const fmt: Command = {
   },
 };
 
-export const policyCommands: readonly Command[] = [write, read, list, remove, fmt, policyTest, policyExplain];
+export const policyCommands: readonly Command[] = [
+  write,
+  read,
+  list,
+  remove,
+  fmt,
+  policyTest,
+  policyExplain,
+  policyUsage,
+  ...policyHistoryCommands,
+];

@@ -24,6 +24,8 @@ const NEW_DEVICE = {
   tag: '',
   hashesAccessors: true,
   elidesLists: false,
+  filter: '',
+  isFallback: false,
   more: '',
 };
 
@@ -58,6 +60,13 @@ const FIELDS: readonly Field<DeviceValues>[] = [
   ...Object.entries(TYPE_FIELDS).flatMap(([type, fields]) =>
     fields.map((field) => ({ ...field, isShown: (values: DeviceValues) => values.type === type })),
   ),
+  { name: 'isFallback', label: 'Fallback: log only what no other device logs' },
+  {
+    name: 'filter',
+    label: 'Filter',
+    hint: 'Optional, such as mount_type == "kv".',
+    isShown: ({ isFallback }) => !isFallback,
+  },
   { name: 'hashesAccessors', label: 'Hash token accessors' },
   { name: 'elidesLists', label: 'Log only the number of keys in list responses' },
   {
@@ -74,6 +83,7 @@ function optionsOf(values: DeviceValues): Record<string, string> {
     ...Object.fromEntries(own.filter(([, value]) => value !== '')),
     ...(!values.hashesAccessors && { hmac_accessor: 'false' }),
     ...(values.elidesLists && { elide_list_responses: 'true' }),
+    ...(values.isFallback ? { fallback: 'true' } : values.filter.trim() !== '' && { filter: values.filter.trim() }),
     ...pairsOf('Other options', values.more),
   };
 }

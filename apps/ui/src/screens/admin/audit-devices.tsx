@@ -104,6 +104,9 @@ function DeviceList({ open }: { readonly open: Open }): ReactElement {
         close={close}
       >
         {devices.length === 1 && <p className="trouble">This is the only device. No request will be audited.</p>}
+        {devices.length > 1 && devices.every((other) => nameOf(other) === name || other.options.filter) && (
+          <p className="trouble">All other devices have a filter. Requests that match none will not be audited.</p>
+        )}
         <p>Its log is kept, but its HMAC key is destroyed: hashed values in the log can no longer be matched.</p>
       </Question>
     ));

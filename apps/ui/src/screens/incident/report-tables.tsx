@@ -55,7 +55,8 @@ interface SectionProps<Row> {
   readonly columns: readonly Column<NoInfer<Row>>[];
 }
 
-function Section<Row>({ title, rows, columns }: SectionProps<Row>): ReactElement | null {
+/** A titled table that shows more rows on request. */
+export function Section<Row>({ title, rows, columns }: SectionProps<Row>): ReactElement | null {
   const [shown, setShown] = useState(PAGE);
   if (rows.length === 0) return null;
   return (

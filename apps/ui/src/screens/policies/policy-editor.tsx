@@ -13,6 +13,7 @@ import { Wait } from '../../parts/wait.tsx';
 import { copiesOfPolicy } from '../../policies/copies-of-policy.ts';
 import { deletePolicy, policyPath, readPolicy, savePolicy, usePolicy } from '../../policies/policy-api.ts';
 import type { Policy } from '../../policies/policy-api.ts';
+import { PolicyTools } from '../usage/policy-tools.tsx';
 import { Impact } from './impact.tsx';
 import { PolicyText } from './policy-text.tsx';
 import { RuleTable } from './rule-table.tsx';
@@ -79,6 +80,9 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
             This policy does not exist, so it grants nothing. The text below is an example
             {mayWrite && ': saving creates the policy'}.
           </p>
+        )}
+        {isNamed && !BUILT_IN.has(name) && (
+          <PolicyTools saved={saved} text={text} edit={mayWrite ? setText : undefined} setSaved={setSaved} />
         )}
         <RuleTable text={text} change={mayWrite ? setText : undefined} />
         <PolicyText name={name} text={text} saved={saved.policy} change={mayWrite ? setText : undefined} />

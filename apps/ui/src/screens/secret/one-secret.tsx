@@ -16,6 +16,7 @@ import { useDialog } from '../admin/actions.tsx';
 import { ExposedMark } from '../incident/exposed-secrets.tsx';
 import { Crumbs } from '../secrets/crumbs.tsx';
 import { NewSecret } from '../secrets/new-secret.tsx';
+import { SecretReaders } from '../usage/secret-usage.tsx';
 import { DestroySecret } from './destroy-secret.tsx';
 import { EditForm } from './edit-form.tsx';
 import { EnvironmentTabs } from './environment-tabs.tsx';
@@ -130,6 +131,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
                 Explain access to this secret
               </Link>
             </p>
+            <SecretReaders path={place.mount.path + place.path} />
             {(metadata ?? !keepsVersions(place.mount)) && secret.mayDestroyAll && (
               <DestroySecret place={place} metadata={metadata} />
             )}

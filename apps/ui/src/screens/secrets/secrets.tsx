@@ -19,6 +19,7 @@ import type { Grid } from '../../secrets/use-grid.ts';
 import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { count } from '../../words/time.ts';
 import { SettingsLink } from '../engines/settings/settings-link.tsx';
+import { UnreadSecrets } from '../usage/secret-usage.tsx';
 import { Crumbs, folderSearch } from './crumbs.tsx';
 import { NewSecret } from './new-secret.tsx';
 import { NoStore } from './no-store.tsx';
@@ -118,6 +119,7 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
             countOf={(name) => fitting(name).length}
           />
         )}
+        <UnreadSecrets path={store.path + folder} />
       </div>
       <Projects mount={store.path} projects={grid.projects} query={query} />
       {error !== null && <Failure error={error} path={store.path} operation="list" retry={retry} />}

@@ -215,13 +215,13 @@ async function* auditDevicesIn(all: Entries): AsyncGenerator<Found> {
   // Filtered devices come last, so that no request goes unaudited between two of the commands.
   devices.sort((a, b) => Number(Boolean(a.options?.filter)) - Number(Boolean(b.options?.filter)));
   for (const { path, type, options } of devices) {
-      const words = [`-path=${path}`, type, ...Object.entries(options ?? {}).map((option) => option.join('='))];
-      yield {
-        left: `audit device ${path}`,
-        why: 'its destination depends on the machine. Nothing is audited until you enable it',
-        remedy: `coffer audit enable ${words.map(quoted).join(' ')}`,
-      };
-    }
+    const words = [`-path=${path}`, type, ...Object.entries(options ?? {}).map((option) => option.join('='))];
+    yield {
+      left: `audit device ${path}`,
+      why: 'its destination depends on the machine. Nothing is audited until you enable it',
+      remedy: `coffer audit enable ${words.map(quoted).join(' ')}`,
+    };
+  }
 }
 
 export const systemSettings: readonly CoreTranslator[] = [

@@ -1,6 +1,13 @@
 import { hash } from 'node:crypto';
 import { isWithin } from '@coffer/core-router';
-import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree, UsageSelector } from '@coffer/core-api';
+import type {
+  AuditCoverage,
+  AuditDeviceRecord,
+  AuditLogs,
+  DeviceCoverage,
+  NamespaceTree,
+  UsageSelector,
+} from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -111,9 +118,14 @@ export class LogTrail {
     const toMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
     const verification = callers?.lineage ? undefined : new Verification(record, device.path);
     // A silent node is not waited for again.
-    const rounds = record || !scans
-      ? streams.pages(device.path, { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined }, this.#silent)
-      : this.#pagesDuringUpgrade(scans, filter, toMs);
+    const rounds =
+      record || !scans
+        ? streams.pages(
+            device.path,
+            { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined },
+            this.#silent,
+          )
+        : this.#pagesDuringUpgrade(scans, filter, toMs);
     for await (const pages of rounds) {
       signal.throwIfAborted();
       const isLate = clock.monotonicMs() >= deadlineMs;
@@ -156,14 +168,18 @@ export class LogTrail {
   }
 
   /** Nodes of data format 4 can only scan backwards, and verify nothing. */
-  async *#pagesDuringUpgrade(nodes: Pick<NodeScans, 'scanAll'>, filter: EntryFilter, untilMs: number): AsyncGenerator<readonly NodePage[], void> {
+  async *#pagesDuringUpgrade(
+    nodes: Pick<NodeScans, 'scanAll'>,
+    filter: EntryFilter,
+    untilMs: number,
+  ): AsyncGenerator<readonly NodePage[], void> {
     const device = this.#scope.device.path;
     const places = new Map<string, LogPlace | null>(this.#silent.map((nodeId) => [nodeId, null]));
     do {
-      const { scans, silent } = await nodes.scanAll(
-        { device, untilMs, nodes: Object.fromEntries(places) },
-        (from) => ({ device, order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS } }),
-      );
+      const { scans, silent } = await nodes.scanAll({ device, untilMs, nodes: Object.fromEntries(places) }, (from) => ({
+        device,
+        order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS },
+      }));
       places.forEach((_, nodeId) => places.set(nodeId, null));
       for (const nodeId of silent) places.set(nodeId, null);
       for (const { nodeId, scan } of scans) places.set(nodeId, scan.next ?? null);

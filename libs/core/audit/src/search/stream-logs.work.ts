@@ -74,7 +74,12 @@ class LogStream {
     let isDone: boolean | undefined;
     do isDone = (await this.#blocks.next()).done;
     while (!isDone && this.#bytes < PAGE_BYTES && performance.now() < deadlineMs);
-    const page = { found: this.#found.splice(0), tally: this.#tally?.take(), oldestMs: this.snapshot.oldestMs, reachedMs: this.#reachedMs };
+    const page = {
+      found: this.#found.splice(0),
+      tally: this.#tally?.take(),
+      oldestMs: this.snapshot.oldestMs,
+      reachedMs: this.#reachedMs,
+    };
     return isDone ? { ...page, evidence: this.#evidence } : page;
   }
 

@@ -61,11 +61,18 @@ export class UsageService implements AuditUsage {
     await this.#deps.authorizer.authorize(coreContext(context), search);
   }
 
-  async #scan({ namespace, signal, deadlineMs }: Request, period: UsagePeriod, selector: UsageSelector): Promise<UsageScan> {
+  async #scan(
+    { namespace, signal, deadlineMs }: Request,
+    period: UsagePeriod,
+    selector: UsageSelector,
+  ): Promise<UsageScan> {
     const { audit, clock } = this.#deps;
     const { start_time: sinceMs, end_time: untilMs } = period;
     const device = await searchableDevice(audit, period.device === '' ? undefined : period.device);
-    const trail = new LogTrail({ ...this.#deps, streams: this.#streams }, { device, namespace, sinceMs, untilMs, signal });
+    const trail = new LogTrail(
+      { ...this.#deps, streams: this.#streams },
+      { device, namespace, sinceMs, untilMs, signal },
+    );
     const found = new UsageGroups();
     const endMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
     const stopMs = clock.monotonicMs() + (deadlineMs - clock.monotonicMs()) * SEARCH_SHARE;

@@ -35,7 +35,8 @@ const clientOf = ({ auth, request }: LogEntry): UsageClient => ({
 function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): GroupKey | undefined {
   const { auth = {}, request = {} } = entry;
   // The parts of a copy have no decision of their own.
-  const { allowed = entry.error === undefined, granting_policies: granting = [] } = (auth.policy_results ?? {}) as PolicyResults;
+  const { allowed = entry.error === undefined, granting_policies: granting = [] } = (auth.policy_results ??
+    {}) as PolicyResults;
   const own = granting.filter((policy) => policy.namespace_id === namespaceId).map((policy) => policy.name);
   const isOfOtherNamespace = granting.length > 0 && own.length === 0;
   // For a group member from an ancestor namespace, `policies` names those of that namespace.

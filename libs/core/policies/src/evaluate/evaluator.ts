@@ -101,14 +101,17 @@ export class Evaluator {
 }
 
 /** Templates see the metadata of the alias that a token logged in with. Its display name begins with that mount. */
-export async function loginOf({ identity, router }: Pick<EvaluatorDeps, 'identity' | 'router'>, { entityId, displayName }: Pick<RecordedRequest, 'entityId' | 'displayName'>): Promise<Pick<TokenEntry, 'loginAlias'>> {
-    const aliases = entityId === '' ? [] : ((await identity.entity(entityId))?.aliases ?? []);
-    const prefixOf = (accessor: string): string =>
-      (router.byAccessor(accessor)?.prefix ?? accessor).replace(/^auth\//, '').replaceAll('/', '-');
-    const [alias] = aliases
-      .filter(({ mountAccessor }) => aliases.length === 1 || `${displayName}-`.startsWith(prefixOf(mountAccessor)))
-      .sort((a, b) => prefixOf(b.mountAccessor).length - prefixOf(a.mountAccessor).length);
-    return alias ? { loginAlias: { mountAccessor: alias.mountAccessor, metadata: alias.metadata } } : {};
+export async function loginOf(
+  { identity, router }: Pick<EvaluatorDeps, 'identity' | 'router'>,
+  { entityId, displayName }: Pick<RecordedRequest, 'entityId' | 'displayName'>,
+): Promise<Pick<TokenEntry, 'loginAlias'>> {
+  const aliases = entityId === '' ? [] : ((await identity.entity(entityId))?.aliases ?? []);
+  const prefixOf = (accessor: string): string =>
+    (router.byAccessor(accessor)?.prefix ?? accessor).replace(/^auth\//, '').replaceAll('/', '-');
+  const [alias] = aliases
+    .filter(({ mountAccessor }) => aliases.length === 1 || `${displayName}-`.startsWith(prefixOf(mountAccessor)))
+    .sort((a, b) => prefixOf(b.mountAccessor).length - prefixOf(a.mountAccessor).length);
+  return alias ? { loginAlias: { mountAccessor: alias.mountAccessor, metadata: alias.metadata } } : {};
 }
 
 function routeStatus(route: Route | undefined, operation: Target['operation']): Evaluation['route'] {

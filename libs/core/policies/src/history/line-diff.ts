@@ -2,7 +2,8 @@
 const CELLS_MAX = 1_000_000;
 
 const linesOf = (text: string): readonly string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
-const marked = (mark: string, lines: readonly string[]): string => (lines.length === 0 ? '' : `${mark}${lines.join(`\n${mark}`)}\n`);
+const marked = (mark: string, lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `${mark}${lines.join(`\n${mark}`)}\n`;
 
 /** By the longest common subsequence. */
 function changedRegion(from: readonly string[], to: readonly string[]): string {
@@ -12,7 +13,8 @@ function changedRegion(from: readonly string[], to: readonly string[]): string {
   const common = (i: number, j: number): number => lengths[i * width + j] ?? 0;
   for (let i = from.length - 1; i >= 0; i--)
     for (let j = to.length - 1; j >= 0; j--)
-      lengths[i * width + j] = from[i] === to[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
+      lengths[i * width + j] =
+        from[i] === to[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
   let [diff, i, j] = ['', 0, 0];
   while (i < from.length && j < to.length) {
     const mark = from[i] === to[j] ? ' ' : common(i + 1, j) >= common(i, j + 1) ? '-' : '+';

@@ -101,7 +101,8 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: async (_policies: PolicyService, fields, context) => {
         const [history, revisions] = await open(context, fields.name);
         const to = find(revisions, 'revision', fields.revision ?? revisions.at(-1)?.revision);
-        const from = fields.from === undefined ? revisions[revisions.indexOf(to) - 1] : find(revisions, 'from', fields.from);
+        const from =
+          fields.from === undefined ? revisions[revisions.indexOf(to) - 1] : find(revisions, 'from', fields.from);
         const [before, after] = [from && (await history.policyAt(from)), await history.policyAt(to)];
         return {
           data: {

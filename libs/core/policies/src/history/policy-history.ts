@@ -24,7 +24,14 @@ const REVISIONS_MAX = 20;
 const DELETED_MAX = 100;
 const DISPLAY_NAME_LENGTH_MAX = 256;
 
-const digestOf = ({ text, expiresMs, casRequired, allowSlashes = false, allowWildcards = false, supportsMfa }: StoredPolicy): string =>
+const digestOf = ({
+  text,
+  expiresMs,
+  casRequired,
+  allowSlashes = false,
+  allowWildcards = false,
+  supportsMfa,
+}: StoredPolicy): string =>
   hash('sha256', JSON.stringify([text, expiresMs, casRequired, allowSlashes, allowWildcards, supportsMfa]), 'base64');
 
 /**

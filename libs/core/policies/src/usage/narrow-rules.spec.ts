@@ -16,16 +16,33 @@ const ROUNDS = Number(process.env.COFFER_POLICY_REQUESTS ?? 30_000) / 100;
 const OPERATIONS = ['read', 'create', 'update', 'patch', 'delete', 'list', 'scan'] as const;
 const namespace = ROOT_NAMESPACE;
 const router = { route: () => undefined, foldsNames: () => false };
-const identity = { versionOf: () => 1, entityOf: () => ({ id: 'e', name: 'a', aliases: [], groups: [], metadata: {} }) };
+const identity = {
+  versionOf: () => 1,
+  entityOf: () => ({ id: 'e', name: 'a', aliases: [], groups: [], metadata: {} }),
+};
 const deps = { router, identity, clock: { nowMs: () => 1_800_000_000_000 } };
 
 const policy = (name: string, text: string) => load({ ...newPolicy('root', name), text });
-const rule = (path: string, ...all: string[]) => `path "${path}" {\n  capabilities = [${all.map((one) => `"${one}"`).join(', ')}]\n}\n`;
+const rule = (path: string, ...all: string[]) =>
+  `path "${path}" {\n  capabilities = [${all.map((one) => `"${one}"`).join(', ')}]\n}\n`;
 const aclOf = async (policies: LoadedPolicy[], entityId = 'e') =>
   (await new PolicySet(namespace, policies, deps as never).aclFor({ entityId })).at('10.1.2.3');
-const group = (path: string, operation: UsageGroup['operation']): UsageGroup => ({ namespace, path, operation, count: 1, lastMs: 1, parameters: [] });
+const group = (path: string, operation: UsageGroup['operation']): UsageGroup => ({
+  namespace,
+  path,
+  operation,
+  count: 1,
+  lastMs: 1,
+  parameters: [],
+});
 
-async function propose(own: LoadedPolicy, others: LoadedPolicy[], traffic: UsageGroup[], exactPaths: boolean, held = 0) {
+async function propose(
+  own: LoadedPolicy,
+  others: LoadedPolicy[],
+  traffic: UsageGroup[],
+  exactPaths: boolean,
+  held = 0,
+) {
   const uses = new RuleUses(own, router);
   const acl = await aclOf([uses.policy, ...others.slice(0, held)]);
   for (const request of traffic) uses.add(acl, request);
@@ -47,7 +64,10 @@ it('never grants more, alone or with other policies, and denies no recorded requ
   const below = numbers(63);
   const random = new RandomPolicies(below);
   const randomRule = () => {
-    const full = { ...random.rule(), path: random.path(['a', 'a', 'b', 'b', '+', '{{identity.entity.name}}'], ['', '', '/', 'a*', '/*', '/*']) };
+    const full = {
+      ...random.rule(),
+      path: random.path(['a', 'a', 'b', 'b', '+', '{{identity.entity.name}}'], ['', '', '/', 'a*', '/*', '/*']),
+    };
     return written(below(4) === 0 ? full : { path: below(8) === 0 ? '*' : full.path, capabilities: full.capabilities });
   };
   const randomPolicy = (name: string) => policy(name, Array.from({ length: 1 + below(4) }, randomRule).join('\n'));
@@ -55,7 +75,9 @@ it('never grants more, alone or with other policies, and denies no recorded requ
   let lost = 0;
   for (let round = 0; round < ROUNDS && faults.length === 0; round++) {
     const [own, one, two] = [randomPolicy('own'), randomPolicy('p1'), randomPolicy('p2')];
-    const probes = Array.from({ length: 100 }, () => group(random.path(['a', 'b', 'aa'], ['', '', '/']), random.pick(OPERATIONS)));
+    const probes = Array.from({ length: 100 }, () =>
+      group(random.path(['a', 'b', 'aa'], ['', '', '/']), random.pick(OPERATIONS)),
+    );
     const [traffic, held] = [probes.slice(0, below(60)), below(3)];
     const text = await propose(own, [one, two], traffic, round % 2 === 0, held);
     const proposal = policy('own', text);
@@ -68,14 +90,24 @@ it('never grants more, alone or with other policies, and denies no recorded requ
         const { parameters: data, wrap } = isRecorded ? { parameters: {}, wrap: undefined } : random.request();
         const rightsOf = (acl: typeof before) => ({
           ...acl.decide(namespace, path, operation, data, wrap),
-          isHidden: operation === 'read' && !path.endsWith('/') && isRestricted(acl, { namespace } as never, path, operation),
+          isHidden:
+            operation === 'read' && !path.endsWith('/') && isRestricted(acl, { namespace } as never, path, operation),
         });
         const [had, has] = [rightsOf(before), rightsOf(after)];
         const gains = (has.allowed && (!had.allowed || (has.sudo && !had.sudo))) || (had.isHidden && !has.isHidden);
         const loses = had.allowed && !has.allowed;
         lost += Number(loses);
         if (gains || (loses && isRecorded && replay(before, after, probe, router)?.decision !== 'deny'))
-          faults.push({ round, gains, path, operation, had, has, text, policies: [own, ...others].map(({ stored }) => stored.text) });
+          faults.push({
+            round,
+            gains,
+            path,
+            operation,
+            had,
+            has,
+            text,
+            policies: [own, ...others].map(({ stored }) => stored.text),
+          });
       }
     }
   }

@@ -46,7 +46,9 @@ const grantsAll = (rule: PathRule, { capabilities }: PathRule): boolean =>
 
 /** Of two rules that overlap. */
 const mayMerge = (one: PathRule, other: PathRule): boolean =>
-  isTemplated(one) || isTemplated(other) || withoutEndSlashes(foldName(one.path)) === withoutEndSlashes(foldName(other.path));
+  isTemplated(one) ||
+  isTemplated(other) ||
+  withoutEndSlashes(foldName(one.path)) === withoutEndSlashes(foldName(other.path));
 
 /** Whether an overlapping rule could grant more once this one is gone. */
 function mayExpose(rule: PathRule, other: PathRule): boolean {
@@ -73,7 +75,9 @@ const limitedTo = (rule: PathRule, needed: ReadonlySet<Capability>): PathRule =>
 /** Undefined where that is not safe, or the paths are too many. */
 function exactRules({ rule, paths }: RuleUse, nearby: readonly PathRule[]): readonly PathRule[] | undefined {
   if (!paths || isTemplated(rule)) return undefined;
-  const rules = [...paths].sort(([a], [b]) => (a < b ? -1 : 1)).map(([path, needed]) => ({ ...limitedTo(rule, needed), path }));
+  const rules = [...paths]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([path, needed]) => ({ ...limitedTo(rule, needed), path }));
   const isUnsafe = (exact: PathRule): boolean =>
     isPattern(exact) || /^\/|\}\}/.test(exact.path) || nearby.some((other) => mayOverride(exact, rule, other));
   return rules.some(isUnsafe) ? undefined : rules;
@@ -103,7 +107,10 @@ function narrowRule(use: RuleUse, nearby: readonly PathRule[], { exactPaths, kee
 }
 
 /** For each rule of a policy, rules that grant no more than it, alone or with any selection of the other policies. */
-export async function narrowRules(uses: readonly RuleUse[], narrowing: Narrowing): Promise<readonly (RuleUse & Narrowed)[]> {
+export async function narrowRules(
+  uses: readonly RuleUse[],
+  narrowing: Narrowing,
+): Promise<readonly (RuleUse & Narrowed)[]> {
   const all = [...uses.map(({ rule }) => rule), ...narrowing.others];
   const narrowed: (RuleUse & Narrowed)[] = [];
   for (const use of uses) {

@@ -13,7 +13,8 @@ import type { RuleUse } from './rule-use.ts';
 
 const ROWS_MAX = 1000;
 /** Their handlers check capabilities on paths that the log does not name. */
-const CHECKS_OTHER_PATHS = /^sys\/(?:secrets\/|events\/subscribe|internal\/audit\/(?:secret-readers|unread-secrets)|policies\/trial\/)/;
+const CHECKS_OTHER_PATHS =
+  /^sys\/(?:secrets\/|events\/subscribe|internal\/audit\/(?:secret-readers|unread-secrets)|policies\/trial\/)/;
 
 const RULE = {
   path: schema.string('Path of the rule.'),
@@ -60,7 +61,9 @@ const describeRule = ({ rule, needed, count, lastMs, action, note = '' }: RuleUs
   path: rule.path,
   line: rule.line ?? 0,
   capabilities: [...rule.capabilities],
-  unused_capabilities: isDeny(rule) ? [] : [...rule.capabilities].filter((one) => !needed.has(one) && one !== 'subscribe'),
+  unused_capabilities: isDeny(rule)
+    ? []
+    : [...rule.capabilities].filter((one) => !needed.has(one) && one !== 'subscribe'),
   requests: count,
   last_used_time: count === 0 ? null : isoTime(lastMs),
   action,
@@ -101,18 +104,20 @@ async function report<Edit extends { readonly text: string }>(
       requests: total(groups),
       denied_requests: total(found.filter(({ decision }) => decision === 'deny')),
       unknown_requests: total(found.filter(({ decision }) => decision === 'unknown')),
-      affected: found.slice(0, ROWS_MAX).map(({ namespace, path, operation, client, count, lastMs, decision, reason }) => ({
-        namespace: namespace.path,
-        path,
-        operation,
-        display_name: client?.displayName ?? '',
-        entity_id: client?.entityId ?? '',
-        remote_address: client?.address ?? '',
-        requests: count,
-        last_time: isoTime(lastMs),
-        decision,
-        reason,
-      })),
+      affected: found
+        .slice(0, ROWS_MAX)
+        .map(({ namespace, path, operation, client, count, lastMs, decision, reason }) => ({
+          namespace: namespace.path,
+          path,
+          operation,
+          display_name: client?.displayName ?? '',
+          entity_id: client?.entityId ?? '',
+          remote_address: client?.address ?? '',
+          requests: count,
+          last_time: isoTime(lastMs),
+          decision,
+          reason,
+        })),
     };
     return [replayed, edited] as const;
   });
@@ -138,7 +143,9 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
         proposal: schema.string('A policy in HCL that grants nothing that the current one does not.'),
       }),
       handler: async (deps: PolicyUsageDeps, fields, context) => {
-        const [replayed, { rules, text }] = await report(deps, fields, context, (usage) => usage.propose(fields.exact_paths));
+        const [replayed, { rules, text }] = await report(deps, fields, context, (usage) =>
+          usage.propose(fields.exact_paths),
+        );
         return { data: { ...replayed, rules: rules.map(describeRule), proposal: text } };
       },
     },
@@ -146,7 +153,10 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
   definePath('internal/audit/policy-replay/:name+', {
     fields: {
       name: NAME,
-      policy: field.string('The edited policy. Empty simulates deleting it.', { spelling: 'policy-text', asWritten: true }),
+      policy: field.string('The edited policy. Empty simulates deleting it.', {
+        spelling: 'policy-text',
+        asWritten: true,
+      }),
       ...USAGE_FIELDS,
     },
     help: { synopsis: 'Lists the recorded requests that a policy change would deny.', description: RIGHTS },

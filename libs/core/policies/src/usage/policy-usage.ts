@@ -41,7 +41,12 @@ export class PolicyUsage {
     this.#uses = new RuleUses(load(policy), deps.router);
   }
 
-  static async of(deps: PolicyUsageDeps, request: Request, policy: StoredPolicy, groups: readonly UsageGroup[]): Promise<PolicyUsage> {
+  static async of(
+    deps: PolicyUsageDeps,
+    request: Request,
+    policy: StoredPolicy,
+    groups: readonly UsageGroup[],
+  ): Promise<PolicyUsage> {
     const { policies, namespaces, mounts } = deps;
     const usage = new PolicyUsage(deps, request, policy, groups);
     for (const name of await policies.list(request.namespace)) {
@@ -61,13 +66,20 @@ export class PolicyUsage {
   }
 
   /** @throws RequestError `bad-request` for a stored text that no longer parses */
-  async propose(exactPaths: boolean): Promise<{ readonly text: string; readonly rules: readonly (RuleUse & Narrowed)[] }> {
+  async propose(
+    exactPaths: boolean,
+  ): Promise<{ readonly text: string; readonly rules: readonly (RuleUse & Narrowed)[] }> {
     const { stored, parsed } = this.#uses.policy;
     if (parsed.rules.some(({ reach }) => reach !== undefined))
       throw badRequest(`policy "${stored.name}" cannot be parsed, and denies everything: write it again`);
     const others = [...this.#others.values()].flatMap((other) => other.parsed.rules);
     const { signal } = this.#request;
-    const rules = await narrowRules(this.#uses.uses, { others, exactPaths, keepsTemplates: this.unattributed > 0, signal });
+    const rules = await narrowRules(this.#uses.uses, {
+      others,
+      exactPaths,
+      keepsTemplates: this.unattributed > 0,
+      signal,
+    });
     // Writing the text alone would make a temporary policy permanent.
     const expiring = (rule: PathRule): PathRule =>
       stored.expiresMs === 0 ? rule : { ...rule, expiresMs: Math.min(rule.expiresMs ?? Infinity, stored.expiresMs) };
@@ -80,7 +92,12 @@ export class PolicyUsage {
     const changed = load({ ...policy.stored, text, supportsMfa: true });
     const found: (UsageGroup & Regression)[] = [];
     for (const group of this.#groups) {
-      const regression = replay(await this.#aclOf(group, policy), await this.#aclOf(group, changed), group, this.#deps.router);
+      const regression = replay(
+        await this.#aclOf(group, policy),
+        await this.#aclOf(group, changed),
+        group,
+        this.#deps.router,
+      );
       if (regression) found.push({ ...group, ...regression });
     }
     return found;
@@ -92,7 +109,9 @@ export class PolicyUsage {
     await loopShare();
     signal.throwIfAborted();
     const { policies = [], entityId = '', displayName = '', address = '' } = client ?? {};
-    const loaded = policies.flatMap((name) => (name === version.stored.name ? version : (this.#others.get(name) ?? [])));
+    const loaded = policies.flatMap((name) =>
+      name === version.stored.name ? version : (this.#others.get(name) ?? []),
+    );
     const set = this.#sets.get(PolicySet.keyOf(namespace, loaded)) ?? new PolicySet(namespace, loaded, this.#deps);
     const acl = await set.aclFor({ entityId, ...(await loginOf(this.#deps, { entityId, displayName })) });
     this.#sets.set(set.key, set);

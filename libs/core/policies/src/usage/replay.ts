@@ -29,15 +29,24 @@ const hasSudo = (rules: readonly Permission[]): boolean => rules.every(({ capabi
 
 const parameterRules = (rules: readonly Permission[]): string =>
   JSON.stringify(
-    rules.filter(restrictsParameters).map(({ allowedParameters = [], deniedParameters = [], requiredParameters }) => [
-      [...allowedParameters], [...deniedParameters], requiredParameters,
-    ]),
+    rules
+      .filter(restrictsParameters)
+      .map(({ allowedParameters = [], deniedParameters = [], requiredParameters }) => [
+        [...allowedParameters],
+        [...deniedParameters],
+        requiredParameters,
+      ]),
   );
 
 const restrictsValues = ({ allowedParameters, deniedParameters }: Permission): boolean =>
   [...(allowedParameters ?? []), ...(deniedParameters ?? [])].some(([, values]) => values.length > 0);
 
-function compare(before: CompiledAcl, after: CompiledAcl, request: UsageGroup, router: RouteFinder): Regression | undefined {
+function compare(
+  before: CompiledAcl,
+  after: CompiledAcl,
+  request: UsageGroup,
+  router: RouteFinder,
+): Regression | undefined {
   const { namespace, path, operation, parameters, wrapTtlSeconds } = request;
   const rulesOf = (acl: CompiledAcl): readonly Permission[] => permissionsOf(acl.deciding(namespace, path, operation));
   const [had, has] = [rulesOf(before), rulesOf(after)];
@@ -63,7 +72,12 @@ function compare(before: CompiledAcl, after: CompiledAcl, request: UsageGroup, r
 }
 
 /** Authorizes a recorded request again. @returns undefined unless the change makes a difference to it */
-export function replay(before: CompiledAcl, after: CompiledAcl, group: UsageGroup, router: RouteFinder): Regression | undefined {
+export function replay(
+  before: CompiledAcl,
+  after: CompiledAcl,
+  group: UsageGroup,
+  router: RouteFinder,
+): Regression | undefined {
   const found = withImplied(group, router).flatMap((request) => compare(before, after, request, router) ?? []);
   return found.find(({ decision }) => decision === 'deny') ?? found[0];
 }

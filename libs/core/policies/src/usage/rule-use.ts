@@ -34,7 +34,10 @@ export const mayNeedSudo = (route: Route | undefined, { operation }: Access): bo
 export function withImplied(group: UsageGroup, router: Pick<Router, 'route' | 'isLegacy'>): readonly UsageGroup[] {
   const route = router.route(group.namespace, group.path);
   const implied = route ? ordinaryRequests(group, route, router) : [];
-  return [group, ...implied.flatMap(({ path, operation }) => (operation === 'help' ? [] : { ...group, path, operation }))];
+  return [
+    group,
+    ...implied.flatMap(({ path, operation }) => (operation === 'help' ? [] : { ...group, path, operation })),
+  ];
 }
 
 /** Attributes requests to the rules of one policy. */
@@ -48,7 +51,11 @@ export class RuleUses {
     const { rules } = policy.parsed;
     const indexed = rules.map((rule, line) => ({ ...rule, line }));
     this.uses = rules.map((rule) => ({ rule, count: 0, lastMs: 0, needed: new Set(), paths: new Map() }));
-    this.policy = { ...policy, plainRules: indexed.filter((rule) => !isTemplated(rule)), templatedRules: indexed.filter(isTemplated) };
+    this.policy = {
+      ...policy,
+      plainRules: indexed.filter((rule) => !isTemplated(rule)),
+      templatedRules: indexed.filter(isTemplated),
+    };
     this.#router = router;
   }
 
@@ -70,7 +77,8 @@ export class RuleUses {
     const capability = NEEDED[operation];
     if (permissions.some(({ capabilities }) => !capabilities.has(capability))) return [];
     // The same write is `create` the first time, and `update` the next.
-    const needed: Capability[] = capability === 'create' || capability === 'update' ? ['create', 'update'] : [capability];
+    const needed: Capability[] =
+      capability === 'create' || capability === 'update' ? ['create', 'update'] : [capability];
     if (mayNeedSudo(this.#router.route(namespace, access.path), access)) needed.push('sudo');
     return matchingRules(acl, deciding).flatMap(({ policy, rule, path }) => {
       const use = policy.name === this.policy.stored.name ? this.uses[rule.line ?? -1] : undefined;

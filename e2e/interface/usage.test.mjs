@@ -1,0 +1,90 @@
+/** Usage reports and policy history in the web UI and at the command line, on one node. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { openChromium, openPage } from '../chromium.mjs';
+import { Cluster, must } from '../cluster.mjs';
+import { signInByToken } from './person.mjs';
+
+const APP = 'path "secret/data/*" {\n  capabilities = ["read", "delete"]\n}\n';
+const NARROW = APP.replace(', "delete"', '');
+
+describe('usage reports and policy history', () => {
+  let cluster, browser, url;
+
+  const post = (path, body) => cluster.must('POST', path, body);
+  const stored = async (name) => (await cluster.must('GET', `sys/policies/acl/${name}`)).data.policy;
+  async function cli(line, expectedCode = 0) {
+    const { code, stdout, stderr } = await cluster.cli(cluster.nodes[0], line.split(' '));
+    assert.equal(code, expectedCode, stderr);
+    return stdout;
+  }
+
+  before(async () => {
+    browser = await openChromium();
+    cluster = await Cluster.start({ nodes: 1, settings: 'ui = true\n' });
+    [{ url }] = cluster.nodes;
+    await post('sys/mounts/secret', { type: 'kv-v2' });
+    await post('sys/audit/file', { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } });
+    for (const name of ['db', 'idle']) await post(`secret/data/${name}`, { data: { key: 'first' } });
+    for (const name of ['app', 'job']) {
+      await post(`sys/policies/acl/${name}`, { policy: APP });
+      const { auth } = await post('auth/token/create', { policies: [name], display_name: name });
+      await must({ url, token: auth.client_token }, 'GET', 'secret/data/db');
+    }
+    await post('secret/data/db', { data: { key: 'second' } });
+  });
+  after(async () => {
+    await browser?.close();
+    await cluster?.stop();
+  });
+
+  it('work at the command line', async () => {
+    assert.match(await cli('kv readers -stale -mount=secret db'), /^Period: [^]*token-job .* true/);
+    assert.match(await cli('kv unread -since=720h', 2), /Incomplete: before [^]*secret\/idle/);
+    assert.match(await cli('policy usage job'), /secret\/data\/\* +1 .* delete +narrow/);
+    assert.equal(await cli('policy usage -proposal job'), NARROW);
+    const file = join(cluster.folder, 'job.hcl');
+    writeFileSync(file, APP.replace('"read", ', ''));
+    assert.match(await cli(`policy test -device=file ${file}`, 2), /token-job .* secret\/data\/db .* deny/);
+    await post('sys/policies/acl/job', { policy: NARROW });
+    assert.match(await cli('policy diff job'), /^- .*"delete"]\n\+ .*\["read"]$/m);
+    await cli('policy rollback -revision=1 job');
+    assert.match(await cli('policy history job'), /^3 .* root .* rollback to 1$/m);
+    assert.equal(await stored('job'), APP);
+  });
+
+  it('work in the web UI', async () => {
+    const { page, complaints } = await openPage(browser);
+    const press = (name) => page.getByRole('button', { name, exact: true }).click();
+    const see = (text) => page.getByRole('dialog').getByText(text).waitFor();
+    async function report(button, text) {
+      await press(button);
+      await press('Create report');
+      await see(/^Covers /);
+      await see(text);
+    }
+    await signInByToken(page, `${url}/ui/policies/app`, cluster.token);
+    await report('Usage', 'capabilities = ["read"]');
+    await press('Open in the editor');
+    await report('Test against the audit log', 'would deny 0 of 1 recorded request');
+    await page.keyboard.press('Escape');
+    assert.equal(await stored('app'), APP);
+    await press('Save policy');
+    await page.getByRole('button', { name: 'Test against the audit log' }).waitFor({ state: 'detached' });
+    assert.equal(await stored('app'), NARROW);
+    await press('History');
+    await see('Changes in revision 2');
+    await press('Revision 1');
+    await press('Roll back to revision 1…');
+    await press('Roll back');
+    await page.getByText('Rolled back the policy app').waitFor();
+    assert.equal(await stored('app'), APP);
+    await page.getByRole('link', { name: 'Secrets', exact: true }).click();
+    await report('Unread secrets', 'secret/idle');
+    await page.goto(`${url}/ui/secret/secret/db`);
+    await report('Readers', '2 readers, 2 without the current value');
+    assert.deepEqual(complaints, []);
+  });
+});
