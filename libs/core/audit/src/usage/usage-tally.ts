@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { UsageClient, UsageGroup, UsageSelector } from '@coffer/core-api';
-import { namespaceIdOf } from '@coffer/core-records';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { shownOf } from '../search/log-entry.ts';
 import type { LogEntry } from '../search/log-entry.ts';
 import { tracedOf } from '../search/traced-request.ts';
@@ -40,7 +40,7 @@ function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): 
   const own = granting.filter((policy) => policy.namespace_id === namespaceId).map((policy) => policy.name);
   const isOfOtherNamespace = granting.length > 0 && own.length === 0;
   // For a group member from an ancestor namespace, `policies` names those of that namespace.
-  const isVisitor = auth.entity_id !== undefined && namespaceIdOf(auth.entity_id) !== namespaceId;
+  const isVisitor = namespaceId !== ROOT_NAMESPACE.id && auth.entity_id?.endsWith(`.${namespaceId}`) === false;
   const held = isVisitor ? [] : ((auth.policies ?? []) as readonly string[]);
   const policies = [...new Set([...held, ...own])].sort();
   const operation = OPERATIONS.find((known) => known === request.operation);
