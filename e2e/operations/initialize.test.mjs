@@ -30,7 +30,15 @@ initialize "logins" {
     data = { password = { eval_source = "request", request_name = "ann", field_selector = ["data", "password"] } }
   }
 }
+audit "file" "ignored" {
+  options = { file_path = "${join(folder, 'ignored.log')}", fallback = "true" }
+}
 initialize "secrets" {
+  request "audit" {
+    operation = "update"
+    path      = "sys/audit/kv"
+    data = { type = "file", options = { file_path = "stdout", filter = "mount_type == kv" } }
+  }
   request "store" {
     operation = "update"
     path      = "sys/mounts/kv"
@@ -95,6 +103,13 @@ describe('a new cluster with initialize blocks', () => {
     await log('self-initialization complete');
     const read = await cluster.request(node, 'GET', 'kv/first');
     assert.deepEqual(read.body.data, { user: 'ann' });
+  });
+
+  it('enables a filtered audit device by a request, and warns of an audit stanza', async () => {
+    assert.deepEqual(Object.keys((await cluster.must('GET', 'sys/audit')).data), ['kv/']);
+    await log('"path":"kv/first"');
+    assert.doesNotMatch(node.process.log, /"mount_type":"system"/);
+    assert.match(node.process.log, /\.hcl:\d+.*audit.*effect/);
   });
 
   it('does it once, leaves no token of its own, and tells no password', async () => {
