@@ -69,6 +69,11 @@ export class BatchKeys {
     return this.#ownId.slice(0, ISSUER_LENGTH);
   }
 
+  /** A performance secondary issues for the cluster whose key it uses, which covers a rotation that is in flight. */
+  issuerIn({ epoch }: Transaction, { clusterId = this.#deps.clusterId() }: BatchKey): string {
+    return epoch === undefined ? clusterId.slice(0, ISSUER_LENGTH) : this.issuer;
+  }
+
   read(reader: Pick<Transaction, 'getParsed'>): MaybePromise<BatchKeyring> {
     const stored = reader.getParsed(BATCH_KEYS_RECORD, parseKeys);
     return whenReady(stored, (keys) => keys ?? INITIAL);
@@ -77,6 +82,8 @@ export class BatchKeys {
   /** The key to issue with. Adds one if the newest is another cluster's. */
   async current(tx: Transaction): Promise<BatchKey> {
     const keys = await this.read(tx);
+    // A performance secondary cannot add one, and its tokens must be valid on the primary.
+    if (tx.epoch === undefined) return keys[0];
     const isOwn = (keys[0].clusterId ?? this.#deps.clusterId()) === this.#ownId;
     // Older keys get no `rotatedMs`: the clock of the cluster that issued with them may be ahead.
     return isOwn || !(await hasFormat5(tx)) ? keys[0] : this.#add(tx, keys[0].version + 1, keys);

@@ -327,7 +327,7 @@ export class TokenService implements TokenStore, TokenLineage {
     const { namespace, path, expiresMs, policies } = record;
     assert(expiresMs > 0 && !policies.includes('root'), 'a batch token ends and is not root');
     const key = await this.batchKeys.current(tx);
-    const { issuer } = this.batchKeys;
+    const issuer = this.batchKeys.issuerIn(tx, key);
     const sealed = { ...record, renewable: false, issuer, ...(this.#deps.isDrill() && { isDrill: true }) };
     const text = this.#batch.seal(sealed, key);
     if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
