@@ -112,6 +112,6 @@ const entries = [
   ...(await settings()),
   ...(await metrics()),
   ...kubernetes(),
-  ...sdkExports(pathOf('libs/sdk')),
+  ...sdkExports(pathOf('libs')),
 ];
 process.stdout.write(printSurface(surfaceOf(entries)));

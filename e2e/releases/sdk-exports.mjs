@@ -32,7 +32,7 @@ function* membersOf(node, path) {
 
 /** @returns {Iterable<[string, string[]]>} entries of the surface */
 export function* sdkExports(directory) {
-  const files = globSync('*/src/index.ts', { cwd: directory });
+  const files = globSync(['sdk/*/src/index.ts', 'plugins/shared/plugin/src/index.ts'], { cwd: directory });
   const options = { module: ts.ModuleKind.NodeNext, customConditions: ['@coffer/source'], noLib: true, types: [] };
   const program = ts.createProgram({ rootNames: files.map((file) => join(directory, file)), options });
   const checker = program.getTypeChecker();
@@ -43,7 +43,7 @@ export function* sdkExports(directory) {
         exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
       const members = declarations.flatMap((declaration) => [...membersOf(declaration, '')]);
       yield [
-        `export ${file.split('/')[0]} ${exported.name}`,
+        `export ${file.split('/').at(-3)} ${exported.name}`,
         flags & ts.SymbolFlags.Value ? ['VALUE', ...members] : members,
       ];
     }
