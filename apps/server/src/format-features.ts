@@ -95,7 +95,7 @@ const SECRETS_4: readonly Feature[] = [
 /** Names of the process's own streams, other than those that earlier releases open. */
 const NEW_STREAMS = /^(?:stderr$|\/+proc\/|(?!\/dev\/(?:stdout|null)$)\/+dev\/+(?:std\w*|fd|null))/i;
 
-/** Whether a group of a child namespace is given a member from elsewhere. IDs come as a list, or separated by commas. */
+/** Whether a group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
 const hasAncestorMember: NonNullable<Feature['when']> = ({ namespace, data }) =>
   namespace.path !== '' &&
   [data.member_entity_ids, data.member_group_ids]

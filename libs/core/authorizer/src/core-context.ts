@@ -40,7 +40,7 @@ export function sudoDecision(context: RequestContext): Decision | undefined {
 }
 
 /**
- * The ACL whose denials narrow an authorized request, such as a scan. A namespace cannot narrow what an ancestor grants.
+ * The ACL whose denials narrow an authorized request, such as a scan. A child cannot narrow an ancestor's grant.
  *
  * @param policyNamespace of the request's decision
  */

@@ -26,7 +26,7 @@ export interface Explained {
   /** A policy that would grant it, tried by the server. */
   readonly grant?: string;
   readonly advice?: string;
-  /** Whose policies decided, if not those of the token's namespace. */
+  /** The namespace of the deciding policies, if it is not the token's. */
   readonly policy_namespace?: string;
   /** Where the secret is, if not at the path. */
   readonly secret_path?: string;

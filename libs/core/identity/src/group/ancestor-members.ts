@@ -33,7 +33,7 @@ export class AncestorMembers {
    * Whether an entity or a group may join a group of `namespace`.
    *
    * @param groupIds the groups that it is in already
-   * @throws RequestError `bad-request` before data format 5, and over the limit; `no-route` while `namespace` is deleted
+   * @throws RequestError `bad-request` before data format 5, and over the limit; `no-route` in a deleted namespace
    */
   async mayJoin(
     tx: Transaction,

@@ -10,7 +10,7 @@ import type { IdentityService } from '../identity-service.ts';
 import { firstSpellings, storedPolicies } from '../policy-spellings.ts';
 import { refuseOwned } from '../scim/records.ts';
 import type { ScimMark } from '../scim/records.ts';
-import { groupById, groupByName, putGroup, toBeChanged } from './groups.ts';
+import { groupById, groupByName, groupRegister, putGroup, toBeChanged } from './groups.ts';
 import { memberIds, setMember, setSubgroup, subgroupIds } from './members.ts';
 import type { StoredGroup } from './records.ts';
 import type { Registered } from '../register.ts';
@@ -130,7 +130,8 @@ async function setSubgroups(
     if (present.has(id)) continue;
     if (id === group.id) throw badRequest(`member group ID "${id}" is same as the ID of the group`);
     if (above.has(id)) throw badRequest(`cyclic relationship detected for member group ID "${id}"`);
-    const subgroup = await groupById(tx, id);
+    const isThere = await groupRegister.has(tx, namespaceIdOf(id), id);
+    const subgroup = isThere ? await groupById(tx, id) : undefined;
     if (!subgroup || !(await mayJoin(subgroup, subgroup.parentIds ?? [])))
       throw invalidMember('member group', id, group.id);
     setSubgroup(tx, group.id, id, true);
