@@ -39,6 +39,8 @@ export interface CoreRequestContext extends RequestContext {
   readonly policyNamespace?: NamespaceRef | undefined;
   /** The request has `X-Vault-MFA`, which engines do not see. */
   readonly hasMfaHeader?: boolean;
+  /** Its passcodes, by method. @throws RequestError `bad-request` for an invalid header */
+  readonly mfaCodes?: () => ReadonlyMap<string, readonly string[]> | undefined;
   /** See `reauthorize`; undefined where no client asks. */
   readonly reauthorize?: () => Promise<Authorized>;
   /**

@@ -1,6 +1,5 @@
 import { coreContext, countsFor } from '@coffer/core-authorizer';
 import type { Decision, HeldRequest, RequiredMfa, StepUpMfa, TokenEntry } from '@coffer/core-api';
-import { codesOfHeader } from '@coffer/core-mfa';
 import { assert } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
@@ -46,11 +45,12 @@ function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: strin
 async function requireMfa(
   { mfa }: ResolveDeps,
   { entityId, namespace }: TokenEntry,
-  { request, nowMs }: RequestContext,
+  context: RequestContext,
   required: readonly RequiredMfa[] = [],
 ): Promise<void> {
   if (required.length === 0) return;
-  const codes = codesOfHeader(request.headers['x-vault-mfa']) ?? new Map<string, readonly string[]>();
+  const { request, nowMs, mfaCodes } = coreContext(context);
+  const codes = mfaCodes?.() ?? new Map<string, readonly string[]>();
   await mfa().stepUp({ required, request, requestId: request.id, sentMs: nowMs, codes, entityId, namespace });
 }
 

@@ -5,6 +5,7 @@ import type { Transaction } from '@coffer/storage';
 import { isDenied, isRestricted, narrowingAcl } from '@coffer/core-authorizer';
 import { headersFor, leaseEnd } from '@coffer/core-engine-host';
 import type { WantedTerms } from '@coffer/core-engine-host';
+import { codesOfHeader } from '@coffer/core-mfa';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
 import { isServing } from '../run.ts';
 import type { RoutedRun } from '../run.ts';
@@ -43,6 +44,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     acl,
     policyNamespace: run.decision?.policyNamespace,
     hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
+    mfaCodes: () => codesOfHeader(run.request.headers['x-vault-mfa']),
     reauthorize: () => reauthorize(run),
     confirmWrite: () => recheckCreateOrUpdate(run, contextFor(run, transaction, warnings)),
     confirmLeadership: () => run.leadership.confirm(),
