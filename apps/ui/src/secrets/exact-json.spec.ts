@@ -12,3 +12,8 @@ it.each([
 it('shows texts without quotes', () => {
   expect([textOf('a "b"'), textOf(5), textOf({ a: [1] })]).toEqual(['a "b"', '5', '{\n  "a": [\n    1\n  ]\n}']);
 });
+
+it('keeps keys apart that differ only in an escape', () => {
+  const texts = ['a\\', 'a"', 'a\n'].map((key) => `{"escapes":1,${JSON.stringify(key)}:2}`);
+  expect(texts.map(parseExact).map((value) => JSON.stringify(value))).toEqual(texts);
+});

@@ -13,8 +13,24 @@ const keepNumber: Reviver = (_, value, context) => {
     : value;
 };
 
+const STRING = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
+
 /** As `JSON.parse`; numbers that JavaScript cannot hold stay as they were written. @throws SyntaxError */
-export const parseExact = (text: string): unknown => JSON.parse(text, keepNumber);
+export function parseExact(text: string): unknown {
+  const parsed: unknown = JSON.parse(text, keepNumber);
+  if (!text.includes('\\')) return parsed;
+  // V8 can mistake a key with an escape for one that it parsed earlier, such as "a\n" for "a\\". So the keys are
+  // replaced by their positions, and parsed one by one.
+  const keys: string[] = [];
+  const numbered = text.replaceAll(STRING, (whole, literal: string, colon: string | undefined) =>
+    colon === undefined ? whole : `"${String(keys.push(JSON.parse(literal) as string) - 1)}":`,
+  );
+  const restore: Reviver = (key, value, context) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).map(([at, each]) => [keys[Number(at)] ?? at, each]))
+      : keepNumber(key, value, context);
+  return JSON.parse(numbered, restore);
+}
 
 /** A value as a person reads it: texts as they are, all else as JSON. */
 export const textOf = (value: unknown): string =>
