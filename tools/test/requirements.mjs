@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { isLong } from '../../e2e/long.mjs';
 
 const PATH = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
 
@@ -78,6 +79,8 @@ const DEBIAN_TABLE = [
   ['softhsm2 opensc', programs('softhsm2-util', 'pkcs11-tool'), /soft-?hsm/i],
   ['oathtool', programs('oathtool'), /'oathtool'/],
   ['chromium', programs('chromium'), /chromium\.mjs/],
+  ['default-jre-headless', programs('keytool'), /'keytool'/],
+  ...(isLong ? [['maven default-jdk-headless', programs('mvn', 'javac'), /'spring'/]] : []),
   ['wrk', programs('wrk'), /'wrk'/],
   ['strace', programs('strace'), /'strace'/],
   ['faketime', programs('faketime'), /faketime/],

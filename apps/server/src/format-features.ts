@@ -138,6 +138,12 @@ const FORMAT_5: readonly Feature[] = [
   { types: SYSTEM, path: /^rotate\/batch-token-key/ },
   { types: ['auth/token'], path: /^revoke-batch$/ },
   { types: ['auth/token'], path: /^revoke(?:-self)?$/, fields: ['batch'] },
+  {
+    types: ['pki'],
+    path: /^(?:issue|sign)/,
+    fields: ['pkcs12_password', 'pkcs12_encoder'],
+    values: { format: /^pkcs12_bundle$/ },
+  },
   { types: ['ldap'], path: CONFIG, fields: ['self_managed'] },
   { types: ['ldap'], path: /^static-role\//, fields: ['password'] },
 ];

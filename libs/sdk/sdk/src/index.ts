@@ -7,6 +7,7 @@ export type * from './database-plugin.ts';
 export * from './paths/draft.ts';
 export * from './engine.ts';
 export * from './errors.ts';
+export * from './fips.ts';
 export * from './fields/field.ts';
 export * from './fields/header-name.ts';
 export * from './login.ts';

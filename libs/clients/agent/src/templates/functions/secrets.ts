@@ -47,7 +47,13 @@ const asking = (
 /** Functions that ask the server, or the disk. */
 export const secretFunctions = (look: Look, place: Place, world: AgentWorld): Functions => ({
   file: asking(look, '', (path) => fileQuery(path, place.sandboxPath)),
-  pkiCert: asking(look, null, (path, ...pairs) => new PkiQuery(path, pairsOf(pairs), place, world)),
+  pkiCert: asking(look, null, (path, ...pairs) => {
+    const parameters = pairsOf(pairs);
+    // Each retry would issue another certificate that cannot be read.
+    if (parameters.format === 'pkcs12_bundle')
+      throw new TemplateError('pkiCert reads only PEM: use the secret function for format=pkcs12_bundle');
+    return new PkiQuery(path, parameters, place, world);
+  }),
   secret: asking(look, null, (path, ...pairs) =>
     pairs.length === 0 ? readQuery(path) : writeQuery(path, pairsOf(pairs)),
   ),

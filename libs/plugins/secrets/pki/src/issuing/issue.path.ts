@@ -4,8 +4,9 @@ import type { CertificateRequest } from '@coffer/x509';
 import { certificates } from '../inventory/certificate-store.ts';
 import { signAndKeep, wantedFor, wantedVerbatim } from './certify.ts';
 import type { Wanted } from './certify.ts';
-import { checkFormat, formatFields, formatted } from './formats.ts';
-import type { Form } from './formats.ts';
+import { formatFields, formatted } from './formats.ts';
+import { checkLeafFormat, pkcs12Data, pkcs12Fields } from './pkcs12.ts';
+import type { LeafForm } from './pkcs12.ts';
 import { chainOf } from '../issuers/issuer-chain.ts';
 import { keyIdOf, signingIssuer } from '../issuers/issuers.ts';
 import { makeKey } from '../issuers/keys.ts';
@@ -59,7 +60,7 @@ export const timeFields = {
   not_before: field.string('Start of validity in RFC 3339 format.'),
 };
 
-type Sent = TimeWish & Form & { readonly role?: string; readonly cert_metadata?: string | undefined };
+type Sent = TimeWish & LeafForm & { readonly role?: string; readonly cert_metadata?: string | undefined };
 
 /** Signs, keeps and answers a certificate. @param key made here, for the caller */
 async function answerCertificate(
@@ -85,10 +86,12 @@ async function answerCertificate(
     const { notAfterMs } = validity;
     metadata.put(view, toSerialKey(serial), { note, issuerId: issuer.id, role: sent.role ?? '', notAfterMs });
   }
+  const chain = await chainOf(view, issuer);
   const ttlSeconds = Math.max(1, Math.floor((validity.notAfterMs - nowMs) / 1000));
   return {
     data: {
-      ...formatted(sent, certificate, key, await chainOf(view, issuer)),
+      ...formatted(sent, certificate, key, chain),
+      ...(await pkcs12Data(sent, certificate, key, chain, context)),
       serial_number: serial,
       authority_key_id: serialText(keyIdOf(issuer.certificate, issuer.key)),
       expiration: Math.floor(validity.notAfterMs / 1000),
@@ -121,7 +124,7 @@ async function certify(
   return answerCertificate(pki, wanted, sent, context, 'key' in given ? given.key : undefined);
 }
 
-const answerFields = { ...formatFields, ...metadataField };
+const answerFields = { ...formatFields, ...pkcs12Fields, ...metadataField };
 const csrField = { csr: field.string('CSR in PEM format.') };
 const refField = { issuer_ref: field.name('Issuer ID, issuer name, or "default".') };
 const roleName = { role: field.name('Name of the role.', { word: true }) };
@@ -171,7 +174,7 @@ const issuePath = (place: Place) =>
     update: {
       summary: 'A new certificate with its key',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
-        checkFormat(sent);
+        checkLeafFormat(sent, context);
         const role = await roleNamed(context.view, sent.role);
         const kind = role.key_type === 'any' ? sent : role;
         if (kind.key_type === '')
@@ -193,7 +196,7 @@ const signPath = (place: Place) =>
     update: {
       summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
-        checkFormat(sent);
+        checkLeafFormat(sent, context);
         const role = await roleNamed(context.view, sent.role);
         const csr = readCsr(sent.csr);
         checkCsrKey(csr, role);
@@ -227,7 +230,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     update: {
       summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
-        checkFormat(sent);
+        checkLeafFormat(sent, context);
         const name = (sent as { readonly role?: string }).role;
         const role = name === undefined ? undefined : await roleNamed(context.view, name);
         const csr = readCsr(sent.csr);
