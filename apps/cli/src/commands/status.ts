@@ -22,6 +22,7 @@ function sealRows(seal: ApiResponse, leader: ApiResponse): readonly (readonly st
   rows.push(['Version', text('version')]);
   if (seal.build_date) rows.push(['Build Date', text('build_date')]);
   rows.push(['Storage Type', text('storage_type')]);
+  if (seal.fips_mode === true) rows.push(['FIPS Mode', 'true']);
   if (seal.removed_from_cluster === true) rows.push(['Removed From Cluster', 'true']);
   if (seal.cluster_name && seal.cluster_id)
     rows.push(['Cluster Name', text('cluster_name')], ['Cluster ID', text('cluster_id')]);

@@ -1,6 +1,6 @@
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
-import { ALGORITHMS, BARCODE_PIXELS_MAX, OTPAUTH_TYPE } from '@coffer/totp';
+import { ALGORITHMS, BARCODE_PIXELS_MAX, OTPAUTH_TYPE, checkFipsKeySize } from '@coffer/totp';
 import type { NamespaceRef } from '@coffer/sdk';
 import { refuseLongKeys } from './enrolment.ts';
 import type { TotpMethod } from './records.ts';
@@ -47,6 +47,7 @@ export function totpMethodOf(sent: FieldValues<typeof totpSettingFields>, id: st
   if (sent.skew !== 0 && sent.skew !== 1) throw badRequest('skew must be 0 or 1');
   if (sent.key_size <= 0 || sent.key_size > KEY_BYTES_MAX)
     throw badRequest(`key_size must be greater than zero, and ${String(KEY_BYTES_MAX)} at most`);
+  checkFipsKeySize(sent.key_size);
   if (sent.qr_size < 0 || sent.qr_size > BARCODE_PIXELS_MAX)
     throw badRequest(`qr_size must be 0 to ${String(BARCODE_PIXELS_MAX)}`);
   if (!sent.issuer) throw badRequest('issuer must be set');

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { equalInConstantTime } from '@coffer/kernel';
+import { rejectInFipsMode } from '@coffer/sdk';
 
 /** Hashes by their names in `otpauth` URLs. */
 export const ALGORITHMS = ['SHA1', 'SHA256', 'SHA512'] as const;
@@ -18,12 +19,18 @@ export function stepAt(nowMs: number, { periodSeconds }: Pick<PasscodeSettings, 
   return Math.floor(nowMs / 1000 / periodSeconds);
 }
 
+/** @throws RequestError in FIPS mode, for a key that is too short for HMAC */
+export function checkFipsKeySize(bytes: number): void {
+  if (bytes * 8 < 112) rejectInFipsMode('a TOTP key below 112 bits', 'use a key or key_size of at least 14 bytes');
+}
+
 /** The code of a step: HOTP with the step as its counter (RFC 4226, section 5.3). */
 export function passcodeAt(
   step: number,
   key: Uint8Array,
   { digits, algorithm }: Omit<PasscodeSettings, 'periodSeconds'>,
 ): string {
+  checkFipsKeySize(key.length);
   const counter = Buffer.alloc(8);
   counter.writeBigUInt64BE(BigInt(step));
   const mac = createHmac(algorithm, key).update(counter).digest();

@@ -1,5 +1,5 @@
 import { Secret, wipe } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isFipsMode } from '@coffer/sdk';
 import type { PathDeclaration, Request, Response } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
 import { StorageError } from '@coffer/storage';
@@ -42,6 +42,7 @@ export function sealStatusData(node: NodeOperations, status: SealStatus): Record
     recovery_seal: status.recoverySeal,
     ...(status.recoverySeal ? { recovery_seal_type: 'shamir' } : {}),
     storage_type: node.storageType,
+    ...(isFipsMode() && { fips_mode: true }),
     ...(status.lacksRecoveryKey && { warnings: [WITHOUT_RECOVERY_KEYS] }),
   };
 }

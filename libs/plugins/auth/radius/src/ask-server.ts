@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import type { Socket } from 'node:dgram';
 import { systemClock, within, urlHost } from '@coffer/kernel';
-import { addressOutside, badRequest } from '@coffer/sdk';
+import { addressOutside, badRequest, rejectInFipsMode } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { answerOf, requestPacket } from './packet.ts';
 import type { AccessRequest, Answer } from './packet.ts';
@@ -21,6 +21,7 @@ export async function askServer(
   mustBeSigned: boolean,
   signal: AbortSignal,
 ): Promise<Answer> {
+  rejectInFipsMode('RADIUS (MD5)', 'use another auth method');
   const { host, port, dialTimeoutSeconds: dial, readTimeoutSeconds: read } = config;
   try {
     const inTime = <T>(seconds: number, what: string, wanted: Promise<T>): Promise<T> =>

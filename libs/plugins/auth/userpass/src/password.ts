@@ -1,4 +1,4 @@
-import { badRequest } from '@coffer/sdk';
+import { badRequest, rejectInFipsMode } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { comparing, hashing } from './password.work.ts';
 
@@ -15,8 +15,11 @@ const PASSWORD_BYTES_MAX = 72;
  */
 const NOBODY = '$2b$10$9DpDwrPqcWqTqpL3y9Df3uhh1s/WpDt.tNh8C.b/7iqgUPPTsZdKm';
 
+const checkFipsMode = (): void => rejectInFipsMode('userpass (bcrypt)', 'use another auth method');
+
 /** @throws RequestError for a password that bcrypt would cut, and as `RequestContext.offLoop` */
 export async function passwordHash(password: string, context: RequestContext): Promise<string> {
+  checkFipsMode();
   if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     throw badRequest(`password is longer than ${String(PASSWORD_BYTES_MAX)} bytes, which bcrypt cannot hash`);
   }
@@ -35,6 +38,7 @@ export async function passwordMatches(
   cost: number,
   context: RequestContext,
 ): Promise<boolean> {
+  checkFipsMode();
   // bcrypt would compare no more than the beginning of a longer one: what comes after it need not be copied.
   const matches = await context.offLoop(comparing, password.slice(0, PASSWORD_BYTES_MAX), hash ?? NOBODY, cost);
   return matches && hash !== undefined && Buffer.byteLength(password) <= PASSWORD_BYTES_MAX;
@@ -55,6 +59,7 @@ export function costOf(hash: string): number | undefined {
  * long
  */
 export function checkPasswordHash(hash: string): string {
+  checkFipsMode();
   const cost = costOf(hash);
   if (cost === undefined) throw badRequest("'password_hash' must be a bcrypt hash");
   if (cost > COST_MAX) throw badRequest(`'password_hash' must have a cost of at most ${String(COST_MAX)}`);

@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import { badRequest, definePath, field, managedKeysOf } from '@coffer/sdk';
+import { badRequest, definePath, field, managedKeysOf, rejectInFipsMode } from '@coffer/sdk';
 import type { MountContext, RequestContext, Response } from '@coffer/sdk';
 import { checkKey, checkWanted } from './allowed-key.ts';
 import { certify } from './certificate.ts';
@@ -45,6 +45,8 @@ async function signed(
 ): Promise<Readonly<Record<string, unknown>>> {
   const terms = await termsFor(mount, asked, sent, context);
   const { id, issuer } = await findIssuer(context.view, asked.role.issuer_ref);
+  if (asked.role.algorithm_signer === 'ssh-rsa')
+    rejectInFipsMode('algorithm_signer ssh-rsa (SHA-1)', 'set rsa-sha2-256 in the role');
   const signer = signerFor(mount, issuer, asked.role.algorithm_signer, context);
   const serial = mount.random.bytes(8);
   const line = await certify(asked.key, terms, signer, { nonce: mount.random.bytes(32), serial });

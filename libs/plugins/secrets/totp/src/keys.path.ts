@@ -1,6 +1,6 @@
 import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { MountContext, RequestContext, Response, StorageView } from '@coffer/sdk';
-import { BARCODE_TEXT_MAX, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
+import { BARCODE_TEXT_MAX, checkFipsKeySize, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
 import { keyFields, secretOf, settingsOf, urlOf } from './key-fields.ts';
 import type { SentKey } from './key-fields.ts';
 import { bytesOf, keys, uses } from './records.ts';
@@ -8,6 +8,7 @@ import type { TotpKey } from './records.ts';
 
 /** A code that was used stays used, also where the same key is written again. With another period, steps count anew. */
 async function put(view: StorageView, name: string, key: TotpKey): Promise<void> {
+  checkFipsKeySize(bytesOf(key).length);
   const before = await keys.get(view, name);
   if (!before || Buffer.compare(bytesOf(before), bytesOf(key)) !== 0 || before.periodSeconds !== key.periodSeconds)
     uses.delete(view, name);

@@ -9,6 +9,7 @@ import type { Key, KeyVersion } from '../keys/key.ts';
 import { secretKeyOf } from '../keys/key-material.ts';
 import type { Aead } from '../keys/key-types.ts';
 import { decryptingXChaCha, encryptingXChaCha } from './xchacha.work.ts';
+import { checkFipsCipher } from '../fips.ts';
 
 const HMAC_KEY_BYTES = 32;
 const TAG_BYTES = 16;
@@ -56,6 +57,7 @@ export async function sealWith(
   associatedData: Uint8Array,
   offLoop: OffLoop,
 ): Promise<Buffer> {
+  checkFipsCipher(cipher);
   if (cipher === XCHACHA)
     return Buffer.concat([nonce, await doOrHandOver(offLoop, encryptingXChaCha, plain, key, nonce, associatedData)]);
   const encrypting = createCipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
@@ -112,6 +114,7 @@ export async function unsealWith(
   associatedData: Uint8Array,
   offLoop: OffLoop,
 ): Promise<Buffer> {
+  checkFipsCipher(cipher);
   const bytes = nonceBytes(cipher);
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
   const [nonce, rest] = [sealed.subarray(0, bytes), sealed.subarray(bytes)];

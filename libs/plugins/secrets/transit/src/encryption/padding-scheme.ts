@@ -1,4 +1,4 @@
-import { badRequest, field } from '@coffer/sdk';
+import { badRequest, field, rejectInFipsMode } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { textOf } from '../batch.ts';
 import type { BatchItem } from '../batch.ts';
@@ -34,6 +34,7 @@ export function encryptionPadding(
   { isLegacy, warn }: Context,
   name = 'padding_scheme',
 ): PaddingScheme {
+  if (item[name] === 'pkcs1v15') rejectInFipsMode(`${name} pkcs1v15`, 'use oaep');
   if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
   if (item[name] && item[name] !== 'oaep') warn(`${name} has no effect with compatibility "0.3": RSA keys use OAEP`);
   return 'oaep';

@@ -5,6 +5,7 @@ import type { Key } from './key.ts';
 import { derives, keyTypeNamed, parameterSetsOf } from './key-types.ts';
 import type { KeyType } from './key-types.ts';
 import { newVersion, withVersion } from './new-version.ts';
+import { checkFipsCipher } from '../fips.ts';
 
 export type KeyWish = Pick<Key, 'type'> &
   Partial<
@@ -44,6 +45,7 @@ export function checkWish(wish: KeyWish): KeyType {
 export function emptyKey(wish: KeyWish): Key {
   const type = checkWish(wish);
   const { isDerived = false, isConvergent = false, hmacKeyBytes = 0, autoRotateSeconds = 0 } = wish;
+  if (type.aead) checkFipsCipher(type.aead.cipher);
   if (type.isHmac) checkHmacBytes(type, hmacKeyBytes);
   if (isDerived && (!derives(type) || (isConvergent && !type.aead)))
     throw badRequest(`key derivation and convergent encryption not supported for keys of type ${wish.type}`);

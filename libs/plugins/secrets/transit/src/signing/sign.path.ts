@@ -14,6 +14,7 @@ import { signatureFields, signatureOptions } from './signature-options.ts';
 import type { Transit } from '../transit.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import { decodeInput } from '../decode-input.ts';
+import { checkFipsSignature, warnOfFipsSalt } from '../fips.ts';
 
 const inputFields = {
   name: field.name('Name of the key.', { word: true }),
@@ -56,6 +57,7 @@ export const signPaths = both((end) =>
         const key = await usableKey(view, sent.name, 'signing key not found');
         if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support signing`);
         const options = signatureOptions(sent, typeOf(key));
+        checkFipsSignature(typeOf(key), options);
         if (options.isHashed && typeOf(key).isEd25519)
           warn('prehashed has no effect: Ed25519 signs the input as it is');
         let isWarned = false;
@@ -136,7 +138,13 @@ export const verifyPaths = both((end) =>
         const kind = kindOf(batch ?? [sent]);
         const key = await usableKey(context.view, sent.name, 'signature verification key not found');
         const judge = kind === 'hmac' ? hmacJudge(key, sent, context) : signatureJudge(transit, key, sent, context);
-        const one = async (item: BatchItem): Promise<BatchResult> => ({ valid: await judge(item) });
+        let invalid = 0;
+        const one = async (item: BatchItem): Promise<BatchResult> => {
+          const valid = await judge(item);
+          if (!valid && kind === 'signature' && invalid++ === 0)
+            warnOfFipsSalt(typeOf(key), sent.signature_algorithm, context.warn);
+          return { valid };
+        };
         if (!batch) return { data: await one({ ...sent, input: sent.input ?? '' }) };
         return { data: { batch_results: (await eachOf(batch, one, { valid: false })).results } };
       },
@@ -163,6 +171,7 @@ function signatureJudge(
 ): Judge {
   if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support verification`);
   const options = signatureOptions(sent, typeOf(key));
+  checkFipsSignature(typeOf(key), options);
   return async (item) =>
     isSigned(
       key,

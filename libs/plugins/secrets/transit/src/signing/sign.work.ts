@@ -1,6 +1,6 @@
 import { constants, createHash, privateEncrypt, publicDecrypt, sign, verify } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { keyEffort, offLoopWork } from '@coffer/sdk';
+import { isFipsMode, keyEffort, offLoopWork } from '@coffer/sdk';
 import type { Effort } from '@coffer/sdk';
 import { signHashed, verifyHashed } from './curve-signature.ts';
 import { DIGEST_INFO, encodePss, isPss } from './rsa-padding.ts';
@@ -11,7 +11,7 @@ export function signInput(key: KeyObject, input: Uint8Array, options: SignatureO
   const { hash, isHashed } = options;
   if (key.asymmetricKeyType === 'ec')
     return isHashed ? signHashed(key, input, options.form) : sign(hash, input, keyFor(key, options));
-  if (!isHashed) return sign(hash, input, { key, ...paddingOf(options, key, constants.RSA_PSS_SALTLEN_MAX_SIGN) });
+  if (!isHashed) return sign(hash, input, { key, ...paddingOf(options, key, longestSalt()) });
   if (options.padding === 'pkcs1v15')
     return privateEncrypt({ key, padding: constants.RSA_PKCS1_PADDING }, withDigestInfo(hash, input));
   const encoded = encodePss(hash, input, bitsOf(key), saltBytes(options, key));
@@ -51,6 +51,10 @@ function openSignature(key: KeyObject, signature: Uint8Array, padding: 'pss' | '
 /** Node takes twice the time where it gets options. */
 const keyFor = (key: KeyObject, { form }: SignatureOptions) =>
   form === 'jws' ? ({ key, dsaEncoding: 'ieee-p1363' } as const) : key;
+
+/** FIPS 186-5 limits the salt to the length of the hash. */
+const longestSalt = (): number =>
+  isFipsMode() ? constants.RSA_PSS_SALTLEN_DIGEST : constants.RSA_PSS_SALTLEN_MAX_SIGN;
 
 const bitsOf = (key: KeyObject): number => key.asymmetricKeyDetails?.modulusLength ?? 0;
 
