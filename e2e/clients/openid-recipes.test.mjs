@@ -1,7 +1,7 @@
-/** The recipes of docs/auth/jwt.md, run as printed: the issuer is a stand-in that signs the claims of GitHub and GitLab. */
+/** The recipes for JWT logins and CI jobs, run as printed: a mock issuer signs the claims of GitHub and GitLab. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -10,19 +10,18 @@ import { promisify } from 'node:util';
 import { CLIENT, OpenIdProvider, TestIssuer } from '../../libs/testing/dist/issuer/index.js';
 import { call, cleanEnvironment, startDevServer } from '../cluster.mjs';
 import { coffer, freePort, node, root } from '../program.mjs';
+import { textOf } from '../printed-examples.mjs';
 
 const AUDIENCE = 'https://vault.acme.example';
-const page = readFileSync(join(root, 'docs/auth/jwt.md'), 'utf8');
+const page = textOf('applications/ci.md') + textOf('auth/jwt.md');
 
 let issuer;
 let server;
 
 before(async () => {
   [issuer, server] = await Promise.all([TestIssuer.open(), startDevServer()]);
-  const ok = async (path, body) =>
-    assert.ok((await call(server.url, 'POST', path, { token: 'root', body })).status < 300);
-  await ok('sys/policies/acl/deploy', { policy: 'path "secret/data/deploy" { capabilities = ["read"] }' });
-  await ok('secret/data/deploy', { data: { key: 'the-key' } });
+  await shell(block('Setup', 'sh'), { VAULT_TOKEN: 'root' });
+  writeFileSync(join(server.folder, 'deploy.sh'), '#!/bin/sh\necho "deploying with $DEPLOY_KEY"\n', { mode: 0o755 });
 });
 
 after(async () => {
@@ -38,6 +37,7 @@ function block(heading, language) {
 
 async function shell(script, env = {}) {
   const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], {
+    cwd: server.folder,
     env: {
       ...cleanEnvironment(),
       PATH: `${dirname(coffer)}:${process.env.PATH}`,
@@ -97,7 +97,7 @@ describe('a job of GitHub Actions', () => {
   };
 
   it('reads its secret', async () => {
-    assert.equal(await job({}), 'the-key');
+    assert.match(await job({}), /^deploying with the-key\nSuccess! Revoked token/);
   });
 
   it('does not for another repository or branch', async () => {
@@ -133,7 +133,7 @@ describe('a job of GitLab', () => {
   before(() => setUp('GitLab'));
 
   it('reads its secret', async () => {
-    assert.equal(await job({}), 'the-key');
+    assert.match(await job({}), /^deploying with the-key\nSuccess! Revoked token/);
   });
 
   it('does not for another project, branch or audience', async () => {

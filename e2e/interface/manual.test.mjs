@@ -36,6 +36,17 @@ describe('the manual', () => {
       (await page.locator('nav summary').allTextContents()).join(),
       'Getting started,Concepts,Secrets engines,Auth methods,Clients,Operations,Kubernetes,Reference,Security,Internals',
     );
+    for (const [query, name] of [
+      ['python', 'python'],
+      ['hardening', 'hardening'],
+      ['grafana', 'monitoring'],
+      ['password policy', 'password-policies'],
+      ['pyhton', 'python'],
+      ['anisble', 'ansible'],
+    ]) {
+      await page.getByRole('searchbox').fill(query);
+      await page.locator(`#results li:nth-child(-n+3) a[href*="/${name}.html"]`).first().waitFor();
+    }
     await page.getByRole('searchbox').fill('CRL');
     await page.locator('#results a[href*="/secrets/pki.html"]').first().click();
     await page.waitForURL(/\/ui\/docs\/secrets\/pki\.html/);

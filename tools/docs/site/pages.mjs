@@ -4,6 +4,7 @@ import { unescapeAll } from 'markdown-it/lib/common/utils.mjs';
 /** The folders of docs/, in the order of the navigation. */
 const SECTIONS = {
   'getting-started': 'Getting started',
+  applications: 'Applications',
   concepts: 'Concepts',
   secrets: 'Secrets engines',
   auth: 'Auth methods',

@@ -11,11 +11,14 @@ const results = document.querySelector('#results');
 const [status, list] = results.children;
 let loaded;
 
+/** "Policy" is no prefix of "policies", as other singulars are of their plurals. */
+const processTerm = (term) => term.toLowerCase().replace(/(?<=..)ies$/, 'y');
+
 async function load() {
   const response = await fetch(new URL('search.json', base));
   if (!response.ok) throw new Error(`status ${response.status}`);
   const sections = await response.json();
-  const index = new MiniSearch({ fields: ['page', 'heading', 'text'] });
+  const index = new MiniSearch({ fields: ['page', 'heading', 'text'], processTerm });
   await index.addAllAsync(
     sections.map((section, id) => ({ ...section, id })),
     { chunkSize: 200 },
@@ -43,13 +46,15 @@ async function show() {
   status.textContent = 'Searching …';
   try {
     const { sections, index } = await (loaded ??= load());
-    const found = index.search(input.value, {
+    const options = {
       prefix: (term) => term.length > 1,
       combineWith: 'AND',
       boost: { page: 2, heading: 3 },
       // The guides come before the many short sections of the API reference.
       boostDocument: (id) => (/^(reference\/api|internals)\//.test(sections[id].url) ? 0.3 : 1),
-    });
+    };
+    const exact = index.search(input.value, options);
+    const found = exact.length > 0 ? exact : index.search(input.value, { ...options, fuzzy: 0.3, maxFuzzy: 2 });
     status.textContent = `${found.length} ${found.length === 1 ? 'result' : 'results'}`;
     list.replaceChildren(...found.slice(0, RESULTS_MAX).map(({ id, terms }) => entry(sections[id], terms)));
   } catch (error) {

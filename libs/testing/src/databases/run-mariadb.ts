@@ -12,7 +12,7 @@ export interface RunningMariadb {
 }
 
 /** Makes a database and starts its server, with TLS or without. Debian's package is `mariadb-server`. */
-export async function runMariadb(tls?: ServerTls): Promise<RunningMariadb> {
+export async function runMariadb(tls?: ServerTls, optionFile?: string): Promise<RunningMariadb> {
   const user = unprivilegedUser('mysql');
   const folder = ownFolder('mariadb', user);
   const data = join(folder, 'data');
@@ -26,7 +26,7 @@ export async function runMariadb(tls?: ServerTls): Promise<RunningMariadb> {
     folder,
     command: [
       'mariadbd',
-      '--no-defaults',
+      optionFile === undefined ? '--no-defaults' : `--defaults-file=${optionFile}`,
       ...[`--datadir=${data}`, `--socket=${socket}`, `--port=${String(port)}`, '--bind-address=127.0.0.1'],
       ...(tls ? tlsSettings(tls.issuedFor(user)) : []),
       ...['--skip-name-resolve', '--innodb-flush-log-at-trx-commit=0', `--pid-file=${join(folder, 'pid')}`],
