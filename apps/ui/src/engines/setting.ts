@@ -84,6 +84,7 @@ export function groupsOf(fields: readonly FormField[], kind: ObjectKind): readon
     .map((setting) => ({
       ...setting,
       label: kind.labels?.[setting.name] ?? setting.label,
+      description: kind.descriptions?.[setting.name] ?? setting.description,
       isRequired: kind.required?.includes(setting.name) ?? false,
       choices: kind.choices?.[setting.name] ?? setting.choices,
     }));

@@ -19,6 +19,8 @@ export interface ObjectKind {
   readonly omit?: readonly string[];
   /** Labels that differ from the usual ones of these field names. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Descriptions in place of the API's. */
+  readonly descriptions?: Readonly<Record<string, string>>;
   /** Choices for fields whose schema has none. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   /** Stored fields that the server resets when a write omits them. */

@@ -41,7 +41,7 @@ export function SecretActions({ place, secret, open }: SecretActionsProps): Reac
     <>
       {secret.mayRead &&
         may(WRAP_PATH, 'update') &&
-        button('Share', (values, close) => <ShareKeys values={values} close={close} />)}
+        button('Share', (values, close) => <ShareKeys place={place} names={Object.keys(values)} close={close} />)}
       {secret.mayRead &&
         button('Export', (values, close) => <ExportDialog name={name} values={values} close={close} />)}
       {secret.mayDestroyAll && place.mount.type === 'kv' && <MoveButton from={place.mount.path + place.path} />}

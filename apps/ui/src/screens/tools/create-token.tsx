@@ -31,6 +31,7 @@ const TOKEN: ObjectKind = {
   noun: 'token',
   groups: { Token: ['display_name', 'policies', 'ttl'] },
   labels: { num_uses: 'Use limit', meta: 'Metadata', no_default_policy: 'Omit the default policy' },
+  descriptions: { policies: 'Without sudo or a role, only policies of your own token.', ttl: 'For example, 8h.' },
   choices: { type: ['service', 'batch'] },
   omit: ['id', 'no_parent'],
   resend: [],

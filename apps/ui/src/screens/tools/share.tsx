@@ -18,24 +18,24 @@ const TTLS = [
 ] as const;
 
 interface ShareFormProps {
-  /** Undefined while there is nothing to share. */
-  readonly values: Values | undefined;
+  readonly isReady: boolean;
+  readonly read: () => Values | Promise<Values>;
   readonly shared?: () => void;
   /** The inputs that choose the values. */
   readonly children: ReactNode;
 }
 
 /** Creates a one-time link, and shows it. */
-export function ShareForm({ values, shared, children }: ShareFormProps): ReactElement {
+export function ShareForm({ isReady, read, shared, children }: ShareFormProps): ReactElement {
   const [ttl, setTtl] = useState('1h');
   const [link, setLink] = useState<OneTimeLink>();
   if (link) return <CreatedLink link={link} close={() => setLink(undefined)} />;
   const create = async (): Promise<void> => {
-    setLink(await createLink(values ?? {}, ttl));
+    setLink(await createLink(await read(), ttl));
     shared?.();
   };
   return (
-    <ActForm action="Create link" isReady={values !== undefined} act={create}>
+    <ActForm action="Create link" isReady={isReady} act={create}>
       {children}
       <SelectField label="Expires after" options={TTLS} value={ttl} set={setTtl} />
     </ActForm>
@@ -69,7 +69,7 @@ function CreatedLink({ link, close }: { readonly link: OneTimeLink; readonly clo
 export function ShareText(): ReactElement {
   const [text, setText] = useState('');
   return (
-    <ShareForm values={text === '' ? undefined : { text }} shared={() => setText('')}>
+    <ShareForm isReady={text !== ''} read={() => ({ text })} shared={() => setText('')}>
       <LongText
         label="Text to share"
         hint="The link opens once. To share a stored secret, choose Share on its page."

@@ -37,7 +37,7 @@ export function Tools(): ReactElement {
           choose={(to) => void navigate({ to: '/tools', search: { tool: tools.find(({ name }) => name === to)?.id } })}
         />
       </div>
-      {PANELS[chosen.id]}
+      <div>{PANELS[chosen.id]}</div>
     </>
   );
 }
