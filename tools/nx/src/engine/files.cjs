@@ -126,7 +126,7 @@ function filesOfSecret(names) {
     ...(external
       ? filesOfExternal(names, purpose, begin)
       : { ...filesOfBoth(names), 'README.md': readme(names, purpose, [begin]) }),
-    'src/items.path.ts': `import { badRequest, collection, definePath, field, listPath } from '@coffer/sdk';
+    'src/items.path.ts': `import { badRequest, collection, definePath, field, listPath, returns, schema } from '@coffer/sdk';
 
 /** What is kept under a name. */
 interface Item {
@@ -146,6 +146,7 @@ export const itemPath = definePath('items/:name', {
   exists: (_: unknown, { name }, { view }) => items.has(view, name),
   read: {
     summary: 'Read an item',
+    response: returns.data({ value: schema.string('The stored value.') }),
     handler: async (_: unknown, { name }, { view }) => {
       const item = await items.get(view, name);
       return item && { data: { value: item.value } };
@@ -153,6 +154,7 @@ export const itemPath = definePath('items/:name', {
   },
   update: {
     summary: 'Write an item',
+    response: returns.empty,
     handler: (_: unknown, { name, value }, { view }): undefined => {
       if (value === undefined) throw badRequest('missing value');
       items.put(view, name, { value });
@@ -160,6 +162,7 @@ export const itemPath = definePath('items/:name', {
   },
   delete: {
     summary: 'Remove an item',
+    response: returns.empty,
     handler: (_: unknown, { name }, { view }): undefined => {
       items.delete(view, name);
     },

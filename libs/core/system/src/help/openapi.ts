@@ -2,6 +2,7 @@ import type { PluginApi } from '@coffer/core-api';
 import type { Field, Fields, JsonObject, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
 import { pathTemplates } from './path-text.ts';
 import type { PathTemplate } from './path-text.ts';
+import { ResponseSchemas } from './response-schemas.ts';
 
 /** An OpenAPI 3.0 document (spec.openapis.org/oas/v3.0.2), as far as it is made here. */
 export interface OpenApiDocument {
@@ -114,6 +115,7 @@ export class DocumentMaker {
   readonly #schemas = new Map<string, Schema>();
   readonly #ids = new Set<string>();
   readonly #schemaNames = new Set<string>();
+  readonly #responses = new ResponseSchemas((words, schema) => this.#addSchema(words, schema));
 
   describe(source: OpenApiSource): MountDescription {
     this.#paths.clear();
@@ -167,44 +169,73 @@ export class DocumentMaker {
   ): void {
     const { read, head, update, patch, list, scan } = path.operations;
     const security = path.unauthenticated ? { security: path.optionalToken ? [{}, ...NEEDS_TOKEN] : [] } : {};
-    const add = (method: string, verb: string, declared: Declared | undefined, more: object): void => {
+    const words = (verb: string): readonly string[] => [...source.prefix.split('/'), verb, ...template.words];
+    const add = (method: string, verb: string, declared: Declared | undefined, more?: () => object): void => {
       if (!declared || item[method] !== undefined) return;
-      const operationId = this.#nameFor([...source.prefix.split('/'), verb, ...template.words]);
+      const operationId = this.#nameFor(words(verb));
       item[method] = {
         summary: declared.summary,
         ...described(declared),
         operationId,
         tags: [source.tag],
         ...security,
-        ...more,
+        responses: this.#responsesOf(declared, words(verb), method === 'get' || method === 'head' ? OK : DONE),
+        ...more?.(),
       };
     };
-    add('get', read ? 'read' : 'list', read ?? list ?? scan, {
+    add('get', read ? 'read' : 'list', read ?? list ?? scan, () => ({
       ...queryOf(path),
-      responses: responsesOf(read ?? list ?? scan, OK),
-    });
-    add('head', 'head', head, { responses: responsesOf(head, OK) });
-    const body = (verb: string): object => this.#bodyOf(source, path, template, verb);
-    add('post', 'write', update, { ...(update ? body('write') : {}), responses: responsesOf(update, DONE) });
-    add('patch', 'patch', patch, { ...(patch ? body('patch') : {}), responses: responsesOf(patch, DONE) });
-    add('delete', 'delete', path.operations.delete, { responses: responsesOf(path.operations.delete, DONE) });
+      ...this.#sharedGet(path, words),
+    }));
+    add('head', 'head', head);
+    add('post', 'write', update, () => this.#bodyOf(path, template, words('write')));
+    add('patch', 'patch', patch, () => this.#bodyOf(path, template, words('patch')));
+    add('delete', 'delete', path.operations.delete);
   }
 
-  #bodyOf(source: OpenApiSource, path: PathDeclaration<unknown>, template: PathTemplate, verb: string): object {
+  #responsesOf(declared: Declared, words: readonly string[], usual: object): object {
+    const { response } = declared;
+    return { ...responsesOf(declared, usual), ...(response && this.#responses.responses([response], words)) };
+  }
+
+  /** OpenAPI has one GET for a read, a list and a scan: it returns what any of them does. An extension has each alone. */
+  #sharedGet({ operations }: PathDeclaration<unknown>, words: (verb: string) => readonly string[]): object {
+    const served = (['read', 'list', 'scan'] as const).flatMap((verb) => {
+      const declared = operations[verb];
+      return declared ? [{ verb, declared }] : [];
+    });
+    if (served.length < 2) return {};
+    const alone = served.map(({ verb, declared }) => [
+      verb,
+      { summary: declared.summary, ...described(declared), responses: this.#responsesOf(declared, words(verb), OK) },
+    ]);
+    // A read or list without data is a 404.
+    const results = served.map(({ declared }) => declared.response).filter((response) => response?.kind !== 'empty');
+    const union = results.every((result) => result !== undefined) && this.#responses.responses(results, words('read'));
+    return {
+      responses: { ...responsesOf(served[0]?.declared, OK), ...union },
+      'x-coffer-operations': Object.fromEntries(alone),
+    };
+  }
+
+  #bodyOf(path: PathDeclaration<unknown>, template: PathTemplate, words: readonly string[]): object {
     const fields = Object.entries(path.fields).filter(
       ([name, field]) => !template.parameters.includes(name) && field.inQuery !== true,
     );
     if (fields.length === 0) return {};
-    const name = this.#schemaNameFor([...source.prefix.split('/'), verb, ...template.words, 'request']);
     const required = fields.filter(([, field]) => field.required).map(([fieldName]) => fieldName);
-    this.#schemas.set(name, {
+    const schema = this.#addSchema([...words, 'request'], {
       type: 'object',
       properties: Object.fromEntries(fields.map(([fieldName, field]) => [fieldName, schemaOf(field)])),
       ...(required.length > 0 ? { required } : {}),
     });
-    return {
-      requestBody: { content: { 'application/json': { schema: { $ref: SCHEMA_REFERENCE + name } } } },
-    };
+    return { requestBody: { content: { 'application/json': { schema } } } };
+  }
+
+  #addSchema(words: readonly string[], schema: Schema): Schema {
+    const name = this.#schemaNameFor(words);
+    this.#schemas.set(name, schema);
+    return { $ref: SCHEMA_REFERENCE + name };
   }
 
   #schemaNameFor(words: readonly string[]): string {

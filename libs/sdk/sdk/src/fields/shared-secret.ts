@@ -7,6 +7,7 @@ import { field } from './field.ts';
 import { MadeOnce } from '../work/made-once.ts';
 import type { FollowUp, Response } from '../response.ts';
 import type { RenewalContext, SecretGrant, SecretType } from '../secret-type.ts';
+import type { AnyData, ResponseWith } from '../responses/returns.ts';
 
 /** For the fields of a role. */
 export const sharingFields = {
@@ -57,6 +58,12 @@ export interface SharedSecret<E> {
    * @param make grants a secret of the type, and does all that it does by the context that it gets
    * @throws what `make` throws
    */
+  answer<D extends AnyData>(
+    engine: E,
+    role: SharingRole,
+    context: RequestContext,
+    make: (context: RequestContext) => Promise<ResponseWith<D>>,
+  ): Promise<ResponseWith<D>>;
   answer(
     engine: E,
     role: SharingRole,

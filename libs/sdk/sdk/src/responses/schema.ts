@@ -20,6 +20,11 @@ export class Schema<T = unknown> {
     return new Schema(this.json, true);
   }
 
+  /** The object has further properties, which are not declared. */
+  open(): Schema<T> {
+    return new Schema({ ...this.json, additionalProperties: true }, this.isOptional);
+  }
+
   /** The value may be `null`. */
   nullable(): Schema<T | null> {
     const values = this.json.enum as readonly unknown[] | undefined;
