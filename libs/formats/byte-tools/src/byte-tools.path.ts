@@ -1,6 +1,6 @@
 import type { Random } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { hashBase64, hashing } from './hash.work.ts';
 import { HASHES } from './hashes.ts';
 
@@ -26,7 +26,15 @@ function checkDrbg(drbg: string, { warn }: RequestContext): void {
     throw badRequest(`drbg: expected "auto" or "hmacdrbg", got ${JSON.stringify(drbg)}`);
 }
 
-function randomBytes(random: Random, count: number, format: string, source: string): Response {
+const randomResponse = returns.data({
+  random_bytes: schema.string('The bytes, in the requested format.'),
+});
+
+const hashResponse = returns.data({
+  sum: schema.string('The hash, in the requested format.'),
+});
+
+function randomBytes(random: Random, count: number, format: string, source: string): ResponseOf<typeof randomResponse> {
   if (count < 1) throw badRequest(`'bytes' cannot be less than 1`);
   if (count > RANDOM_BYTES_MAX) throw badRequest(`'bytes' should be less than ${String(RANDOM_BYTES_MAX)}`);
   if (format !== 'base64' && format !== 'hex') {
@@ -59,7 +67,8 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
       update: {
         summary: 'Generate random bytes',
         runs: 'any',
-        handler: (_: unknown, fields, context): Response => {
+        response: randomResponse,
+        handler: (_: unknown, fields, context) => {
           const sent: unknown = (fields as Record<string, unknown>).urlbytes;
           const { source } = fields;
           if (context.request.data.source !== undefined && !pattern.includes(':source')) {
@@ -93,6 +102,7 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
       update: {
         summary: 'Hash data',
         runs: 'any',
+        response: hashResponse,
         handler: (_: unknown, fields, context) => hash(place === '', fields, context),
       },
     });
@@ -114,7 +124,7 @@ async function hash(
     readonly urlalgorithm: string;
   },
   { offLoop, request }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof hashResponse>> {
   const { input, format } = fields;
   if (needsInput && request.data.input === undefined) throw badRequest('input missing');
   if (format !== 'hex' && format !== 'base64') {

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { formerName } from './approle.ts';
 import type { AppRole } from './approle.ts';
 import { roleKey, roles } from './role.ts';
@@ -32,6 +32,7 @@ export const importPath = definePath('role/:role_name/secret-id/import', {
   actsAs: (sent) => [['update', `role/${sent.role_name}/custom-secret-id`]],
   update: {
     summary: 'Import a secret ID',
+    response: returns.empty,
     handler: async (engine: AppRole, sent, { view }): Promise<undefined> => {
       const role = await engine.knownRole(view, sent.role_name);
       const { hmac_key: key, secret_id_hmac: hmac = '', secret_id_accessor: accessor } = sent;

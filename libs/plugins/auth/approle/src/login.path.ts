@@ -6,9 +6,10 @@ import {
   definePath,
   field,
   inCidrs,
+  returns,
   shortCidr,
 } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { secretIds } from './role.ts';
 import { boundsOf } from './role.ts';
@@ -34,7 +35,8 @@ export const loginPath = definePath('login', {
   update: {
     summary: 'Log in',
     onlyStores: true,
-    handler: async (engine: AppRole, fields, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: AppRole, fields, context) => {
       if (!fields.role_id) throw badRequest('missing role_id');
       const refusal = (): RequestError =>
         new RequestError('invalid-credentials', fields.secret_id ? REFUSAL : REFUSAL_OF_ONE);

@@ -10,6 +10,7 @@ import {
   parseCidr,
   policyNames,
   restrictionOf,
+  returns,
   tokenFields,
   warnOfMaxTtl,
 } from '@coffer/sdk';
@@ -17,6 +18,7 @@ import type { FieldValues, PathDeclaration, RequestContext, Response, TokenParam
 import type { AppRole } from './approle.ts';
 import { roleKey, roles } from './role.ts';
 import type { Role } from './role.ts';
+import { roleIdResponse } from './responses.ts';
 
 const roleFields = {
   role_name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
@@ -113,7 +115,7 @@ function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefin
   return role;
 }
 
-const describe = (role: Role): Record<string, unknown> => ({
+const describe = (role: Role) => ({
   bind_secret_id: role.bindSecretId,
   local_secret_ids: role.localSecretIds,
   secret_id_bound_cidrs: role.secretIdBoundCidrs,
@@ -125,19 +127,23 @@ const describe = (role: Role): Record<string, unknown> => ({
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
+const settingsResponse = returns.settings(roleFields, ['role_name', 'role_id', 'bound_cidr_list']);
+
 export const rolePath = definePath('role/:role_name', {
   fields: roleFields,
   help: { synopsis: 'Creates, reads, updates and deletes a role.' },
   exists: (_: AppRole, fields, { view }) => roles.has(view, roleKey(fields.role_name)),
   read: {
     summary: 'Read a role',
-    handler: async (_: AppRole, fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: AppRole, fields, { view }) => {
       const role = await roles.get(view, roleKey(fields.role_name));
       return role && { data: describe(role) };
     },
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async (engine: AppRole, fields, { view, warn }): Promise<undefined> => {
       const before = await roles.get(view, roleKey(fields.role_name));
       const role = applyFields(engine, withPlainType(fields, warn), before);
@@ -147,6 +153,7 @@ export const rolePath = definePath('role/:role_name', {
   },
   delete: {
     summary: 'Delete a role with its secret IDs',
+    response: returns.empty,
     handler: async (engine: AppRole, fields, { view }): Promise<undefined> => {
       const role = await roles.get(view, roleKey(fields.role_name));
       if (role) await engine.deleteRole(view, role);
@@ -159,13 +166,15 @@ export const roleIdPath = definePath('role/:role_name/role-id', {
   help: { synopsis: 'Reads and sets the role ID of a role.' },
   read: {
     summary: 'Read the role ID',
-    handler: async (_: AppRole, fields, { view }): Promise<Response | undefined> => {
+    response: roleIdResponse,
+    handler: async (_: AppRole, fields, { view }) => {
       const role = await roles.get(view, roleKey(fields.role_name));
       return role && { data: { role_id: role.roleId } };
     },
   },
   update: {
     summary: 'Set the role ID',
+    response: returns.empty,
     handler: async (engine: AppRole, fields, { view, warn }): Promise<undefined> => {
       const role = await engine.knownRole(view, fields.role_name);
       if (!fields.role_id) throw badRequest('missing role_id');
@@ -303,6 +312,7 @@ function ownFieldPath(own: OwnField): PathDeclaration<AppRole> {
   const change = {
     update: {
       summary: `Set ${own.field}`,
+      response: returns.empty,
       handler: async (engine: AppRole, sent: RoleFields, { view, warn }: RequestContext): Promise<undefined> => {
         const role = await engine.knownRole(view, sent.role_name);
         await engine.putRole(view, withOwn(engine, own, sent, role), warn);
@@ -310,6 +320,7 @@ function ownFieldPath(own: OwnField): PathDeclaration<AppRole> {
     },
     delete: {
       summary: `Reset ${own.field}`,
+      response: returns.empty,
       handler: async (engine: AppRole, sent: RoleFields, { view, warn }: RequestContext): Promise<undefined> => {
         const role = await roles.get(view, roleKey(sent.role_name));
         if (!role || !cleared) return;

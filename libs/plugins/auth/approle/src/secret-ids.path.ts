@@ -1,10 +1,11 @@
-import { badRequest, definePath, field, isWithin, listResponse, textPairs } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, isWithin, listResponse, returns, textPairs } from '@coffer/sdk';
+import type { DataOf, FieldValues, PathDeclaration, RequestContext, Response, ResponseOf } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { checkCidrs } from './roles.path.ts';
 import { roleKey, roles, secretIdAccessors } from './role.ts';
 import type { SecretId } from './role.ts';
 import { issuedSecretId } from './issued-secret-id.ts';
+import { lookupResponse, newSecretIdResponse } from './responses.ts';
 
 export const secretIdFields = {
   role_name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
@@ -30,7 +31,7 @@ const { secret_id: customSecretId, ...issueFields } = secretIdFields;
 const timeText = (milliseconds: number): string =>
   milliseconds === 0 ? '0001-01-01T00:00:00Z' : new Date(milliseconds).toISOString();
 
-const describe = (secretId: SecretId): Record<string, unknown> => ({
+const describe = (secretId: SecretId): DataOf<typeof lookupResponse> => ({
   cidr_list: secretId.cidrList,
   creation_time: timeText(secretId.createdMs),
   expiration_time: timeText(secretId.expiresMs),
@@ -61,7 +62,7 @@ async function issue(
   fields: FieldValues<typeof issueFields>,
   context: RequestContext,
   text: string,
-): Promise<Response> {
+): Promise<ResponseOf<typeof newSecretIdResponse>> {
   const { view, nowMs } = context;
   const role = await engine.knownRole(view, fields.role_name);
   if (!role.bindSecretId) throw badRequest('bind_secret_id is not set on the role');
@@ -103,10 +104,12 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
   effect: 'ordinary',
   update: {
     summary: 'Issue a secret ID',
+    response: newSecretIdResponse,
     handler: (engine: AppRole, fields, context) => issue(engine, fields, context, engine.mount.random.uuid()),
   },
   list: {
     summary: 'List the secret ID accessors',
+    response: returns.keys,
     handler: async (_: AppRole, fields, { view }) => {
       const role = await roles.get(view, roleKey(fields.role_name));
       if (!role) throw badRequest(`role "${fields.role_name}" does not exist`);
@@ -122,6 +125,7 @@ const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   effect: 'ordinary',
   update: {
     summary: 'Register a secret ID',
+    response: newSecretIdResponse,
     handler: (engine: AppRole, fields, context) => {
       if (!fields.secret_id) throw badRequest('missing secret_id');
       return issue(engine, fields, context, fields.secret_id);
@@ -135,7 +139,8 @@ const lookupPath = definePath('role/:role_name/secret-id/lookup', {
   update: {
     summary: 'Look up a secret ID',
     runs: 'any',
-    handler: async (engine: AppRole, fields, { view }): Promise<Response | undefined> => {
+    response: lookupResponse,
+    handler: async (engine: AppRole, fields, { view }) => {
       if (!fields.secret_id) throw badRequest('missing secret_id');
       const role = await engine.knownRole(view, fields.role_name);
       const found = await engine.secretId(view, role, fields.secret_id);
@@ -146,6 +151,7 @@ const lookupPath = definePath('role/:role_name/secret-id/lookup', {
 
 const destroyOperation = {
   summary: 'Destroy a secret ID',
+  response: returns.empty,
   handler: async (
     engine: AppRole,
     fields: { readonly role_name: string; readonly secret_id: string | undefined },
@@ -194,6 +200,7 @@ const lookupAccessorPath = definePath('role/:role_name/secret-id-accessor/lookup
 
 const destroyAccessorOperation = {
   summary: 'Destroy a secret ID',
+  response: returns.empty,
   handler: async (
     engine: AppRole,
     fields: FieldValues<typeof accessorFields>,
@@ -221,7 +228,8 @@ const tidyPath = definePath('tidy/secret-id', {
   help: { synopsis: 'Deletes expired secret IDs.' },
   update: {
     summary: 'Tidy',
-    handler: (engine: AppRole): Response => {
+    response: returns.accepted,
+    handler: (engine: AppRole) => {
       engine
         .tidy()
         .catch((error: unknown) => engine.mount.log.warn('tidy of secret IDs stopped before it finished', { error }));

@@ -1,4 +1,4 @@
-import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
@@ -10,6 +10,7 @@ const listAt = (pattern: string) =>
     help: { synopsis: 'Lists the instances that have logged in.' },
     list: {
       summary: 'List the instance IDs',
+      response: returns.keys,
       handler: async (_: AwsMount, page, { view }) => listResponse(await accessList.list(view, '', pageOf(page))),
     },
   });
@@ -41,6 +42,7 @@ const instanceAt = (pattern: string) =>
     },
     delete: {
       summary: 'Delete the access list entry of an instance',
+      response: returns.empty,
       handler: (_: AwsMount, { instance_id: id }, { view }): undefined => {
         accessList.delete(view, id);
       },

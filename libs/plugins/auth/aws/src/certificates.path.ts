@@ -1,8 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { normalizePem } from '@coffer/kernel';
-import { badRequest, collection, definePath, field, listPath, refuseDearKey } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, collection, definePath, field, listPath, refuseDearKey, returns } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 
 /** A certificate by which AWS signs the identity documents of a region. */
@@ -24,17 +23,21 @@ export const certificatesPath = listPath(
   'List the certificates',
 );
 
+const fields = {
+  cert_name: field.name('Name of the certificate.', { word: true }),
+  aws_public_cert: field.string('The AWS public certificate, as PEM or base64-encoded PEM.'),
+  type: field.string(
+    "'pkcs7' (the default) to verify PKCS#7 documents, or 'identity' for documents with a separate RSA signature.",
+    {
+      allowedValues: ['pkcs7', 'identity'],
+    },
+  ),
+};
+
+const settingsResponse = returns.settings(fields, ['cert_name']);
+
 export const certificatePath = definePath('config/certificate/:cert_name', {
-  fields: {
-    cert_name: field.name('Name of the certificate.', { word: true }),
-    aws_public_cert: field.string('The AWS public certificate, as PEM or base64-encoded PEM.'),
-    type: field.string(
-      "'pkcs7' (the default) to verify PKCS#7 documents, or 'identity' for documents with a separate RSA signature.",
-      {
-        allowedValues: ['pkcs7', 'identity'],
-      },
-    ),
-  },
+  fields,
   help: {
     synopsis: 'Manages the AWS public certificates that verify instance identity documents.',
     description: 'Each region has its own: see "Verify the instance identity document" in the documentation of EC2.',
@@ -42,13 +45,15 @@ export const certificatePath = definePath('config/certificate/:cert_name', {
   exists: (_: AwsMount, { cert_name: name }, { view }) => certificates.has(view, name),
   read: {
     summary: 'Read a certificate',
-    handler: async (_: AwsMount, { cert_name: name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: AwsMount, { cert_name: name }, { view }) => {
       const found = await certificates.get(view, name);
       return found && { data: { aws_public_cert: found.pem, type: found.type } };
     },
   },
   update: {
     summary: 'Set a certificate',
+    response: returns.empty,
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       const { cert_name: name, aws_public_cert: text } = sent;
       const type = (sent.type ?? (await certificates.get(view, name))?.type ?? 'pkcs7').toLowerCase();
@@ -62,6 +67,7 @@ export const certificatePath = definePath('config/certificate/:cert_name', {
   },
   delete: {
     summary: 'Delete a certificate',
+    response: returns.empty,
     handler: (_: AwsMount, { cert_name: name }, { view }): undefined => {
       certificates.delete(view, name);
     },

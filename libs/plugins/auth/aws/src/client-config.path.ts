@@ -1,8 +1,12 @@
 import { awsEndpoint, checkFederation, guardTokenEndpoints } from '@coffer/aws-client';
 import type { TokenEndpoints } from '@coffer/aws-client';
-import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, credentialGuard, definePath, field, identityTokenFields, unsetList } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import {
+  applyRootRotationFields,
+  describeRootRotation,
+  rootRotationFields,
+  rootRotationStatusShape,
+} from '@coffer/schedule';
+import { badRequest, credentialGuard, definePath, field, identityTokenFields, returns, unsetList } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { NO_CLIENT_CONFIG, clientConfig, federationOf, scheduleOf } from './client-config.ts';
 import type { ClientConfig } from './client-config.ts';
@@ -20,31 +24,36 @@ const AS_SENT = [
   'disable_automated_rotation',
 ] as const;
 
+const fields = {
+  access_key: field.string('AWS access key ID. Defaults to the credentials in the environment of the server.', {
+    secret: false,
+  }),
+  secret_key: field.string('AWS secret access key.', { secret: true }),
+  endpoint: field.string('Custom EC2 endpoint URL.'),
+  iam_endpoint: field.string('Custom IAM endpoint URL.'),
+  sts_endpoint: field.string('Custom STS endpoint URL.'),
+  sts_region: field.string('Region of sts_endpoint.'),
+  use_sts_region_from_client: field.bool('Whether to call STS in the region that the client signed its request for.'),
+  iam_server_id_header_value: field.string('Required value of the signed X-Vault-AWS-IAM-Server-ID header.'),
+  allowed_sts_header_values: field.commaStrings('Additional X-Amz-… headers that signed requests may include.'),
+  max_retries: field.int('Maximum number of retries of an AWS request. A negative value uses the AWS SDK default.'),
+  role_arn: field.string('Role to assume with a plugin identity token.'),
+  ...identityTokenFields,
+  ...rootRotationFields,
+};
+
+const settingsResponse = returns.settings(fields, [], rootRotationStatusShape);
+
 export const clientConfigPath = definePath('config/client', {
-  fields: {
-    access_key: field.string('AWS access key ID. Defaults to the credentials in the environment of the server.', {
-      secret: false,
-    }),
-    secret_key: field.string('AWS secret access key.', { secret: true }),
-    endpoint: field.string('Custom EC2 endpoint URL.'),
-    iam_endpoint: field.string('Custom IAM endpoint URL.'),
-    sts_endpoint: field.string('Custom STS endpoint URL.'),
-    sts_region: field.string('Region of sts_endpoint.'),
-    use_sts_region_from_client: field.bool('Whether to call STS in the region that the client signed its request for.'),
-    iam_server_id_header_value: field.string('Required value of the signed X-Vault-AWS-IAM-Server-ID header.'),
-    allowed_sts_header_values: field.commaStrings('Additional X-Amz-… headers that signed requests may include.'),
-    max_retries: field.int('Maximum number of retries of an AWS request. A negative value uses the AWS SDK default.'),
-    role_arn: field.string('Role to assume with a plugin identity token.'),
-    ...identityTokenFields,
-    ...rootRotationFields,
-  },
+  fields,
   help: {
     synopsis: 'Configures the AWS credentials and endpoints of the mount, and requirements for signed requests.',
   },
   exists: async (_: AwsMount, _fields, { view }) => (await clientConfig.get(view)) !== undefined,
   read: {
     summary: 'Read the configuration, without the secret key',
-    handler: async (_: AwsMount, _fields, { view, isLegacy }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: AwsMount, _fields, { view, isLegacy }) => {
       const found = await clientConfig.get(view);
       if (!found) return undefined;
       return {
@@ -70,6 +79,7 @@ export const clientConfigPath = definePath('config/client', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (aws: AwsMount, sent, context): Promise<undefined> => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
@@ -103,6 +113,7 @@ export const clientConfigPath = definePath('config/client', {
   },
   delete: {
     summary: 'Delete the configuration',
+    response: returns.empty,
     handler: async (aws: AwsMount, _fields, { view, warn }): Promise<undefined> => {
       await rootRotation.reschedule(aws, { view, warn }, await clientConfig.get(view), undefined);
       clientConfig.delete(view);

@@ -1,4 +1,4 @@
-import { badRequest, collection, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, collection, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { readRoleTag } from './role-tag.ts';
@@ -51,6 +51,7 @@ const tagAt = (pattern: string) =>
     },
     update: {
       summary: 'Add a role tag to the deny list',
+      response: returns.empty,
       handler: async ({ mount }: AwsMount, { role_tag: text }, { view, nowMs }): Promise<undefined> => {
         const value = tagOf(text);
         const tag = await readRoleTag(mount, view, value);
@@ -66,6 +67,7 @@ const tagAt = (pattern: string) =>
     },
     delete: {
       summary: 'Remove a role tag from the deny list',
+      response: returns.empty,
       handler: (_: AwsMount, { role_tag: text }, { view }): undefined => {
         denylist.delete(view, denylistName(text));
       },

@@ -1,7 +1,7 @@
 import type { Instance } from '@aws-sdk/client-ec2';
 import { formatDuration } from '@coffer/kernel';
 import { RequestError, badRequest, boundsDigest, foldName, isAllowedFrom, policyNames } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { ReadableView, RequestContext, ResponseWith } from '@coffer/sdk';
 import { accessList, checkAgain } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
 import { denylist, denylistName } from './denylist.path.ts';
@@ -32,7 +32,7 @@ export async function loginByDocument(
   shown: ShownDocument,
   sentNonce: string | undefined,
   { view, request, nowMs }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseWith> {
   const document = await readIdentityDocument(view, shown);
   const { instanceId, accountId, region, amiId } = document;
   const name = roleName || foldName(amiId);

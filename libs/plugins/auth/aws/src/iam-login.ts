@@ -1,5 +1,5 @@
 import { RequestError, badRequest, boundsDigest, foldName, isAllowedFrom } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext, ResponseWith } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { isBound } from './bound-principals.ts';
 import { NO_CLIENT_CONFIG, clientConfig } from './client-config.ts';
@@ -25,7 +25,7 @@ export async function loginBySignature(
   roleName: string | undefined,
   fields: SignedFields,
   { view, request }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseWith> {
   const config = (await clientConfig.get(view)) ?? NO_CLIENT_CONFIG;
   const { arn, userId, accountId } = await aws.callerOf(request, readSignedRequest(fields, config), config);
   const principal = principalOf(arn);

@@ -1,30 +1,34 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { DEFAULT_IDENTITY, DEFAULT_METADATA, EC2_METADATA, IAM_METADATA, identityConfig } from './identity-config.ts';
 
 const IAM_ALIASES = ['role_id', 'unique_id', 'canonical_arn', 'full_arn'] as const;
 const EC2_ALIASES = ['role_id', 'instance_id', 'image_id'] as const;
 
+const settingFields = {
+  iam_alias: field.string("Source of the entity alias name for IAM logins. Defaults to 'role_id'.", {
+    allowedValues: IAM_ALIASES,
+  }),
+  ec2_alias: field.string("Source of the entity alias name for EC2 logins. Defaults to 'role_id'.", {
+    allowedValues: EC2_ALIASES,
+  }),
+  iam_metadata: field.commaStrings(
+    `Metadata to record for IAM logins: 'default', or any of ${IAM_METADATA.join(', ')}.`,
+  ),
+  ec2_metadata: field.commaStrings(
+    `Metadata to record for EC2 logins: 'default', or any of ${EC2_METADATA.join(', ')}.`,
+  ),
+};
+
+const settingsResponse = returns.settings(settingFields);
+
 export const identityConfigPath = definePath('config/identity', {
-  fields: {
-    iam_alias: field.string("Source of the entity alias name for IAM logins. Defaults to 'role_id'.", {
-      allowedValues: IAM_ALIASES,
-    }),
-    ec2_alias: field.string("Source of the entity alias name for EC2 logins. Defaults to 'role_id'.", {
-      allowedValues: EC2_ALIASES,
-    }),
-    iam_metadata: field.commaStrings(
-      `Metadata to record for IAM logins: 'default', or any of ${IAM_METADATA.join(', ')}.`,
-    ),
-    ec2_metadata: field.commaStrings(
-      `Metadata to record for EC2 logins: 'default', or any of ${EC2_METADATA.join(', ')}.`,
-    ),
-  },
+  fields: settingFields,
   help: { synopsis: 'Configures the entity alias name and metadata of logins.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (_: AwsMount, _fields, { view }): Promise<Response> => {
+    response: settingsResponse,
+    handler: async (_: AwsMount, _fields, { view }) => {
       const found = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
       return {
         data: {
@@ -38,6 +42,7 @@ export const identityConfigPath = definePath('config/identity', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       const before = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
       identityConfig.put(view, {

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
 import { denylist, denylistName } from './denylist.path.ts';
@@ -25,6 +25,7 @@ const rolePath = definePath('import/role/:role', {
   actsAs: ({ role }) => [['create', `role/${role}`]],
   update: {
     summary: 'Import a role',
+    response: returns.empty,
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       if (sent.role_id === '') throw badRequest('missing role_id');
       if (await roles.has(view, sent.role)) throw badRequest(`role "${sent.role}" already exists`);
@@ -52,6 +53,7 @@ const instancePath = definePath('import/identity-accesslist/:instance_id', {
   actsAs: (sent) => [['update', `identity-accesslist/${sent.instance_id}`]],
   update: {
     summary: 'Import an access list entry',
+    response: returns.empty,
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       if (Number.isNaN(Date.parse(sent.pending_time))) throw badRequest('pending_time: expected an RFC 3339 time');
       if (await accessList.has(view, sent.instance_id))
@@ -77,6 +79,7 @@ const deniedTagPath = definePath('import/roletag-denylist', {
   actsAs: (sent) => [['create', `roletag-denylist/${sent.role_tag}`]],
   update: {
     summary: 'Import a deny list entry',
+    response: returns.empty,
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       if (sent.role_tag === '') throw badRequest('missing role_tag');
       const name = denylistName(sent.role_tag);

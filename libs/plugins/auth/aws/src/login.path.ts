@@ -1,5 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { loginByDocument } from './ec2-login.ts';
 import { loginBySignature } from './iam-login.ts';
@@ -30,7 +29,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: (aws: AwsMount, sent, context): Promise<Response> => {
+    response: returns.auth,
+    handler: (aws: AwsMount, sent, context) => {
       const { identity, signature, pkcs7 } = sent;
       const signed = {
         method: sent.iam_http_request_method,

@@ -157,7 +157,7 @@ function checkInstanceRules(sent: RoleFields, role: Role): void {
 }
 
 /** As reading a role shows it. */
-export const describeRole = (role: Role): Record<string, unknown> => ({
+export const describeRole = (role: Role) => ({
   auth_type: role.authType,
   ...describeBounds(role.instance),
   bound_iam_principal_arn: role.principalArns,

@@ -1,5 +1,4 @@
-import { badRequest, definePath, listResponse, pageFields, pageOf, unsetList } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, listResponse, pageFields, pageOf, returns, schema, unsetList } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { idsOf } from './bound-principals.ts';
 import { describeRole, roleFields, roleOf } from './role-fields.ts';
@@ -12,9 +11,15 @@ const listAt = (pattern: 'role' | 'roles') =>
     help: { synopsis: 'Lists the roles.' },
     list: {
       summary: 'List the roles',
+      response: returns.keys,
       handler: async (_: AwsMount, page, { view }) => listResponse(await roles.list(view, '', pageOf(page))),
     },
   });
+
+const settingsResponse = returns.settings(roleFields, ['role'], {
+  bound_iam_principal_id: schema.strings('Unique IDs of the bound principals.').nullable().optional(),
+  role_id: schema.string('ID of the role.'),
+});
 
 const rolePath = definePath('role/:role', {
   fields: roleFields,
@@ -25,7 +30,8 @@ const rolePath = definePath('role/:role', {
   exists: (_: AwsMount, { role }, { view }) => roles.has(view, role),
   read: {
     summary: 'Read a role',
-    handler: async (_: AwsMount, { role: name }, { view, isLegacy }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: AwsMount, { role: name }, { view, isLegacy }) => {
       const role = await roles.get(view, name);
       return (
         role && {
@@ -36,6 +42,7 @@ const rolePath = definePath('role/:role', {
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async (aws: AwsMount, sent, { view, request, warn }): Promise<undefined> => {
       const { random, system } = aws.mount;
       const role = roleOf(sent, await roles.get(view, sent.role), () => random.uuid());
@@ -54,6 +61,7 @@ const rolePath = definePath('role/:role', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: AwsMount, { role }, { view }): undefined => {
       roles.delete(view, role);
     },

@@ -1,4 +1,4 @@
-import { definePath, field } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { tidiedInstances, tidiedTags, tidy } from './tidy.ts';
@@ -24,6 +24,7 @@ const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
     },
     update: {
       summary: 'Update the configuration; omitted fields keep their values',
+      response: returns.empty,
       handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
         const before = await config.get(view);
         config.put(view, {
@@ -34,6 +35,7 @@ const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
     },
     delete: {
       summary: 'Reset the tidy configuration to its defaults',
+      response: returns.empty,
       handler: (_: AwsMount, _fields, { view }): undefined => {
         config.delete(view);
       },

@@ -1,4 +1,9 @@
-import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
+import {
+  applyRootRotationFields,
+  describeRootRotation,
+  rootRotationFields,
+  rootRotationStatusShape,
+} from '@coffer/schedule';
 import {
   applyIdentityTokenFields,
   badRequest,
@@ -7,8 +12,10 @@ import {
   describeIdentityToken,
   field,
   identityTokenFields,
+  returns,
+  schema,
 } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import type { AzureMount } from './azure-mount.ts';
 import { DEFAULT_CONFIG, cloudOf, configs } from './config.ts';
 import type { Config } from './config.ts';
@@ -66,13 +73,20 @@ function applyFields(sent: FieldValues<typeof fields>, before: Config = DEFAULT_
   };
 }
 
+const settingsResponse = returns.settings(fields, [], {
+  ...rootRotationStatusShape,
+  retry_delay: schema.int('Initial delay between retries, in nanoseconds.'),
+  max_retry_delay: schema.int('Maximum delay between retries, in nanoseconds.'),
+});
+
 export const configPath = definePath('config', {
   fields,
   help: { synopsis: 'Configures the tenant whose tokens are accepted, and the credentials for reading resources.' },
   exists: async (_: AzureMount, _fields, { view }) => (await configs.get(view)) !== undefined,
   read: {
     summary: 'Read the configuration, without the client secret',
-    handler: async (_: AzureMount, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: AzureMount, _fields, { view }) => {
       const config = await configs.get(view);
       if (!config) return undefined;
       return {
@@ -95,6 +109,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (azure: AzureMount, sent, context): Promise<undefined> => {
       const { view } = context;
       const guard = await credentialGuard(context);
@@ -118,6 +133,7 @@ export const configPath = definePath('config', {
   },
   delete: {
     summary: 'Delete the configuration',
+    response: returns.empty,
     handler: async (azure: AzureMount, _fields, { view, warn }): Promise<undefined> => {
       await rootRotation.reschedule(azure, { view, warn }, await configs.get(view), undefined);
       configs.delete(view);

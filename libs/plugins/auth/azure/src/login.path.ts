@@ -1,6 +1,6 @@
 import { InvalidJwt } from '@coffer/jwt-keys';
-import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { AzureMount } from './azure-mount.ts';
 import { DEFAULT_CONFIG, configs } from './config.ts';
 import type { Config } from './config.ts';
@@ -28,7 +28,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (azure: AzureMount, { role: name, jwt, ...place }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (azure: AzureMount, { role: name, jwt, ...place }, context) => {
       if (jwt === '') throw badRequest('jwt is required');
       if (name === '') throw badRequest('role is required');
       const role = await roles.get(context.view, name);

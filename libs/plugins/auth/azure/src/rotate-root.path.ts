@@ -1,6 +1,6 @@
 import { defineRootRotation } from '@coffer/schedule';
 import type { RotationContext, StoreCredential } from '@coffer/schedule';
-import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, defineTask, returns } from '@coffer/sdk';
 import { Application } from './application.ts';
 import type { ListedSecret } from './application.ts';
 import type { AzureMount } from './azure-mount.ts';
@@ -101,6 +101,7 @@ export const rotateRootPath = definePath('rotate-root', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the client secret',
+    response: returns.empty,
     handler: async (azure: AzureMount, _fields, context): Promise<undefined> => {
       const store = await addSecret(azure, context, (text) => context.warn(text));
       await store(context.view);

@@ -9,11 +9,12 @@ import {
   field,
   listPath,
   olderTokenFields,
+  returns,
   tokenFields,
   warnOfMaxTtl,
   withNewerNames,
 } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response, SystemView, TokenParameters } from '@coffer/sdk';
+import type { FieldValues, RequestContext, SystemView, TokenParameters } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { entries } from './entry.ts';
 import type { Entry } from './entry.ts';
@@ -71,7 +72,7 @@ const certFields = {
 
 type CertFields = FieldValues<typeof certFields>;
 
-const describe = ({ names, ocsp, parameters, ...entry }: Entry): Record<string, unknown> => ({
+const describe = ({ names, ocsp, parameters, ...entry }: Entry) => ({
   certificate: entry.certificate,
   display_name: entry.displayName,
   allowed_names: names.names,
@@ -171,18 +172,22 @@ function warnOfTimes(parameters: TokenParameters, system: SystemView, warn: (tex
 
 export const certsPath = listPath('certs', entries, 'Lists the certificate roles.', 'List the certificate roles');
 
+const settingsResponse = returns.settings(certFields, ['name', 'lease']);
+
 export const certPath = definePath('certs/:name', {
   fields: certFields,
   help: { synopsis: 'Manages certificate roles: the CAs and client certificates that are trusted for login.' },
   read: {
     summary: 'Read a certificate role',
-    handler: async (_: CertLogins, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: CertLogins, { name }, { view }) => {
       const entry = await entries.get(view, name);
       return entry && { data: describe(entry) };
     },
   },
   update: {
     summary: 'Create or update a certificate role',
+    response: returns.empty,
     handler: async ({ mount }: CertLogins, fields, context): Promise<undefined> => {
       const { view } = context;
       const entry = await applyFields(fields, await entries.get(view, fields.name), context);
@@ -192,6 +197,7 @@ export const certPath = definePath('certs/:name', {
   },
   delete: {
     summary: 'Delete a certificate role',
+    response: returns.empty,
     handler: (_: CertLogins, { name }, { view }): undefined => {
       entries.delete(view, name);
     },

@@ -1,28 +1,30 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { config } from './config.ts';
 
 const CACHE_SIZE_MAX = 100_000;
 
+const settingFields = {
+  disable_binding: field.bool('Whether a token can be renewed without presenting the client certificate of its login.'),
+  enable_identity_alias_metadata: field.bool(
+    'Whether certificate metadata is copied to the entity alias, for use in policy templates.',
+  ),
+  ocsp_cache_size: field.int('Number of OCSP responses to cache.'),
+  enable_metadata_on_failures: field.bool(
+    "Whether a failed login returns the common name, serial number and key IDs of the client's certificate.",
+  ),
+  role_cache_size: field.int('How many CA certificates of roles are cached in parsed form; -1 turns the cache off.'),
+};
+
+const settingsResponse = returns.settings(settingFields);
+
 export const configPath = definePath('config', {
-  fields: {
-    disable_binding: field.bool(
-      'Whether a token can be renewed without presenting the client certificate of its login.',
-    ),
-    enable_identity_alias_metadata: field.bool(
-      'Whether certificate metadata is copied to the entity alias, for use in policy templates.',
-    ),
-    ocsp_cache_size: field.int('Number of OCSP responses to cache.'),
-    enable_metadata_on_failures: field.bool(
-      "Whether a failed login returns the common name, serial number and key IDs of the client's certificate.",
-    ),
-    role_cache_size: field.int('How many CA certificates of roles are cached in parsed form; -1 turns the cache off.'),
-  },
+  fields: settingFields,
   help: { synopsis: 'Configures the cert auth method.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (_: CertLogins, _fields, { view }): Promise<Response> => {
+    response: settingsResponse,
+    handler: async (_: CertLogins, _fields, { view }) => {
       const found = await config.get(view);
       return {
         data: {
@@ -37,6 +39,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (_: CertLogins, fields, { view }): Promise<undefined> => {
       const before = await config.get(view);
       const size = fields.ocsp_cache_size;

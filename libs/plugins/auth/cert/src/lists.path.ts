@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { entries } from './entry.ts';
@@ -62,12 +62,14 @@ export const revocationListPath = definePath('crls/:name', {
   },
   update: {
     summary: 'Create or update a CRL',
+    response: returns.empty,
     handler: async (engine: CertLogins, { name, crl, url }, context): Promise<undefined> => {
       lists.put(context.view, name, await sentList(engine, { crl, url }, context));
     },
   },
   delete: {
     summary: 'Delete a CRL',
+    response: returns.empty,
     handler: async (_: CertLogins, { name }, { view }): Promise<undefined> => {
       await known(view, name);
       lists.delete(view, name);

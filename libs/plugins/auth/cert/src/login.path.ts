@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { RequestError, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, boundsDigest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { config } from './config.ts';
 import { boundsOf } from './entry.ts';
@@ -20,7 +19,8 @@ export const loginPath = definePath('login', {
   clientCertificates: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: CertLogins, { name: wanted }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: CertLogins, { name: wanted }, context) => {
       const { remoteAddress, clientCertificates = [] } = context.request.connection;
       const admission = await findEntry(engine, wanted, context);
       const { name, entry, client, reject: refusal } = admission;

@@ -1,4 +1,9 @@
-import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
+import {
+  applyRootRotationFields,
+  describeRootRotation,
+  rootRotationFields,
+  rootRotationStatusShape,
+} from '@coffer/schedule';
 import {
   applyIdentityTokenFields,
   badRequest,
@@ -8,8 +13,10 @@ import {
   field,
   identityTokenFields,
   parseUrl,
+  returns,
+  schema,
 } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import { parseAccountKey } from './account-key.ts';
 import { ENDPOINTS, GCE_METADATA, IAM_METADATA, configOf, configs } from './config.ts';
 import type { Config } from './config.ts';
@@ -81,7 +88,7 @@ function applyFields(sent: FieldValues<typeof fields>, before: Config): Config {
   };
 }
 
-function describe(config: Config): Record<string, unknown> {
+function describe(config: Config) {
   const { key, endpoints } = config;
   const ifSet = {
     client_email: key?.client_email,
@@ -102,17 +109,27 @@ function describe(config: Config): Record<string, unknown> {
   };
 }
 
+const settingsResponse = returns.settings(fields, ['google_certs_endpoint'], {
+  ...rootRotationStatusShape,
+  client_email: schema.string('Email address of the service account.').optional(),
+  client_id: schema.string('Its client ID.').optional(),
+  private_key_id: schema.string('ID of its key.').optional(),
+  project_id: schema.string('Its project.').optional(),
+});
+
 export const configPath = definePath('config', {
   fields,
   help: { synopsis: 'Configures the Google Cloud credentials of the mount, and the aliases and metadata of logins.' },
   read: {
     summary: 'Read the configuration, without the private key',
-    handler: async (_: GcpMount, _fields, { view }): Promise<Response> => ({
+    response: settingsResponse,
+    handler: async (_: GcpMount, _fields, { view }) => ({
       data: { ...describe(await configOf(view)), ...(await rootRotation.describeStatus(view)) },
     }),
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (gcp: GcpMount, sent, context): Promise<undefined> => {
       const { view } = context;
       const guard = await credentialGuard(context);

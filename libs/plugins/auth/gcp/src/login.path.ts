@@ -1,5 +1,5 @@
-import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { AliasClaim, Response } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
+import type { AliasClaim } from '@coffer/sdk';
 import { authorize } from './authorize.ts';
 import { configOf } from './config.ts';
 import type { Config } from './config.ts';
@@ -26,7 +26,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (gcp: GcpMount, { role: name, jwt }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (gcp: GcpMount, { role: name, jwt }, context) => {
       if (name === '') throw badRequest('role is required');
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`role "${name}" not found`);

@@ -140,7 +140,7 @@ export function checkRole(role: Role, warn: (text: string) => void): void {
   if (zones.length > 0 && regions.length > 0) warn('bound_regions is ignored, because bound_zones is set');
 }
 
-export function describeRole(role: Role): Record<string, unknown> {
+export function describeRole(role: Role) {
   const lists = {
     bound_service_accounts: role.serviceAccounts,
     bound_projects: role.projects,

@@ -1,17 +1,26 @@
-import { badRequest, definePath, field, listPath, warnOfMaxTtl } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, schema, warnOfMaxTtl } from '@coffer/sdk';
+import type { RequestContext, ResponseWith } from '@coffer/sdk';
 import type { GcpMount } from './gcp-mount.ts';
 import { applyRoleFields, checkRole, describeRole, labelsOf, nameField, roleFields, sorted } from './role-fields.ts';
 import { roles } from './role.ts';
 import type { Role } from './role.ts';
 
 /** Vault responds to these writes with status 200 and no data. */
-function store({ mount }: GcpMount, name: string, role: Role, { view, warn }: RequestContext): Response {
+function store({ mount }: GcpMount, name: string, role: Role, { view, warn }: RequestContext): ResponseWith {
   checkRole(role, warn);
   warnOfMaxTtl(role.parameters, mount.system, warn);
   roles.put(view, name, role);
   return { status: 200 };
 }
+
+const settingsResponse = returns.settings(
+  roleFields,
+  ['name', 'service_accounts', 'project_id', 'bound_zone', 'bound_region', 'bound_instance_group'],
+  {
+    role_id: schema.string('ID of the role.'),
+    bound_labels: schema.keyValues('Labels that an instance must have.').optional(),
+  },
+);
 
 const rolePath = definePath('role/:name', {
   fields: roleFields,
@@ -22,14 +31,16 @@ const rolePath = definePath('role/:name', {
   exists: (_: GcpMount, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',
-    handler: async (_: GcpMount, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: GcpMount, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: describeRole(role) };
     },
   },
   update: {
     summary: 'Create or update a role',
-    handler: async (gcp: GcpMount, sent, context): Promise<Response> => {
+    response: returns.empty,
+    handler: async (gcp: GcpMount, sent, context) => {
       const before = await roles.get(context.view, sent.name);
       const role = applyRoleFields(sent, before, () => gcp.mount.random.uuid());
       return store(gcp, sent.name, role, context);
@@ -37,6 +48,7 @@ const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: GcpMount, { name }, { view }): undefined => {
       roles.delete(view, name);
     },
@@ -55,7 +67,8 @@ const editPath = (segment: string, type: Role['type'], help: { add: string; remo
     help: { synopsis: `Adds and removes bound ${segment.replace('-', ' ')} of a role of type ${type}.` },
     update: {
       summary: `Edit the bound ${segment.replace('-', ' ')}`,
-      handler: async (gcp: GcpMount, { name, add, remove }, context): Promise<Response> => {
+      response: returns.empty,
+      handler: async (gcp: GcpMount, { name, add, remove }, context) => {
         if (add.length + remove.length === 0) throw badRequest('must provide at least one value to add or remove');
         const role = await roles.get(context.view, name);
         if (!role) throw badRequest(`role "${name}" not found`);
@@ -92,7 +105,8 @@ const importPath = definePath('import/role/:name', {
   actsAs: ({ name }) => [['create', `role/${name}`]],
   update: {
     summary: 'Import a role',
-    handler: async (gcp: GcpMount, sent, context): Promise<Response> => {
+    response: returns.empty,
+    handler: async (gcp: GcpMount, sent, context) => {
       if (await roles.has(context.view, sent.name)) throw badRequest(`role "${sent.name}" already exists`);
       const role = applyRoleFields(sent, undefined, () => sent.role_id || gcp.mount.random.uuid());
       return store(gcp, sent.name, role, context);

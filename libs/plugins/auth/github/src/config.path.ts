@@ -8,31 +8,36 @@ import {
   describeTokenParameters,
   field,
   olderTokenFields,
+  returns,
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { configs } from './config.ts';
 import type { Github } from './github.ts';
 
 const { ttl, max_ttl } = olderTokenFields;
 const OLDER_NAMES = { ttl: 'token_ttl', max_ttl: 'token_max_ttl' };
 
+const fields = {
+  organization: field.string('The organization whose members may log in.'),
+  organization_id: field.int(
+    'Numeric ID of the organization, which survives a rename. Fetched from GitHub if omitted.',
+  ),
+  base_url: field.string("API URL of GitHub Enterprise Server, such as 'https://github.example.com/api/v3/'."),
+  ttl,
+  max_ttl,
+  ...tokenFields,
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    organization: field.string('The organization whose members may log in.'),
-    organization_id: field.int(
-      'Numeric ID of the organization, which survives a rename. Fetched from GitHub if omitted.',
-    ),
-    base_url: field.string("API URL of GitHub Enterprise Server, such as 'https://github.example.com/api/v3/'."),
-    ttl,
-    max_ttl,
-    ...tokenFields,
-  },
+  fields,
   help: { synopsis: 'Configures the GitHub organization whose members may log in.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (_: Github, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Github, _fields, { view }) => {
       const found = await configs.get(view);
       if (!found) return undefined;
       return {
@@ -48,6 +53,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (github: Github, sent, { view, request }): Promise<undefined> => {
       const before = await configs.get(view);
       const organization = sent.organization ?? before?.organization ?? '';

@@ -1,5 +1,4 @@
-import { RequestError, badRequest, definePath, field, foldName, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, foldName, isAllowedFrom, returns } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import { refusal } from './github.ts';
 import type { Github } from './github.ts';
@@ -12,7 +11,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (github: Github, { token }, { view, request }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (github: Github, { token }, { view, request }) => {
       const config = await configOf(view);
       const { parameters, organization } = config;
       // Said of the place alone, before anything is looked at.

@@ -1,6 +1,17 @@
 import { groupKey } from '@coffer/outside-login';
-import { collection, definePath, field, foldName, listResponse, pageFields, pageOf, policyNames } from '@coffer/sdk';
-import type { Collection, ReadableView, Response } from '@coffer/sdk';
+import {
+  collection,
+  definePath,
+  field,
+  foldName,
+  listResponse,
+  pageFields,
+  pageOf,
+  policyNames,
+  returns,
+  schema,
+} from '@coffer/sdk';
+import type { Collection, ReadableView } from '@coffer/sdk';
 import type { Github } from './github.ts';
 
 type Mapping = Collection<readonly string[]>;
@@ -10,17 +21,31 @@ const users: Mapping = collection('user/');
 /** What stands under this name is for everybody whom the organization has. */
 const EVERYBODY = 'default';
 
+const namesResponse = returns.data({
+  keys: schema.strings('The mapped names; absent if there are none.').optional(),
+});
+
+const mappingResponse = returns.data(
+  {
+    key: schema.string('Name of the team or user.'),
+    value: schema.string('Its policies, comma-separated.'),
+  },
+  { optional: true },
+);
+
 const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
   definePath(`map/${what}`, {
     fields: pageFields,
     help: { synopsis: `Lists the ${what} that are mapped to policies.` },
     read: {
       summary: `List the mapped ${what}`,
-      handler: async (_: Github, page, { view }): Promise<Response> =>
+      response: namesResponse,
+      handler: async (_: Github, page, { view }) =>
         listResponse(await mapping.list(view, '', pageOf(page))) ?? { data: {} },
     },
     list: {
       summary: `The ${what}`,
+      response: returns.keys,
       handler: async (_: Github, page, { view }) => listResponse(await mapping.list(view, '', pageOf(page))),
     },
   }),
@@ -41,13 +66,15 @@ const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
     read: {
       summary: 'Read the policies',
       // A name without policies is no mistake, as in Vault.
-      handler: async (_: Github, { key }, { view }): Promise<Response> => {
+      response: mappingResponse,
+      handler: async (_: Github, { key }, { view }) => {
         const found = await mapping.get(view, foldName(key));
         return found ? { data: { key, value: found.join(',') } } : { status: 200 };
       },
     },
     update: {
       summary: 'Set the policies',
+      response: returns.empty,
       handler: (_: Github, { key, value }, { view }): undefined => {
         // In the order and case that were sent: Terraform compares both.
         mapping.put(
@@ -59,6 +86,7 @@ const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
     },
     delete: {
       summary: 'Delete the policies',
+      response: returns.empty,
       handler: (_: Github, { key }, { view }): undefined => {
         mapping.delete(view, foldName(key));
       },

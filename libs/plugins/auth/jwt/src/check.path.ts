@@ -1,4 +1,4 @@
-import { badRequest, definePath, strictCredentialGuard } from '@coffer/sdk';
+import { badRequest, definePath, returns, strictCredentialGuard } from '@coffer/sdk';
 import { failureOf, tryConfig } from './check-config.ts';
 import { configFields, configOf } from './config.path.ts';
 import { configs, hasClient } from './config.ts';
@@ -13,6 +13,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async ({ mount }: JwtMount, sent, { view, request, warn }): Promise<undefined> => {
       const stored = await configs.get(view);
       const isStored = Object.keys(request.data).length === 0;

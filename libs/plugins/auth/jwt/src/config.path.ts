@@ -1,5 +1,5 @@
-import { credentialGuard, definePath, field } from '@coffer/sdk';
-import type { CredentialGuard, FieldValues, Response } from '@coffer/sdk';
+import { credentialGuard, definePath, field, returns, schema } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 import { KEYS_MAX, isSigningAlgorithm } from '@coffer/jwt-keys';
 import { tryConfig } from './check-config.ts';
 import { configs } from './config.ts';
@@ -87,7 +87,7 @@ export function configOf(
 }
 
 /** Without the secret. */
-function describe(config: Config): Record<string, unknown> {
+function describe(config: Config) {
   const [single] = config.inPairs ? [] : config.keySets;
   return {
     oidc_discovery_url: config.discoveryUrl,
@@ -109,6 +109,10 @@ function describe(config: Config): Record<string, unknown> {
   };
 }
 
+const settingsResponse = returns.settings(configFields, ['skip_jwks_validation', 'keep_stored_secrets'], {
+  status: schema.string('`valid`, or `invalid` if the keys cannot be loaded.'),
+});
+
 export const configPath = definePath('config', {
   fields: configFields,
   help: {
@@ -119,7 +123,8 @@ export const configPath = definePath('config', {
     summary: 'Read the configuration, without the secret',
     // It asks the provider, which not every node may reach.
     runs: 'active',
-    handler: async (engine: JwtMount, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (engine: JwtMount, _fields, { view }) => {
       const config = await configs.get(view);
       if (!config) return undefined;
       const failure = await engine.issuerOf(config).failure();
@@ -131,6 +136,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Replace the configuration',
+    response: returns.empty,
     handler: async (engine: JwtMount, sent, context): Promise<undefined> => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);

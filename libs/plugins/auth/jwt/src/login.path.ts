@@ -1,5 +1,5 @@
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Asker, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
+import type { Asker, ReadableView, RequestContext } from '@coffer/sdk';
 import { InvalidJwt, JWT_LENGTH_MAX, checkClaims, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims } from '@coffer/jwt-keys';
 import { itemsOf } from './claims.ts';
@@ -48,7 +48,8 @@ export const loginPath = definePath('login', {
   localLogin: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: JwtMount, sent, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: JwtMount, sent, context) => {
       const { role: name, jwt, distributed_claim_access_token: accessToken } = sent;
       const config = await configs.get(context.view);
       if (!config) throw badRequest('could not load configuration');

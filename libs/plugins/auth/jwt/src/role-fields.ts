@@ -157,7 +157,7 @@ function providerTokensOf(names: readonly string[]): readonly ProviderToken[] {
 }
 
 /** As reading a role shows it. */
-export function describeRole(role: Role): Record<string, unknown> {
+export function describeRole(role: Role) {
   return {
     role_type: role.type,
     expiration_leeway: role.expirationLeewaySeconds,

@@ -1,5 +1,4 @@
-import { definePath, listPath, warnOfMaxTtl } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { definePath, listPath, returns, warnOfMaxTtl } from '@coffer/sdk';
 import { configs } from './config.ts';
 import type { JwtMount } from './jwt-mount.ts';
 import { refuseStrangers } from './public-issuers.ts';
@@ -7,6 +6,8 @@ import { describeRole, roleFields, roleOf } from './role-fields.ts';
 import { roles } from './role.ts';
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
+
+const settingsResponse = returns.settings(roleFields, ['name']);
 
 export const rolePath = definePath('role/:name', {
   fields: roleFields,
@@ -17,13 +18,15 @@ export const rolePath = definePath('role/:name', {
   exists: (_: JwtMount, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',
-    handler: async (_: JwtMount, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: JwtMount, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: describeRole(role) };
     },
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async ({ mount }: JwtMount, sent, { view, warn }): Promise<undefined> => {
       const role = roleOf(sent, await roles.get(view, sent.name), mount.system.maxLeaseTtlSeconds());
       const config = await configs.get(view);
@@ -38,6 +41,7 @@ export const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: JwtMount, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -1,6 +1,5 @@
 import { decodeBase64 } from '@coffer/byte-tools';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { serviceConfig } from './config.ts';
 import type { Kerberos } from './kerberos.ts';
 import { KeytabError, readKeytab } from './keytab.ts';
@@ -16,22 +15,27 @@ function checkKeytab(keytab: string): void {
   }
 }
 
+const fields = {
+  keytab: field.string('Keytab of the service, base64-encoded.', { secret: true }),
+  service_account: field.string('Name of the service principal in the keytab.'),
+  remove_instance_name: field.bool(
+    'Whether the instance is removed from principal names (ann/admin becomes ann), for LDAP searches and in the keytab.',
+    { default: false },
+  ),
+  add_group_aliases: field.bool('Whether LDAP groups are returned as group aliases.', {
+    default: false,
+  }),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    keytab: field.string('Keytab of the service, base64-encoded.', { secret: true }),
-    service_account: field.string('Name of the service principal in the keytab.'),
-    remove_instance_name: field.bool(
-      'Whether the instance is removed from principal names (ann/admin becomes ann), for LDAP searches and in the keytab.',
-      { default: false },
-    ),
-    add_group_aliases: field.bool('Whether LDAP groups are returned as group aliases.', {
-      default: false,
-    }),
-  },
+  fields,
   help: { synopsis: 'Configures the Kerberos service principal and its keytab.' },
   read: {
     summary: 'Read the configuration, without the keys',
-    handler: async (_: Kerberos, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Kerberos, _fields, { view }) => {
       const config = await serviceConfig.get(view);
       return (
         config && {
@@ -46,6 +50,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Set the configuration',
+    response: returns.empty,
     handler: (_: Kerberos, { service_account: serviceAccount, ...sent }, { view }): undefined => {
       // The program `base64` breaks lines.
       const keytab = sent.keytab?.replaceAll(/[\r\n]/g, '');

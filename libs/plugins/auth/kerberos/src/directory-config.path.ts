@@ -1,8 +1,9 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
-import { credentialGuard, definePath } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { credentialGuard, definePath, returns } from '@coffer/sdk';
 import { peopleConfig } from './config.ts';
 import type { Kerberos } from './kerberos.ts';
+
+const settingsResponse = returns.settings(peopleFields);
 
 export const directoryConfigPath = definePath('config/ldap', {
   fields: peopleFields,
@@ -12,13 +13,15 @@ export const directoryConfigPath = definePath('config/ldap', {
   },
   read: {
     summary: 'Read the configuration, without the passwords',
-    handler: async (_: Kerberos, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Kerberos, _fields, { view }) => {
       const config = await peopleConfig.get(view);
       return config && { data: describePeople(config) };
     },
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (_: Kerberos, sent, context): Promise<undefined> => {
       const { view, warn, request } = context;
       const guard = await credentialGuard(context);

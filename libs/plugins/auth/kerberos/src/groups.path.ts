@@ -1,5 +1,5 @@
-import { collection, definePath, field, listPath, policyNames } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { collection, definePath, field, listPath, policyNames, returns } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import type { Kerberos } from './kerberos.ts';
 
 /** What the members of a group of the directory get here, by the name that it has there. */
@@ -17,27 +17,34 @@ export const groupsPath = listPath(
   'List the groups',
 );
 
+const fields = {
+  name: field.name('Name of the LDAP group; case-sensitive.'),
+  policies: field.commaStrings('Policies for the members of the group.', { default: [], spelling: 'policy-name' }),
+};
+
+const settingsResponse = returns.settings(fields, ['name']);
+
 export const groupPath = definePath('groups/:name+', {
-  fields: {
-    name: field.name('Name of the LDAP group; case-sensitive.'),
-    policies: field.commaStrings('Policies for the members of the group.', { default: [], spelling: 'policy-name' }),
-  },
+  fields,
   help: { synopsis: 'Maps a group to policies.' },
   read: {
     summary: 'Read the policies of a group',
-    handler: async (_: Kerberos, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Kerberos, { name }, { view }) => {
       const group = await groups.get(view, name);
       return group && { data: { policies: group.policies } };
     },
   },
   update: {
     summary: 'Set the policies of a group',
+    response: returns.empty,
     handler: (_: Kerberos, { name, policies }, { view }): undefined => {
       groups.put(view, name, { policies: policyNames(policies) });
     },
   },
   delete: {
     summary: 'Delete the policy mapping of a group',
+    response: returns.empty,
     handler: (_: Kerberos, { name }, { view }): undefined => {
       groups.delete(view, name);
     },

@@ -1,6 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { Principal } from './accept-ticket.ts';
 import { peopleConfig, serviceConfig } from './config.ts';
 import { policiesOf } from './groups.path.ts';
@@ -59,13 +58,15 @@ export const loginPath = definePath('login', {
   headers: ['authorization'],
   read: {
     summary: 'Get the SPNEGO challenge',
+    response: returns.empty,
     handler: (): never => {
       throw unauthorized('authentication required');
     },
   },
   update: {
     summary: 'Log in',
-    handler: async (kerberos: Kerberos, { authorization }, { view, request, nowMs, offLoop }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (kerberos: Kerberos, { authorization }, { view, request, nowMs, offLoop }) => {
       const [service, people] = await Promise.all([serviceConfig.get(view), peopleConfig.get(view)]);
       if (!service) throw new RequestError('mistake', 'backend kerberos not configured');
       if (!people) throw new RequestError('mistake', 'ldap backend not configured');

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, definePath, strictCredentialGuard } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, returns, strictCredentialGuard } from '@coffer/sdk';
 import { configFields, configOf } from './config.path.ts';
 import { config } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
@@ -17,6 +17,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
       const { view, request, warn } = context;
       const isStored = Object.keys(request.data).length === 0;

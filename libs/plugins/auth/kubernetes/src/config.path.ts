@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, refuseDearKey } from '@coffer/sdk';
-import type { CredentialGuard, FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, refuseDearKey, returns, schema } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, RequestContext } from '@coffer/sdk';
 import { KEYS_MAX, publicKeyOf } from '@coffer/jwt-keys';
 import { config } from './config.ts';
 import type { Config } from './config.ts';
@@ -79,12 +79,17 @@ export async function configOf(
   return result;
 }
 
+const settingsResponse = returns.settings(configFields, ['keep_stored_secrets'], {
+  token_reviewer_jwt_set: schema.bool('Whether a reviewer token is stored.'),
+});
+
 export const configPath = definePath('config', {
   fields: configFields,
   help: { synopsis: 'Configures the Kubernetes API server that reviews service account tokens.' },
   read: {
     summary: 'Read the configuration, without the token',
-    handler: async (_: Kubernetes, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Kubernetes, _fields, { view }) => {
       const found = await config.get(view);
       return (
         found && {
@@ -104,6 +109,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Replace the configuration',
+    response: returns.empty,
     handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
       config.put(context.view, await configOf(kubernetes, fields, context, await credentialGuard(context)));
     },

@@ -1,5 +1,4 @@
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import { aliasMetadata } from './alias-metadata.ts';
 import { checkNamespaceLabels, checkTimes, readToken, reviewToken } from './admission.ts';
 import { serverOf } from './config.ts';
@@ -28,7 +27,8 @@ export const loginPath = definePath('login', {
   localLogin: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs, isLegacy }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs, isLegacy }) => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
       const role = await roles.get(view, name);

@@ -10,11 +10,12 @@ import {
   field,
   listPath,
   olderTokenFields,
+  returns,
   tokenFields,
   warnOfMaxTtl,
   withNewerNames,
 } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import type { Kubernetes } from './kubernetes.ts';
 import { ALIAS_NAME_SOURCES, roles } from './role.ts';
 import type { AliasNameSource, Role } from './role.ts';
@@ -37,7 +38,7 @@ const roleFields = {
   ...tokenFields,
 };
 
-const describe = (role: Role): Record<string, unknown> => ({
+const describe = (role: Role) => ({
   bound_service_account_names: role.names,
   bound_service_account_namespaces: role.namespaces,
   bound_service_account_namespace_selector: role.namespaceSelector,
@@ -82,19 +83,23 @@ function applyFields(fields: FieldValues<typeof roleFields>, before: Role | unde
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
+const settingsResponse = returns.settings(roleFields, ['name']);
+
 export const rolePath = definePath('role/:name', {
   fields: roleFields,
   help: { synopsis: 'Creates, reads, updates and deletes roles.' },
   exists: (_: Kubernetes, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',
-    handler: async (_: Kubernetes, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Kubernetes, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: describe(role) };
     },
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async ({ mount }: Kubernetes, fields, { view, warn }): Promise<undefined> => {
       const role = applyFields(fields, await roles.get(view, fields.name));
       warnOfMaxTtl(role.parameters, mount.system, warn);
@@ -105,6 +110,7 @@ export const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: Kubernetes, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -8,7 +8,7 @@ import {
   withDefaultTimeouts,
 } from '@coffer/ldap-client';
 import type { Directory, Inquiry } from '@coffer/ldap-client';
-import { badRequest, definePath } from '@coffer/sdk';
+import { badRequest, definePath, returns } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 
@@ -38,6 +38,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async ({ mount }: Ldap, sent, { view, request, warn }): Promise<undefined> => {
       const config = changedPeople(withDefaultTimeouts(sent, request.data), await configOf(view));
       const canBind = hasServiceUser(config);

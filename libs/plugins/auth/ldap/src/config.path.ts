@@ -1,8 +1,13 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
-import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { credentialGuard, definePath, field } from '@coffer/sdk';
-import type { CredentialGuard, FieldValues, Response } from '@coffer/sdk';
+import {
+  applyRootRotationFields,
+  describeRootRotation,
+  rootRotationFields,
+  rootRotationStatusShape,
+} from '@coffer/schedule';
+import { credentialGuard, definePath, field, returns } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 import { CONFIG, configOf, configs, scheduleOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -32,6 +37,8 @@ function changedConfig(sent: FieldValues<typeof fields>, before: LdapConfig, gua
   return { ...people, rotationUrl, ...applyRootRotationFields(sent, scheduleOf(before)) };
 }
 
+const settingsResponse = returns.settings(fields, [], rootRotationStatusShape);
+
 export const configPath = definePath('config', {
   fields,
   help: {
@@ -40,7 +47,8 @@ export const configPath = definePath('config', {
   },
   read: {
     summary: 'Read the configuration, without the passwords',
-    handler: async (_: Ldap, _fields, { view }): Promise<Response> => {
+    response: settingsResponse,
+    handler: async (_: Ldap, _fields, { view }) => {
       const config = await configOf(view);
       const data = {
         ...describePeople(config),
@@ -54,7 +62,8 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (ldap: Ldap, sent, context): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (ldap: Ldap, sent, context) => {
       const { view, request } = context;
       const guard = await credentialGuard(context);
       const before = await configOf(view);

@@ -1,7 +1,6 @@
 import { directoryServer } from '@coffer/ldap-client';
 import { isNoPassword, userName } from '@coffer/outside-login';
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import { refusal } from './ask-directory.ts';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -17,7 +16,8 @@ export const loginPath = definePath('login/:username+', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (ldap: Ldap, { username, password }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (ldap: Ldap, { username, password }, context) => {
       const { view, request, warn } = context;
       const config = await configOf(view);
       const { parameters, search } = config;

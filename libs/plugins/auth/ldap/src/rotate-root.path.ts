@@ -1,6 +1,6 @@
 import { Directory, DirectoryError, beforeDeadline, rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
 import { defineRootRotation } from '@coffer/schedule';
-import { RequestError, badRequest, deadlineOf, definePasswordChange, definePath } from '@coffer/sdk';
+import { RequestError, badRequest, deadlineOf, definePasswordChange, definePath, returns } from '@coffer/sdk';
 import { CONFIG, configOf, configs } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -66,6 +66,7 @@ export const rotateRootPath = definePath('config/rotate-root', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the password of binddn',
+    response: returns.empty,
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the configuration.
       const { directory } = await configOf(ldap.mount.view);

@@ -8,10 +8,10 @@ import {
   describeTokenParameters,
   field,
   olderTokenFields,
+  returns,
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { configs, serverOf } from './config.ts';
 import type { Config } from './config.ts';
 import type { Okta } from './okta.ts';
@@ -19,25 +19,30 @@ import type { Okta } from './okta.ts';
 const { ttl, max_ttl } = olderTokenFields;
 const OLDER_NAMES = { ttl: 'token_ttl', max_ttl: 'token_max_ttl' };
 
+const fields = {
+  org_name: field.string('Name of the Okta organization: the subdomain of its URL.'),
+  organization: field.string('Deprecated: use org_name.', { deprecated: true, newerName: 'org_name' }),
+  api_token: field.string('Okta API token with permission to read groups.', { secret: true }),
+  token: field.string('Deprecated: use api_token.', { secret: true, deprecated: true, newerName: 'api_token' }),
+  base_url: field.string("Okta base domain, such as 'okta-emea.com' or 'oktapreview.com'. Defaults to 'okta.com'."),
+  production: field.bool('Deprecated: use base_url. Without base_url, false selects oktapreview.com.', {
+    deprecated: true,
+  }),
+  bypass_okta_mfa: field.bool('Skips the MFA that Okta requires. Use login MFA in its place.'),
+  ttl,
+  max_ttl,
+  ...tokenFields,
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    org_name: field.string('Name of the Okta organization: the subdomain of its URL.'),
-    organization: field.string('Deprecated: use org_name.', { deprecated: true, newerName: 'org_name' }),
-    api_token: field.string('Okta API token with permission to read groups.', { secret: true }),
-    token: field.string('Deprecated: use api_token.', { secret: true, deprecated: true, newerName: 'api_token' }),
-    base_url: field.string("Okta base domain, such as 'okta-emea.com' or 'oktapreview.com'. Defaults to 'okta.com'."),
-    production: field.bool('Deprecated: use base_url. Without base_url, false selects oktapreview.com.', {
-      deprecated: true,
-    }),
-    bypass_okta_mfa: field.bool('Skips the MFA that Okta requires. Use login MFA in its place.'),
-    ttl,
-    max_ttl,
-    ...tokenFields,
-  },
+  fields,
   help: { synopsis: 'Configures the Okta organization.' },
   read: {
     summary: 'Read the configuration, without the token',
-    handler: async (_: Okta, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Okta, _fields, { view }) => {
       const found = await configs.get(view);
       if (!found) return undefined;
       return {
@@ -55,6 +60,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (_: Okta, sent, context): Promise<undefined> => {
       const { view } = context;
       const guard = await credentialGuard(context);

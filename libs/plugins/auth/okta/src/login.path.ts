@@ -1,6 +1,5 @@
 import { isNoPassword, userName } from '@coffer/outside-login';
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import { configOf, serverOf } from './config.ts';
 import { mappedTo } from './mappings.path.ts';
 import { refusal } from './okta.ts';
@@ -24,11 +23,8 @@ export const loginPath = definePath('login/:username+', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (
-      okta: Okta,
-      { username, password, totp, provider, nonce },
-      { view, request },
-    ): Promise<Response> => {
+    response: returns.auth,
+    handler: async (okta: Okta, { username, password, totp, provider, nonce }, { view, request }) => {
       const config = await configOf(view);
       const { parameters } = config;
       // Said of the place alone, before any name is looked at.

@@ -1,6 +1,16 @@
 import { groupKey } from '@coffer/outside-login';
-import { collection, definePath, field, foldName, listResponse, pageFields, pageOf, policyNames } from '@coffer/sdk';
-import type { Collection, ReadableView, Response } from '@coffer/sdk';
+import {
+  collection,
+  definePath,
+  field,
+  foldName,
+  listResponse,
+  pageFields,
+  pageOf,
+  policyNames,
+  returns,
+} from '@coffer/sdk';
+import type { Collection, ReadableView } from '@coffer/sdk';
 import type { Okta } from './okta.ts';
 
 interface User {
@@ -21,6 +31,7 @@ const listOf = <T>(what: string, stored: Collection<T>, synopsis: string) =>
     help: { synopsis },
     list: {
       summary: `The ${what}`,
+      response: returns.keys,
       handler: async (_: Okta, { after, limit }, { view }) => {
         const keys = await stored.list(view, '', pageOf({ after: after && keyOf(after), limit }));
         return listResponse(keys.map((key) => key.replaceAll('%2F', '/')));
@@ -35,28 +46,35 @@ const policiesField = field.commaStrings('Policies to attach to issued tokens.',
 
 const usersPath = listOf('users', users, 'Lists the users who are mapped to policies or groups.');
 
+const settingFields = {
+  name: field.name('Name of the user.', { spelling: 'folded' }),
+  groups: field.commaStrings('Groups of the user in addition to those from Okta.', { default: [] }),
+  policies: policiesField,
+};
+
+const settingsResponse = returns.settings(settingFields, ['name']);
+
 const userPath = definePath('users/:name+', {
-  fields: {
-    name: field.name('Name of the user.', { spelling: 'folded' }),
-    groups: field.commaStrings('Groups of the user in addition to those from Okta.', { default: [] }),
-    policies: policiesField,
-  },
+  fields: settingFields,
   help: { synopsis: 'Maps a user to policies and groups.' },
   read: {
     summary: 'Read the policies and groups of a user',
-    handler: async (_: Okta, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Okta, { name }, { view }) => {
       const user = await users.get(view, keyOf(name));
       return user && { data: { ...user } };
     },
   },
   update: {
     summary: 'Set policies and groups of a user',
+    response: returns.empty,
     handler: (_: Okta, { name, groups: named, policies }, { view }): undefined => {
       users.put(view, keyOf(name), { groups: named.filter((group) => group !== ''), policies: policyNames(policies) });
     },
   },
   delete: {
     summary: 'Delete the mapping of a user',
+    response: returns.empty,
     handler: (_: Okta, { name }, { view }): undefined => {
       users.delete(view, keyOf(name));
     },
@@ -70,19 +88,22 @@ const groupPath = definePath('groups/:name+', {
   help: { synopsis: 'Maps a group to policies.' },
   read: {
     summary: 'Read the policies of a group',
-    handler: async (_: Okta, { name }, { view }): Promise<Response | undefined> => {
+    response: returns.settings({ policies: policiesField }),
+    handler: async (_: Okta, { name }, { view }) => {
       const group = await groups.get(view, keyOf(name));
       return group && { data: { ...group } };
     },
   },
   update: {
     summary: 'Set the policies of a group',
+    response: returns.empty,
     handler: (_: Okta, { name, policies }, { view }): undefined => {
       groups.put(view, keyOf(name), { policies: policyNames(policies) });
     },
   },
   delete: {
     summary: 'Delete the policy mapping of a group',
+    response: returns.empty,
     handler: (_: Okta, { name }, { view }): undefined => {
       groups.delete(view, keyOf(name));
     },

@@ -1,29 +1,31 @@
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { USER_VERIFICATIONS, configs } from './config.ts';
 import type { PasskeyMount } from './passkey-mount.ts';
 
+const fields = {
+  origins: field.commaStrings('Origins at which browsers reach this server, such as https://coffer.example.com:8200.'),
+  rp_id: field.string(
+    'WebAuthn relying party ID: the domain of the passkeys. Defaults to the host of the first origin.',
+  ),
+  rp_name: field.string('Relying party name that users see when they create a passkey. Defaults to Coffer.'),
+  user_verification: field.string(
+    "User verification by PIN or biometrics: 'required' (the default), 'preferred' or 'discouraged'.",
+    {
+      allowedValues: USER_VERIFICATIONS,
+    },
+  ),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    origins: field.commaStrings(
-      'Origins at which browsers reach this server, such as https://coffer.example.com:8200.',
-    ),
-    rp_id: field.string(
-      'WebAuthn relying party ID: the domain of the passkeys. Defaults to the host of the first origin.',
-    ),
-    rp_name: field.string('Relying party name that users see when they create a passkey. Defaults to Coffer.'),
-    user_verification: field.string(
-      "User verification by PIN or biometrics: 'required' (the default), 'preferred' or 'discouraged'.",
-      {
-        allowedValues: USER_VERIFICATIONS,
-      },
-    ),
-  },
+  fields,
   help: { synopsis: 'Configures the WebAuthn relying party.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (_: PasskeyMount, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: PasskeyMount, _fields, { view }) => {
       const found = await configs.get(view);
       if (!found) return undefined;
       const { origins, rpId, rpName, userVerification } = found;
@@ -32,6 +34,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
+    response: returns.empty,
     handler: async (_: PasskeyMount, sent, { view, warn }): Promise<undefined> => {
       const before = await configs.get(view);
       const origins = sent.origins?.map(originOf) ?? before?.origins ?? [];

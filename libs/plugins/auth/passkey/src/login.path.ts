@@ -1,5 +1,4 @@
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns, schema } from '@coffer/sdk';
 import { generateAuthenticationOptions, verifyAuthenticationResponse } from '@simplewebauthn/server';
 import type { AuthenticationResponseJSON } from '@simplewebauthn/server';
 import { challengeIn, refuseLongParts } from './client-data.ts';
@@ -36,6 +35,14 @@ const TOLD_APART = ['Unexpected authentication response origin', 'Unexpected RP 
 /** The same for all that may be wrong with a passkey. */
 const refusal = (): RequestError => new RequestError('invalid-credentials', 'unknown passkey or invalid assertion');
 
+const optionsResponse = returns.data({
+  challenge: schema.string('The WebAuthn challenge, in base64url.'),
+  rpId: schema.string('ID of the relying party.').optional(),
+  timeout: schema.int('Milliseconds that the browser waits for the user.').optional(),
+  userVerification: schema.string('Whether the authenticator must verify the user.').optional(),
+  page: schema.string('URL of the page that signs in with a passkey.'),
+});
+
 export const loginOptionsPath = definePath('login/options', {
   fields: {},
   help: { synopsis: 'Starts a login: returns the WebAuthn challenge and request options.' },
@@ -43,7 +50,8 @@ export const loginOptionsPath = definePath('login/options', {
   effect: 'ordinary',
   update: {
     summary: 'Options for `navigator.credentials.get`',
-    handler: async ({ challenges, mount }: PasskeyMount, _fields, { view, request }): Promise<Response> => {
+    response: optionsResponse,
+    handler: async ({ challenges, mount }: PasskeyMount, _fields, { view, request }) => {
       const { origins, rpId, userVerification } = await configOf(view);
       const challenge = challenges.make(PURPOSE);
       const options = await generateAuthenticationOptions({ rpID: rpId, challenge, userVerification });
@@ -61,7 +69,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: PasskeyMount, sent, { view, request, nowMs }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: PasskeyMount, sent, { view, request, nowMs }) => {
       const config = await configOf(view);
       const credential = sent.credential as unknown as AuthenticationResponseJSON | undefined;
       if (!credential) throw badRequest('missing credential');

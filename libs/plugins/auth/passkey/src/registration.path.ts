@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { generateRegistrationOptions, verifyRegistrationResponse } from '@simplewebauthn/server';
 import type { RegistrationResponseJSON } from '@simplewebauthn/server';
@@ -57,6 +57,7 @@ export const registrationPath = definePath('registration', {
   unauthenticated: true,
   update: {
     summary: 'Register a passkey',
+    response: returns.empty,
     handler: async (engine: PasskeyMount, sent, context): Promise<undefined> => {
       const { view, nowMs } = context;
       const config = await configOf(view);

@@ -6,6 +6,7 @@ import {
   field,
   listPath,
   listResponse,
+  returns,
   tokenFields,
 } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
@@ -35,6 +36,7 @@ const userPath = definePath('users/:name', {
   },
   update: {
     summary: 'Create or update a user',
+    response: returns.empty,
     handler: async ({ mount }: PasskeyMount, { name, ...sent }, { view }): Promise<undefined> => {
       const before = await users.get(view, name);
       putUser(view, name, {
@@ -46,6 +48,7 @@ const userPath = definePath('users/:name', {
   },
   delete: {
     summary: 'Delete a user and their passkeys',
+    response: returns.empty,
     handler: async (_: PasskeyMount, { name }, { view }): Promise<undefined> => {
       const user = await users.get(view, name);
       if (user) deleteUser(view, name, user);
@@ -88,6 +91,7 @@ const passkeyPath = definePath('users/:name/passkeys/:id', {
   },
   delete: {
     summary: 'Delete a passkey; its tokens can no longer be renewed',
+    response: returns.empty,
     handler: async (_: PasskeyMount, { name, id }, { view }): Promise<undefined> => {
       const user = await users.get(view, name);
       if (!user) throw new RequestError('not-found');

@@ -7,9 +7,9 @@ import {
   describeTokenParameters,
   field,
   policyName,
+  returns,
   tokenFields,
 } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { configs, serverOf } from './config.ts';
 import type { Config } from './config.ts';
 import { VALUE_BYTES_MAX } from './packet.ts';
@@ -33,29 +33,34 @@ function checked(config: Config): Config {
   return config;
 }
 
+const fields = {
+  host: field.lowerCaseString('Host name or IP address of the RADIUS server.', { display: { name: 'Host' } }),
+  port: field.int('UDP port of the RADIUS server. Defaults to 1812.', { display: { value: 1812 } }),
+  secret: field.string('Shared secret of the RADIUS server.', { secret: true }),
+  unregistered_user_policies: field.commaStrings('Policies for users who have no entry under users/.', {
+    spelling: 'policy-name',
+    asWritten: true,
+    display: { name: 'Policies for unregistered users' },
+  }),
+  dial_timeout: field.duration('Timeout for resolving the host. Defaults to 10 s.'),
+  read_timeout: field.duration('Timeout for the response of the server. Defaults to 10 s.'),
+  nas_port: field.int('NAS-Port attribute of requests. Defaults to 10.', { display: { name: 'NAS Port' } }),
+  nas_identifier: field.string('NAS-Identifier attribute of requests.', {
+    display: { name: 'NAS Identifier' },
+  }),
+  ...tokenFields,
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    host: field.lowerCaseString('Host name or IP address of the RADIUS server.', { display: { name: 'Host' } }),
-    port: field.int('UDP port of the RADIUS server. Defaults to 1812.', { display: { value: 1812 } }),
-    secret: field.string('Shared secret of the RADIUS server.', { secret: true }),
-    unregistered_user_policies: field.commaStrings('Policies for users who have no entry under users/.', {
-      spelling: 'policy-name',
-      asWritten: true,
-      display: { name: 'Policies for unregistered users' },
-    }),
-    dial_timeout: field.duration('Timeout for resolving the host. Defaults to 10 s.'),
-    read_timeout: field.duration('Timeout for the response of the server. Defaults to 10 s.'),
-    nas_port: field.int('NAS-Port attribute of requests. Defaults to 10.', { display: { name: 'NAS Port' } }),
-    nas_identifier: field.string('NAS-Identifier attribute of requests.', {
-      display: { name: 'NAS Identifier' },
-    }),
-    ...tokenFields,
-  },
+  fields,
   help: { synopsis: 'Configures the RADIUS server.' },
   exists: async (_: Radius, _fields, { view }) => (await configs.get(view)) !== undefined,
   read: {
     summary: 'Read the configuration, without the secret',
-    handler: async (_: Radius, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Radius, _fields, { view }) => {
       const config = await configs.get(view);
       return (
         config && {
@@ -75,6 +80,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Create or update the configuration',
+    response: returns.empty,
     handler: async (_: Radius, sent, context): Promise<undefined> => {
       const { view } = context;
       const guard = await credentialGuard(context);

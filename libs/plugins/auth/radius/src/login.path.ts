@@ -1,6 +1,6 @@
 import { isNoPassword, userName } from '@coffer/outside-login';
-import { RequestError, badRequest, definePath, field, foldName, isAllowedFrom } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, foldName, isAllowedFrom, returns } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import { configs, serverOf } from './config.ts';
 import type { Config } from './config.ts';
 import { refusal } from './radius.ts';
@@ -23,7 +23,8 @@ export const loginPath = definePath('login/:urlusername*', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (radius: Radius, fields, { view, request }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (radius: Radius, fields, { view, request }) => {
       const config = await configs.get(view);
       if (!config) throw badRequest('radius backend not configured');
       const { parameters } = config;

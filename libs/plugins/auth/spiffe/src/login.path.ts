@@ -1,7 +1,7 @@
 import type { KeySource, SpiffeId } from '@coffer/jwt-keys';
 import { InvalidJwt, SIGNING_ALGORITHMS, checkClaims, spiffeIdOf, verifyJwt } from '@coffer/jwt-keys';
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Asker, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
+import type { Asker } from '@coffer/sdk';
 import { configOf, hasPemBundle } from './config.ts';
 import type { Config } from './config.ts';
 import { roles } from './roles.path.ts';
@@ -21,7 +21,8 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: SpiffeMount, { role: name, jwt }, { view, request, nowMs }): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: SpiffeMount, { role: name, jwt }, { view, request, nowMs }) => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
       const { trustDomain, workload } = await provenId(engine, await configOf(view), jwt, nowMs, request);

@@ -6,6 +6,7 @@ import {
   describeTokenParameters,
   field,
   listPath,
+  returns,
   tokenFields,
 } from '@coffer/sdk';
 import type { Response, TokenParameters } from '@coffer/sdk';
@@ -71,6 +72,7 @@ export const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: SpiffeMount, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

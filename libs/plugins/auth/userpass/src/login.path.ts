@@ -1,5 +1,4 @@
-import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import { dearestCost, isElsewhere, noteOutlier } from './outliers.ts';
 import { costOf, passwordMatches } from './password.ts';
 import { printOf, userKey, users } from './user.ts';
@@ -14,7 +13,8 @@ export const loginPath = definePath('login/:username', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (_: null, { username, password }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (_: null, { username, password }, context) => {
       const { view, request } = context;
       if (!password) throw badRequest('missing password');
       const name = userKey(username);

@@ -11,6 +11,7 @@ import {
   listPath,
   olderTokenFields,
   policyNames,
+  returns,
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
@@ -41,7 +42,7 @@ function parametersOf(fields: FieldValues<typeof userFields>, before: TokenParam
   return applyTokenFields(withNewerNames(fields), before);
 }
 
-const describe = ({ parameters, older }: User): Record<string, unknown> => ({
+const describe = ({ parameters, older }: User) => ({
   ...describeTokenParameters(parameters),
   ...describeOlder(parameters, OLDER_TOKEN_NAMES, older),
 });
@@ -62,19 +63,23 @@ async function newHash(
 
 export const usersPath = listPath('users', users, 'Lists the users.', 'List the users');
 
+const settingsResponse = returns.settings(userFields, ['username']);
+
 export const userPath = definePath('users/:username', {
   fields: userFields,
   help: { synopsis: 'Creates, reads, updates and deletes users.' },
   exists: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   read: {
     summary: 'Read a user, without the password',
-    handler: async (_: null, { username }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: null, { username }, { view }) => {
       const user = await users.get(view, userKey(username));
       return user && { data: describe(user) };
     },
   },
   update: {
     summary: 'Create or update a user',
+    response: returns.empty,
     handler: async (_: null, fields, context): Promise<undefined> => {
       const { view } = context;
       const name = userKey(fields.username);
@@ -88,6 +93,7 @@ export const userPath = definePath('users/:username', {
   },
   delete: {
     summary: 'Delete a user',
+    response: returns.empty,
     handler: async (_: null, { username }, { view }): Promise<undefined> => {
       const name = userKey(username);
       putUser(view, name, undefined, await users.get(view, name));
@@ -123,6 +129,7 @@ export const userPasswordPath = definePath('users/:username/password', {
   help: { synopsis: 'Changes the password of a user.' },
   update: {
     summary: 'Change the password',
+    response: returns.empty,
     handler: async (_: null, fields, context): Promise<undefined> => {
       const { view } = context;
       const name = userKey(fields.username);
@@ -139,6 +146,7 @@ export const userPoliciesPath = definePath('users/:username/policies', {
   help: { synopsis: 'Changes the policies of a user.' },
   update: {
     summary: 'Change the policies',
+    response: returns.empty,
     handler: async (_: null, fields, { view }): Promise<undefined> => {
       const name = userKey(fields.username);
       const user = refuseMissing(await users.get(view, name));

@@ -1,5 +1,5 @@
 import { isLocalHost } from '@coffer/kernel';
-import { badRequest, defineIntent, definePath, field, listPath, parseUrl } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, field, listPath, parseUrl, returns } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { makingPair, pemBlocks } from '@coffer/x509';
 import { FlattenedSign } from 'jose';
@@ -48,6 +48,7 @@ export const accountPath = definePath('accounts/:name', {
   update: {
     summary: 'Register the account, or update its contact or ca_bundle',
     runs: 'active',
+    response: returns.empty,
     handler: async ({ mount }: Acme, sent, { view, outside, offLoop }): Promise<undefined> => {
       const before = await accounts.get(view, sent.name);
       const { directory_url: directoryUrl = before?.directoryUrl ?? '', ca_bundle: caBundle = before?.caBundle } = sent;
@@ -90,6 +91,7 @@ export const accountPath = definePath('accounts/:name', {
   },
   delete: {
     summary: 'Delete the account and its key',
+    response: returns.empty,
     handler: async (_: Acme, { name }, { view }): Promise<undefined> => {
       await refuseUsed(view, 'account', name);
       accounts.delete(view, name);

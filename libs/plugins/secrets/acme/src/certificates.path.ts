@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { FieldValues, ReadableView } from '@coffer/sdk';
 import { isDomain } from './dns/names.ts';
 import { accounts, certificates, providers } from './records.ts';
@@ -56,6 +56,7 @@ export const certificatePath = definePath('certificates/:name', {
   },
   delete: {
     summary: 'Delete the certificate and its key, without revoking it',
+    response: returns.empty,
     handler: async ({ mount }: Acme, { name }, { view }): Promise<undefined> => {
       noteUses(view, name, (await certificates.get(view, name))?.wish, undefined);
       await keep(mount, view, name, undefined);

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, parseCidr, refuseUnopened } from '@coffer/sdk';
+import { badRequest, definePath, field, parseCidr, refuseUnopened, returns } from '@coffer/sdk';
 import { nameServerOf } from './dns/names.ts';
 import { config, writtenConfig } from './records.ts';
 import type { Acme } from './records.ts';
@@ -23,6 +23,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async ({ mount }: Acme, sent, { view }): Promise<undefined> => {
       const before = await writtenConfig(view);
       const { allowed_internal_addresses: allowed = before.allowedAddresses } = sent;

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listPath, parseUrl } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, parseUrl, returns } from '@coffer/sdk';
 import type { FieldValues, ReadableView } from '@coffer/sdk';
 import type { ProviderSettings } from './dns/dns-provider.ts';
 import { hostAndPort, isDnsName, nameServerOf, plainName, refuseClosedAddress } from './dns/names.ts';
@@ -48,6 +48,7 @@ export const providerPath = definePath('dns-providers/:name', {
   },
   update: {
     summary: 'Create or replace the provider',
+    response: returns.empty,
     handler: async ({ mount }: Acme, sent, { view }): Promise<undefined> => {
       const { allowedAddresses: allowed } = await configOf(mount, view);
       const settings = settingsOf(sent, allowed);
@@ -57,6 +58,7 @@ export const providerPath = definePath('dns-providers/:name', {
   },
   delete: {
     summary: 'Delete the provider',
+    response: returns.empty,
     handler: async (_: Acme, { name }, { view }): Promise<undefined> => {
       await refuseUsed(view, 'provider', name);
       providers.delete(view, name);

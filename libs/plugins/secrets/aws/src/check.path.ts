@@ -1,7 +1,10 @@
 import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
-import { definePath } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { definePath, returns, schema } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
+
+const checkResponse = returns.data({
+  arn: schema.string('The identity that the credentials belong to.').optional(),
+});
 
 export const checkPath = definePath('check', {
   fields: {},
@@ -9,7 +12,8 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the credentials',
-    handler: async (aws: Aws, _fields, { request }): Promise<Response> => {
+    response: checkResponse,
+    handler: async (aws: Aws, _fields, { request }) => {
       const { Arn: arn } = await aws.sts('Error getting the caller identity', request.signal, (sts, options) =>
         sts.send(new GetCallerIdentityCommand({}), options),
       );

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { storedKeys } from './access-key.ts';
 import type { Aws } from './aws.ts';
 import { staticRoles } from './static-role.ts';
@@ -22,6 +22,7 @@ export const importStaticRolePath = definePath('import/static-roles/:name', {
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
+    response: returns.empty,
     handler: async (aws: Aws, sent, { view, nowMs }): Promise<undefined> => {
       const { name, username, rotation_period: periodSeconds, access_key: accessKey, secret_key: secretKey } = sent;
       for (const required of ['username', 'access_key', 'secret_key'] as const)

@@ -1,20 +1,24 @@
-import { badRequest, definePath, field, singleton } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, singleton } from '@coffer/sdk';
 import { formatDuration, parseDurationSeconds } from '@coffer/kernel';
 import type { Aws } from './aws.ts';
 
 /** How long IAM users live. In seconds; 0: as the mount has it. */
 export const leaseConfig = singleton<{ readonly leaseSeconds: number; readonly maxSeconds: number }>('config/lease');
 
+const fields = {
+  lease: field.string('Default lease TTL of IAM users.'),
+  lease_max: field.string('Maximum lease TTL of IAM users.'),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const leaseConfigPath = definePath('config/lease', {
-  fields: {
-    lease: field.string('Default lease TTL of IAM users.'),
-    lease_max: field.string('Maximum lease TTL of IAM users.'),
-  },
+  fields,
   help: { synopsis: 'Configures the lease TTLs of IAM users.' },
   read: {
     summary: 'The lease configuration',
-    handler: async (_: Aws, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Aws, _fields, { view }) => {
       const found = await leaseConfig.get(view);
       if (!found) return undefined;
       return { data: { lease: formatDuration(found.leaseSeconds), lease_max: formatDuration(found.maxSeconds) } };
@@ -22,6 +26,7 @@ export const leaseConfigPath = definePath('config/lease', {
   },
   update: {
     summary: 'Set the lease configuration',
+    response: returns.empty,
     handler: (_: Aws, { lease, lease_max: leaseMax }, { view }): undefined => {
       leaseConfig.put(view, {
         leaseSeconds: secondsOf('lease', lease),

@@ -63,7 +63,7 @@ const hasPolicy = ({ policyDocument, policyArns, iamGroups }: Role): boolean =>
   policyDocument !== '' || policyArns.length > 0 || iamGroups.length > 0;
 
 /** By the names that clients know. */
-export function fieldsOf(role: Role): Readonly<Record<keyof typeof RULES, unknown>> {
+export function fieldsOf(role: Role) {
   return {
     role_arns: role.roleArns,
     policy_arns: role.policyArns,
@@ -78,5 +78,5 @@ export function fieldsOf(role: Role): Readonly<Record<keyof typeof RULES, unknow
     permissions_boundary_arn: role.permissionsBoundaryArn,
     mfa_serial_number: role.mfaSerialNumber,
     share_per_entity: role.isSharedPerEntity ?? false,
-  };
+  } satisfies Record<keyof typeof RULES, unknown>;
 }

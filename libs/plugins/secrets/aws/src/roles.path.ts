@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listPath, refuseLargeJson, sharingFields } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, refuseLargeJson, returns, sharingFields } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { CREDENTIAL_TYPES, NEW_ROLE, roles } from './role.ts';
 import type { CredentialType, Role } from './role.ts';
@@ -30,12 +30,15 @@ const roleFields = {
 type Fields = FieldValues<typeof roleFields>;
 type ModernFields = Omit<Fields, 'arn' | 'policy'>;
 
+const settingsResponse = returns.settings(roleFields, ['name', 'arn', 'policy']);
+
 export const rolePath = definePath('roles/:name', {
   fields: roleFields,
   help: { synopsis: 'Manages roles, which define the credentials to generate.' },
   read: {
     summary: 'A role',
-    handler: async (_: Aws, { name }, { view, isLegacy }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Aws, { name }, { view, isLegacy }) => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
       const unset = isLegacy?.('empty-lists')
@@ -46,7 +49,8 @@ export const rolePath = definePath('roles/:name', {
   },
   update: {
     summary: 'Create or update a role',
-    handler: async (_: Aws, sent, { view }): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (_: Aws, sent, { view }) => {
       const role = roleOf(modern(sent), await roles.get(view, sent.name));
       const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role)];
       roles.put(view, sent.name, role);
@@ -55,6 +59,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its credentials remain until their leases expire',
+    response: returns.empty,
     handler: (_: Aws, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

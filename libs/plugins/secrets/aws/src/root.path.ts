@@ -5,6 +5,7 @@ import {
   defineRootRotation,
   describeRootRotation,
   rootRotationFields,
+  rootRotationStatusShape,
 } from '@coffer/schedule';
 import type { RotationContext } from '@coffer/schedule';
 import {
@@ -16,6 +17,7 @@ import {
   describeIdentityToken,
   field,
   identityTokenFields,
+  returns,
 } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
@@ -46,12 +48,15 @@ const rootFields = {
   ...rootRotationFields,
 };
 
+const settingsResponse = returns.settings(rootFields, [], rootRotationStatusShape);
+
 export const rootPath = definePath('config/root', {
   fields: rootFields,
   help: { synopsis: 'Configures the AWS credentials of the mount.' },
   read: {
     summary: 'The configuration, without the secret key',
-    handler: async (_: Aws, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Aws, _fields, { view }) => {
       const found = await root.get(view);
       if (!found) return undefined;
       return {
@@ -75,6 +80,7 @@ export const rootPath = definePath('config/root', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values, except username_template',
+    response: returns.empty,
     handler: async (aws: Aws, sent, context): Promise<undefined> => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);

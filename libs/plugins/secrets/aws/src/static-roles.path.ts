@@ -1,7 +1,7 @@
 import { ListAccessKeysCommand } from '@aws-sdk/client-iam';
 import { replaceAccessKey } from '@coffer/aws-client';
 import type { AccessKey } from '@coffer/aws-client';
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { makingKey, storedKeys } from './access-key.ts';
 import type { Aws } from './aws.ts';
@@ -65,6 +65,7 @@ export const staticRolePath = definePath('static-roles/:name', {
   },
   delete: {
     summary: 'Delete a static role; its user keeps the current access key',
+    response: returns.empty,
     handler: async ({ mount }: Aws, { name }, { view }): Promise<undefined> => {
       const role = await staticRoles.get(view, name);
       if (role) await retireKey(view, role);

@@ -1,6 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, field, returns } from '@coffer/sdk';
 import { NOT_CONFIGURED, access, baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
 import { ConsulApi } from './consul-api.ts';
@@ -9,21 +8,26 @@ import type { Consul } from './consul.ts';
 /** Consul gives out its first token once: a handler that runs again gets the same one. Nothing can take it back. */
 export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined });
 
+const fields = {
+  address: field.string('Host and port of Consul, such as 127.0.0.1:8500.', { default: '' }),
+  scheme: field.string('URL scheme: http or https.', { default: 'http', allowedValues: ['http', 'https'] }),
+  token: field.string('Consul token with ACL write permission. If omitted, Coffer bootstraps the ACL system.', {
+    secret: true,
+  }),
+  ca_cert: field.string('CA certificate in PEM format to verify Consul.', { default: '' }),
+  client_cert: field.string('Certificate to show to Consul in PEM format.', { default: '' }),
+  client_key: field.string('Private key of the client certificate in PEM format.', { default: '', secret: true }),
+};
+
+const settingsResponse = returns.settings(fields, ['ca_cert', 'client_cert']);
+
 export const accessPath = definePath('config/access', {
-  fields: {
-    address: field.string('Host and port of Consul, such as 127.0.0.1:8500.', { default: '' }),
-    scheme: field.string('URL scheme: http or https.', { default: 'http', allowedValues: ['http', 'https'] }),
-    token: field.string('Consul token with ACL write permission. If omitted, Coffer bootstraps the ACL system.', {
-      secret: true,
-    }),
-    ca_cert: field.string('CA certificate in PEM format to verify Consul.', { default: '' }),
-    client_cert: field.string('Certificate to show to Consul in PEM format.', { default: '' }),
-    client_key: field.string('Private key of the client certificate in PEM format.', { default: '', secret: true }),
-  },
+  fields,
   help: { synopsis: 'Configures the connection to Consul.' },
   read: {
     summary: 'The address and scheme',
-    handler: async (_: Consul, _fields, { view }): Promise<Response> => {
+    response: settingsResponse,
+    handler: async (_: Consul, _fields, { view }) => {
       const found = await access.get(view);
       if (!found) throw badRequest(NOT_CONFIGURED);
       return { data: { address: found.address, scheme: found.scheme } };
@@ -31,6 +35,7 @@ export const accessPath = definePath('config/access', {
   },
   update: {
     summary: 'Replace the configuration',
+    response: returns.empty,
     handler: async (_: Consul, sent, { view, outside, warn }): Promise<undefined> => {
       const { address, scheme, token = '', ca_cert: caCert, client_cert: clientCert, client_key: clientKey } = sent;
       if (scheme !== '' && scheme !== 'http' && scheme !== 'https')

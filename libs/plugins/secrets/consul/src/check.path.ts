@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { definePath, returns } from '@coffer/sdk';
 import type { Consul } from './consul.ts';
 
 export const checkPath = definePath('check', {
@@ -7,6 +7,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the credentials',
+    response: returns.empty,
     handler: async (consul: Consul, _fields, { request }): Promise<undefined> => {
       const api = await consul.api();
       // There is no such token, and only who may write tokens hears that.

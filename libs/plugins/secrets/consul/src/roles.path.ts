@@ -1,12 +1,11 @@
-import { badRequest, definePath, field, listPath, sharingFields } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, schema, sharingFields } from '@coffer/sdk';
 import type { Consul } from './consul.ts';
 import { NO_LEGACY_TOKENS, TOKEN_TYPES, roles } from './role.ts';
 import type { Role } from './role.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
-const described = (role: Role): Readonly<Record<string, unknown>> => ({
+const described = (role: Role) => ({
   lease: role.ttlSeconds,
   ttl: role.ttlSeconds,
   max_ttl: role.maxTtlSeconds,
@@ -22,38 +21,46 @@ const described = (role: Role): Readonly<Record<string, unknown>> => ({
   ...(role.isSharedPerEntity ? { share_per_entity: true } : {}),
 });
 
+const fields = {
+  name: field.name('Name of the role.', { word: true }),
+  consul_policies: field.commaStrings('Consul policies to attach to tokens.', { default: [], aliases: ['policies'] }),
+  consul_roles: field.commaStrings('Consul roles to attach to tokens.', { default: [] }),
+  // Commas stand within them.
+  service_identities: field.strings('Service identities to attach, such as web:dc1,dc2.', { default: [] }),
+  node_identities: field.commaStrings('Node identities to attach, such as web-1:dc1.', { default: [] }),
+  policy: field.string('Legacy ACL rules, which Consul no longer supports: use consul_policies.', {
+    deprecated: true,
+  }),
+  token_type: field.string('Token type: client, or management for unrestricted tokens.', {
+    default: 'client',
+    allowedValues: TOKEN_TYPES,
+  }),
+  local: field.bool('Create tokens that are local to the datacenter.', { default: false }),
+  consul_namespace: field.string('Namespace of the tokens; Consul Enterprise only.', { default: '' }),
+  partition: field.string('Partition of the tokens; Consul Enterprise only.', { default: '' }),
+  ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { aliases: ['lease'] }),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  ...sharingFields,
+};
+
+const settingsResponse = returns.settings(fields, ['name'], {
+  lease: schema.int('The same as `ttl`.'),
+});
+
 export const rolePath = definePath('roles/:name', {
-  fields: {
-    name: field.name('Name of the role.', { word: true }),
-    consul_policies: field.commaStrings('Consul policies to attach to tokens.', { default: [], aliases: ['policies'] }),
-    consul_roles: field.commaStrings('Consul roles to attach to tokens.', { default: [] }),
-    // Commas stand within them.
-    service_identities: field.strings('Service identities to attach, such as web:dc1,dc2.', { default: [] }),
-    node_identities: field.commaStrings('Node identities to attach, such as web-1:dc1.', { default: [] }),
-    policy: field.string('Legacy ACL rules, which Consul no longer supports: use consul_policies.', {
-      deprecated: true,
-    }),
-    token_type: field.string('Token type: client, or management for unrestricted tokens.', {
-      default: 'client',
-      allowedValues: TOKEN_TYPES,
-    }),
-    local: field.bool('Create tokens that are local to the datacenter.', { default: false }),
-    consul_namespace: field.string('Namespace of the tokens; Consul Enterprise only.', { default: '' }),
-    partition: field.string('Partition of the tokens; Consul Enterprise only.', { default: '' }),
-    ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { aliases: ['lease'] }),
-    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
-    ...sharingFields,
-  },
+  fields,
   help: { synopsis: 'Manages roles, which define the permissions of tokens.' },
   read: {
     summary: 'A role',
-    handler: async (_: Consul, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Consul, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: described(role) };
     },
   },
   update: {
     summary: 'Create or replace a role',
+    response: returns.empty,
     handler: (_: Consul, sent, { view, warn }): undefined => {
       const tokenType = TOKEN_TYPES.find((type) => type === sent.token_type);
       if (!tokenType) throw badRequest('token_type must be "client" or "management"');
@@ -83,6 +90,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its tokens remain until their leases expire',
+    response: returns.empty,
     handler: (_: Consul, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, collection, definePath, field, listResponse } from '@coffer/sdk';
+import { RequestError, badRequest, collection, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { Caller, EngineType, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 
@@ -17,6 +17,8 @@ function spaceOf(context: RequestContext): string {
 
 const folderOf = (path: string): string => (path === '' || path.endsWith('/') ? path : `${path}/`);
 
+const entryResponse = returns.data(schema.map('The keys and values of the secret.'));
+
 const ownSpacePath = definePath(':path*', {
   fields: { path: field.name('Location of the secret.') },
   help: {
@@ -29,6 +31,7 @@ const ownSpacePath = definePath(':path*', {
   effect: 'ordinary',
   read: {
     summary: 'Read',
+    response: entryResponse,
     handler: async (_: null, { path }, context) => {
       const entry = await entries.get(context.view, spaceOf(context) + path);
       return entry && { data: entry };
@@ -36,6 +39,7 @@ const ownSpacePath = definePath(':path*', {
   },
   update: {
     summary: 'Write',
+    response: returns.empty,
     handler: (_: null, { path }, context): undefined => {
       if (path === '') throw badRequest('missing path');
       if (path.endsWith('/')) throw badRequest("cannot write to a path ending in '/'");
@@ -45,12 +49,14 @@ const ownSpacePath = definePath(':path*', {
   },
   delete: {
     summary: 'Delete',
+    response: returns.empty,
     handler: (_: null, { path }, context): undefined => {
       entries.delete(context.view, spaceOf(context) + path);
     },
   },
   list: {
     summary: 'List the secrets at a path',
+    response: returns.keys,
     handler: async (_: null, { path }, context) => {
       return listResponse(await entries.list(context.view, spaceOf(context) + folderOf(path)));
     },

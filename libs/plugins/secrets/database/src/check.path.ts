@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { connectionNamed } from './connection.ts';
 import type { Database } from './database.ts';
 
@@ -8,6 +8,7 @@ export const checkPath = definePath('check/:name', {
   effect: 'ordinary',
   update: {
     summary: 'Test a connection',
+    response: returns.empty,
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {
       const connection = await connectionNamed(view, name);
       if (connection.details.self_managed)

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rootRotationOf } from '@coffer/schedule';
-import { badRequest, credentialGuard, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
-import type { FieldValues, JsonObject, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, listPath, returns, unknownParameters } from '@coffer/sdk';
+import type { DataOf, FieldValues, JsonObject, RequestContext, ResponseWith } from '@coffer/sdk';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
@@ -15,6 +15,7 @@ import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './
 import { tell } from './tell.ts';
 import { statementWarnings } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
+import { connectionResponse } from './responses.ts';
 
 export const connectionsPath = listPath('config', connections, 'Lists the connections.', 'The connections');
 
@@ -115,7 +116,7 @@ function shownDetails(connection: Connection): JsonObject {
   };
 }
 
-function describe(connection: Connection): Readonly<Record<string, unknown>> {
+function describe(connection: Connection): DataOf<typeof connectionResponse> {
   return {
     plugin_name: connection.pluginName,
     plugin_version: connection.external?.version ?? '',
@@ -245,7 +246,7 @@ export async function writeConnection(
   fields: Fields,
   context: RequestContext,
   { isOffline = false } = {},
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   const { name } = fields;
   const { view, nowMs } = context;
   refuseLongTexts(fields);
@@ -287,17 +288,20 @@ export const connectionPath = definePath('config/:name', {
   exists: (_: Database, { name }, { view }) => connections.has(view, name),
   read: {
     summary: 'A connection, without its password',
-    handler: async (_: Database, { name }, { view }): Promise<Response | undefined> => {
+    response: connectionResponse,
+    handler: async (_: Database, { name }, { view }) => {
       const connection = await connections.get(view, name);
       return connection && { data: describe(connection) };
     },
   },
   update: {
     summary: 'Create or update a connection',
+    response: returns.empty,
     handler: (database: Database, fields, context) => writeConnection(database, fields, context),
   },
   delete: {
     summary: 'Delete a connection; its users cannot be revoked until it is recreated',
+    response: returns.empty,
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       connections.delete(view, name);
       await tell(database, view, 'config-delete', 'config', name);

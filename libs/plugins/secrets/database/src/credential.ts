@@ -1,10 +1,12 @@
 import { badRequest, field } from '@coffer/sdk';
+import type { Infer } from '@coffer/sdk';
 import { CERTIFICATE_SETTINGS, certificateConfigOf, describeCertificate } from './certificate-config.ts';
 import type { CertificateConfig } from './certificate-config.ts';
 import { RSA_BITS, bitsIn, refuseOthers } from './credential-settings.ts';
 import type { CredentialSettings } from './credential-settings.ts';
 import type { Database } from './database.ts';
 import type { Connection } from './connection.ts';
+import type { credentialShape } from './responses.ts';
 
 export const CREDENTIAL_TYPES = ['password', 'rsa_private_key', 'client_certificate'] as const;
 export type CredentialType = (typeof CREDENTIAL_TYPES)[number];
@@ -55,7 +57,7 @@ export function credentialConfigOf(sent: SentCredential, before: CredentialConfi
   return { passwordPolicy: config.password_policy ?? '' };
 }
 
-export function describeCredential(config: CredentialConfig): Readonly<Record<string, unknown>> {
+export function describeCredential(config: CredentialConfig): Infer<typeof credentialShape> {
   if (config.type === 'client_certificate')
     return { credential_type: config.type, credential_config: describeCertificate(config) };
   if (config.type === 'rsa_private_key')

@@ -1,5 +1,5 @@
 import { badRequest, definePath, field, statementsOf } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { connectionForRole, driverTypeOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { toldToClient } from './database.ts';
@@ -13,6 +13,7 @@ import { tell } from './tell.ts';
 import { newUserName } from './user-name.ts';
 import { makingUser, nameKey, namedUsers, sharedUser, userSecret, withGrace } from './user.ts';
 import type { User } from './user.ts';
+import { credsResponse } from './responses.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
@@ -21,7 +22,8 @@ export const credsPath = definePath('creds/:name', {
   read: {
     summary: 'Username and password of a new user',
     runs: 'active',
-    handler: async (database: Database, { name }, context): Promise<Response> => {
+    response: credsResponse,
+    handler: async (database: Database, { name }, context) => {
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       // Also for who only joins in what another token of the entity got.
@@ -38,7 +40,7 @@ async function makeCreds(
   name: string,
   role: Role,
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof credsResponse>> {
   const terms = { ttlSeconds: role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   const { expiresMs } = context.leaseTerms(terms);
   const make = connection.external ? makeExternalUser : makeUser;

@@ -1,5 +1,5 @@
 import { importedUser, importedUserFields } from '@coffer/schedule';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { connectionFields, writeConnection } from './config.path.ts';
 import { connectionNamed, connections } from './connection.ts';
 import { credentialConfigOf, credentialFields } from './credential.ts';
@@ -23,6 +23,7 @@ const connectionPath = definePath('import/config/:name', {
   moreFields: true,
   update: {
     summary: 'Import a connection',
+    response: returns.empty,
     handler: async (database: Database, sent, context) => {
       if (await connections.has(context.view, sent.name))
         throw badRequest(`the connection "${sent.name}" already exists`);
@@ -48,6 +49,7 @@ const staticRolePath = definePath('import/static-roles/:name', {
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
+    response: returns.empty,
     handler: async (database: Database, sent, { view, nowMs }): Promise<undefined> => {
       const { name, db_name: dbName } = sent;
       refuseLongTexts(sent);

@@ -1,8 +1,8 @@
-import { definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import { connectionNamed, connections } from './connection.ts';
 import type { Database } from './database.ts';
 import { tell } from './tell.ts';
+import { reloadResponse } from './responses.ts';
 
 async function reset(database: Database, name: string, signal: AbortSignal): Promise<void> {
   database.forget(name);
@@ -16,6 +16,7 @@ export const resetPath = definePath('reset/:name', {
   effect: 'ordinary',
   update: {
     summary: 'Reset a connection',
+    response: returns.empty,
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {
       await reset(database, name, request.signal);
       await tell(database, view, 'reset', 'reset', name);
@@ -29,7 +30,8 @@ export const reloadPath = definePath('reload/:plugin_name', {
   effect: 'ordinary',
   update: {
     summary: 'Reload all connections of a plugin',
-    handler: async (database: Database, { plugin_name: plugin }, { view, request, warn }): Promise<Response> => {
+    response: reloadResponse,
+    handler: async (database: Database, { plugin_name: plugin }, { view, request, warn }) => {
       const done: string[] = [];
       for (const name of await connections.list(view)) {
         if ((await connections.get(view, name))?.pluginName !== plugin) continue;

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listPath, sharingFields } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, sharingFields } from '@coffer/sdk';
+import type { DataOf } from '@coffer/sdk';
 import { connections } from './connection.ts';
 import { credentialConfigOf, credentialFields, describeCredential } from './credential.ts';
 import type { Database } from './database.ts';
@@ -10,10 +10,11 @@ import { statementsField } from './statements-field.ts';
 import { staticRoles } from './static-role.ts';
 import { tell } from './tell.ts';
 import { statementWarnings } from './unused-statements.ts';
+import { roleResponse } from './responses.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
-const describe = (role: Role): Readonly<Record<string, unknown>> => ({
+const describe = (role: Role): DataOf<typeof roleResponse> => ({
   db_name: role.dbName,
   creation_statements: role.creationStatements,
   revocation_statements: role.revocationStatements,
@@ -44,14 +45,16 @@ export const rolePath = definePath('roles/:name', {
   exists: (_: Database, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: async (_: Database, { name }, { view }): Promise<Response | undefined> => {
+    response: roleResponse,
+    handler: async (_: Database, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: describe(role) };
     },
   },
   update: {
     summary: 'Create or update a role',
-    handler: async (database: Database, fields, { view }): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (database: Database, fields, { view }) => {
       const { name } = fields;
       refuseLongTexts(fields);
       if (await staticRoles.has(view, name)) throw badRequest('Role and Static Role names must be unique');
@@ -76,6 +79,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its users remain until their leases expire',
+    response: returns.empty,
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       roles.delete(view, name);
       await tell(database, view, 'role-delete', 'roles', name);

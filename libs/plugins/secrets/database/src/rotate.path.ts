@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { connectionForRole, connectionNamed, rootUserOf } from './connection.ts';
 import type { Database } from './database.ts';
 import { rootPassword } from './root-rotation.ts';
@@ -11,6 +11,7 @@ export const rotateRootPath = definePath('rotate-root/:name', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the root credentials',
+    response: returns.empty,
     handler: async (database: Database, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the connection.
       rootUserOf(await connectionNamed(database.mount.view, name));
@@ -26,6 +27,7 @@ export const rotateRolePath = definePath('rotate-role/:name', {
   whileLocked: true,
   update: {
     summary: 'Rotate the password of a static role',
+    response: returns.empty,
     handler: async (database: Database, { name }, context): Promise<undefined> => {
       const { view } = database.mount;
       const role = await staticRoles.get(view, name);

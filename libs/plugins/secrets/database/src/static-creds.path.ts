@@ -1,16 +1,17 @@
 import { describeRotation, nextChangeOf } from '@coffer/schedule';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { connectionForRole } from './connection.ts';
 import type { Database } from './database.ts';
 import { staticRoles } from './static-role.ts';
+import { staticCredsResponse } from './responses.ts';
 
 export const staticCredsPath = definePath('static-creds/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
   help: { synopsis: 'Returns the current credentials of a static role.' },
   read: {
     summary: 'Username, password and time until the next rotation',
-    handler: async (_: Database, { name }, { view, nowMs }): Promise<Response> => {
+    response: staticCredsResponse,
+    handler: async (_: Database, { name }, { view, nowMs }) => {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       await connectionForRole(view, role.dbName, name);

@@ -1,6 +1,15 @@
 import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, credentialGuard, defineIntent, definePath, field, listPath, statementsOf } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import {
+  badRequest,
+  credentialGuard,
+  defineIntent,
+  definePath,
+  field,
+  listPath,
+  returns,
+  statementsOf,
+} from '@coffer/sdk';
+import type { DataOf, RequestContext } from '@coffer/sdk';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
 import { credentialConfigOf, credentialFields, describeCredential, newPassword } from './credential.ts';
 import { isNotLetIn } from './database.ts';
@@ -15,10 +24,11 @@ import type { StaticRole } from './static-role.ts';
 import { setPassword, staticRotation } from './static-rotation.ts';
 import { tell } from './tell.ts';
 import { statementWarnings } from './unused-statements.ts';
+import { staticRoleResponse } from './responses.ts';
 
 export const staticRolesPath = listPath('static-roles', staticRoles, 'Lists the static roles.', 'The static roles');
 
-const describe = (role: StaticRole): Readonly<Record<string, unknown>> => ({
+const describe = (role: StaticRole): DataOf<typeof staticRoleResponse> => ({
   db_name: role.dbName,
   username: role.username,
   rotation_statements: role.rotationStatements,
@@ -81,14 +91,16 @@ export const staticRolePath = definePath('static-roles/:name', {
   exists: (_: Database, { name }, { view }) => staticRoles.has(view, name),
   read: {
     summary: 'A static role, without the password',
-    handler: async (_: Database, { name }, { view }): Promise<Response | undefined> => {
+    response: staticRoleResponse,
+    handler: async (_: Database, { name }, { view }) => {
       const role = await staticRoles.get(view, name);
       return role && { data: describe(role) };
     },
   },
   update: {
     summary: 'Create or update a static role; creating it rotates the password',
-    handler: async (database: Database, fields, context): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (database: Database, fields, context) => {
       const { name } = fields;
       const { view, nowMs } = context;
       refuseLongTexts(fields);
@@ -135,6 +147,7 @@ export const staticRolePath = definePath('static-roles/:name', {
   },
   delete: {
     summary: 'Delete a static role; the user keeps its current password',
+    response: returns.empty,
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       staticRoles.delete(view, name);
       await tell(database, view, 'static-role-delete', 'static-roles', name);

@@ -1,5 +1,5 @@
 import { missingVariables } from '@coffer/kubernetes-api';
-import { badRequest, definePath } from '@coffer/sdk';
+import { badRequest, definePath, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 
@@ -21,6 +21,7 @@ export const checkPath = definePath('check', {
   },
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async (cluster: Cluster, _fields, { request }): Promise<undefined> => {
       await cluster.ask('error reading the API server version', {
         method: 'GET',

@@ -1,33 +1,37 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, returns } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { CERTIFICATE, config } from './config.ts';
 import type { Config } from './config.ts';
 
 const NOTHING: Config = { host: '', caCert: '', token: '', disableLocalCaJwt: false };
 
+const fields = {
+  kubernetes_host: field.string('URL of the API server. Default: that of the cluster in which Coffer runs.', {
+    display: { name: 'Kubernetes API URL' },
+  }),
+  kubernetes_ca_cert: field.string(
+    "CA certificates in PEM format to verify the API server. Default: the pod's CA, or the system CAs with disable_local_ca_jwt.",
+    { display: { name: 'Kubernetes CA Certificate' } },
+  ),
+  service_account_jwt: field.string(
+    "Service account token that Coffer uses to call the API server. Default: the pod's token.",
+    { secret: true, display: { name: 'Kubernetes API JWT' } },
+  ),
+  disable_local_ca_jwt: field.bool("Do not use the pod's own token and CA certificate.", {
+    display: { name: 'Disable use of local CA and service account JWT' },
+  }),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const configPath = definePath('config', {
-  fields: {
-    kubernetes_host: field.string('URL of the API server. Default: that of the cluster in which Coffer runs.', {
-      display: { name: 'Kubernetes API URL' },
-    }),
-    kubernetes_ca_cert: field.string(
-      "CA certificates in PEM format to verify the API server. Default: the pod's CA, or the system CAs with disable_local_ca_jwt.",
-      { display: { name: 'Kubernetes CA Certificate' } },
-    ),
-    service_account_jwt: field.string(
-      "Service account token that Coffer uses to call the API server. Default: the pod's token.",
-      { secret: true, display: { name: 'Kubernetes API JWT' } },
-    ),
-    disable_local_ca_jwt: field.bool("Do not use the pod's own token and CA certificate.", {
-      display: { name: 'Disable use of local CA and service account JWT' },
-    }),
-  },
+  fields,
   help: { synopsis: 'Configures the connection to the Kubernetes API server.' },
   read: {
     summary: 'The configuration, without the token',
-    handler: async (_: Cluster, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Cluster, _fields, { view }) => {
       const found = await config.get(view);
       return (
         found && {
@@ -42,6 +46,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (_: Cluster, sent, context): Promise<undefined> => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
@@ -64,6 +69,7 @@ export const configPath = definePath('config', {
   },
   delete: {
     summary: 'Delete the configuration; existing leases cannot be revoked until a new one is written',
+    response: returns.empty,
     handler: (_: Cluster, _fields, { view }): undefined => {
       config.delete(view);
     },

@@ -1,6 +1,6 @@
 import { parseSelector } from '@coffer/kubernetes-api/objects';
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, schema } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { newObjectName } from './object-name.ts';
 import { ROLE_TYPES, roles } from './role.ts';
@@ -31,7 +31,7 @@ const roleFields = {
   extra_annotations: field.keyValues('Annotations for created objects, as key=value.'),
 };
 
-const describe = (name: string, role: Role): Readonly<Record<string, unknown>> => ({
+const describe = (name: string, role: Role) => ({
   name,
   allowed_kubernetes_namespaces: role.namespaces.length === 0 && !role.hasNamespaceList ? null : role.namespaces,
   allowed_kubernetes_namespace_selector: role.namespaceSelector,
@@ -59,19 +59,25 @@ const NEW_ROLE: Role = {
   nameTemplate: '',
 };
 
+const settingsResponse = returns.settings(roleFields, ['name'], {
+  name: schema.string('Name of the role.'),
+});
+
 export const rolePath = definePath('roles/:name', {
   fields: roleFields,
   help: { synopsis: 'Manages roles, which define the service accounts that tokens are generated for.' },
   exists: (_: Cluster, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: async (_: Cluster, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Cluster, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: describe(name, role) };
     },
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async ({ mount }: Cluster, sent, { view }): Promise<undefined> => {
       const role = roleOf(sent, (await roles.get(view, sent.name)) ?? NEW_ROLE);
       check(role);
@@ -81,6 +87,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its credentials remain until their leases expire',
+    response: returns.empty,
     handler: (_: Cluster, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -1,4 +1,4 @@
-import type { Response } from '@coffer/sdk';
+import type { ListData, ResponseWith } from '@coffer/sdk';
 
 /**
  * The answer to a scan: unlike a list, one of nothing is an answer, too.
@@ -7,11 +7,11 @@ import type { Response } from '@coffer/sdk';
  * on
  *   after a name. Else each folder's own names come before those of the folders in it, as clients know it.
  */
-export function scanResponse(
+export function scanResponse<I = never>(
   names: readonly string[],
   paged: boolean,
-  keyInfo?: Readonly<Record<string, unknown>>,
-): Response {
+  keyInfo?: Readonly<Record<string, I>>,
+): ResponseWith<Partial<ListData<I>>> {
   if (names.length === 0) return { data: {} };
   const keys = paged ? names : byFolder(names);
   return { data: keyInfo === undefined ? { keys } : { key_info: keyInfo, keys } };

@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { definePath, returns } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
 
 export const checkPath = definePath('check', {
@@ -7,6 +7,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async (ldap: Ldap, _fields, { request }): Promise<undefined> => {
       // To be let in is all that is asked for.
       await ldap.ask(request.signal, () => Promise.resolve(), request.deadlineMs);

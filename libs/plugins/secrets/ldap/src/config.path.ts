@@ -9,9 +9,13 @@ import {
   withDefaultTimeouts,
 } from '@coffer/ldap-client';
 import type { Schema } from '@coffer/ldap-client';
-import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, credentialGuard, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import {
+  applyRootRotationFields,
+  describeRootRotation,
+  rootRotationFields,
+  rootRotationStatusShape,
+} from '@coffer/schedule';
+import { badRequest, credentialGuard, definePath, field, returns, schema } from '@coffer/sdk';
 import { CONFIG, CREDENTIAL_TYPES, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -38,25 +42,32 @@ function credentialTypeOf(text: string): CredentialType {
 
 const OF_ROLES = { noEffect: 'set it on each role or library' };
 
+const fields = {
+  ...directoryFields,
+  ...searchFields,
+  schema: field.string('LDAP schema, which determines how passwords are set. Default: openldap.', {
+    allowedValues: SCHEMAS,
+  }),
+  credential_type: field.string('With the racf schema: whether passwords or password phrases are set.', {
+    allowedValues: CREDENTIAL_TYPES,
+  }),
+  ttl: field.duration('Default TTL of passwords.', OF_ROLES),
+  max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
+  self_managed: field.bool(
+    'Use no bind account: the accounts of static roles rotate their own passwords. Cannot be changed later.',
+  ),
+  ...rootRotationFields,
+  length: field.int('Length of generated passwords.', { deprecated: true }),
+  skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
+};
+
+const settingsResponse = returns.settings(fields, ['ttl', 'max_ttl'], {
+  ...rootRotationStatusShape,
+  last_bind_password_rotation: schema.string('When the bind password was last rotated (RFC 3339).').optional(),
+});
+
 export const configPath = definePath('config', {
-  fields: {
-    ...directoryFields,
-    ...searchFields,
-    schema: field.string('LDAP schema, which determines how passwords are set. Default: openldap.', {
-      allowedValues: SCHEMAS,
-    }),
-    credential_type: field.string('With the racf schema: whether passwords or password phrases are set.', {
-      allowedValues: CREDENTIAL_TYPES,
-    }),
-    ttl: field.duration('Default TTL of passwords.', OF_ROLES),
-    max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
-    self_managed: field.bool(
-      'Use no bind account: the accounts of static roles rotate their own passwords. Cannot be changed later.',
-    ),
-    ...rootRotationFields,
-    length: field.int('Length of generated passwords.', { deprecated: true }),
-    skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
-  },
+  fields,
   help: {
     synopsis: 'Configures the LDAP server and the bind credentials.',
     description:
@@ -65,7 +76,8 @@ export const configPath = definePath('config', {
   exists: async (_: Ldap, _fields, { view }) => configs.has(view, CONFIG),
   read: {
     summary: 'The configuration, without its passwords',
-    handler: async (_: Ldap, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Ldap, _fields, { view }) => {
       const config = await configs.get(view, CONFIG);
       if (!config) return undefined;
       const { password_policy: policy, ...search } = config.search;
@@ -90,6 +102,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (ldap: Ldap, sent, context): Promise<undefined> => {
       const { view, warn, request } = context;
       const guard = await credentialGuard(context);
@@ -125,6 +138,7 @@ export const configPath = definePath('config', {
   },
   delete: {
     summary: 'Delete the configuration; password rotation stops until a new one is written',
+    response: returns.empty,
     handler: async (ldap: Ldap, _fields, { view, warn }): Promise<undefined> => {
       await rootRotation.reschedule(ldap, { view, warn }, await configs.get(view, CONFIG), undefined);
       configs.delete(view, CONFIG);

@@ -1,5 +1,5 @@
 import { importedUser, importedUserFields } from '@coffer/schedule';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { checkLibrary, checkLibraryName } from './libraries.path.ts';
@@ -25,6 +25,7 @@ const staticRolePath = definePath('import/static-role/:name+', {
   actsAs: ({ name }) => [['create', `static-role/${name}`]],
   update: {
     summary: 'Import a static role',
+    response: returns.empty,
     handler: async ({ mount }: Ldap, sent, { view, nowMs }): Promise<undefined> => {
       const { name, dn } = sent;
       checkName(name);
@@ -73,6 +74,7 @@ const libraryPath = definePath('import/library/:name+', {
   actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'create', `library/${name}`]],
   update: {
     summary: 'Import a library',
+    response: returns.empty,
     handler: async (_: Ldap, sent, { view }): Promise<undefined> => {
       const { name, ttl: ttlSeconds, max_ttl: maxTtlSeconds } = sent;
       checkLibraryName(name);
@@ -95,6 +97,7 @@ const libraryPath = definePath('import/library/:name+', {
   },
   delete: {
     summary: 'Delete a library, even with checked-out accounts; no password is rotated',
+    response: returns.empty,
     handler: async (_: Ldap, { name }, { view }): Promise<undefined> => {
       for (const username of (await libraries.get(view, name))?.accounts ?? []) {
         libraryAccounts.delete(view, accountKey(username));

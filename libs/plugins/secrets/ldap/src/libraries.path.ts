@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listPath, pageFields } from '@coffer/sdk';
-import type { Response, StorageView } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, pageFields, returns } from '@coffer/sdk';
+import type { StorageView } from '@coffer/sdk';
 import { takeOver } from './account-password.ts';
 import { configs, CONFIG } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -12,22 +12,27 @@ const DAY_SECONDS = 86_400;
 
 export const librariesPath = listPath('library', libraries, 'Lists the libraries of accounts.', 'The libraries');
 
+const fields = {
+  name: field.lowerCaseString('Name of the library.', { default: '' }),
+  service_account_names: field.commaStrings('Accounts to check out, by their values of userattr.'),
+  ttl: field.duration('Default check-out TTL. Default: 24h.'),
+  max_ttl: field.duration('Maximum check-out TTL, including renewals. Default: 24h.'),
+  disable_check_in_enforcement: field.bool('Allow clients other than the borrower to check an account in.'),
+  ...pageFields,
+};
+
+const settingsResponse = returns.settings(fields, ['name', 'after', 'limit']);
+
 export const libraryPath = definePath('library/:name+', {
-  fields: {
-    name: field.lowerCaseString('Name of the library.', { default: '' }),
-    service_account_names: field.commaStrings('Accounts to check out, by their values of userattr.'),
-    ttl: field.duration('Default check-out TTL. Default: 24h.'),
-    max_ttl: field.duration('Maximum check-out TTL, including renewals. Default: 24h.'),
-    disable_check_in_enforcement: field.bool('Allow clients other than the borrower to check an account in.'),
-    ...pageFields,
-  },
+  fields,
   help: {
     synopsis: 'Manages libraries of service accounts, which are checked out to one client at a time.',
   },
   exists: (_: Ldap, { name }, { view }) => libraries.has(view, name),
   read: {
     summary: 'A library',
-    handler: async (_: Ldap, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Ldap, { name }, { view }) => {
       const library = await libraries.get(view, name);
       return (
         library && {
@@ -43,6 +48,7 @@ export const libraryPath = definePath('library/:name+', {
   },
   update: {
     summary: 'Create or update a library; the passwords of added accounts are rotated',
+    response: returns.empty,
     handler: async (ldap: Ldap, sent, context): Promise<undefined> => {
       const { view } = context;
       checkLibraryName(sent.name);
@@ -70,10 +76,12 @@ export const libraryPath = definePath('library/:name+', {
   },
   list: {
     summary: 'The libraries below a path',
+    response: returns.keys,
     handler: (_: Ldap, sent, { view }) => listBelow(libraries, view, sent),
   },
   delete: {
     summary: 'Delete a library whose accounts are all checked in',
+    response: returns.empty,
     handler: async (_: Ldap, { name }, { view }): Promise<undefined> => {
       const library = await libraries.get(view, name);
       for (const username of library?.accounts ?? []) await removeAccount(view, username);

@@ -1,5 +1,5 @@
 import { badRequest, listResponse, pageOf } from '@coffer/sdk';
-import type { Collection, ReadableView, Response } from '@coffer/sdk';
+import type { Collection, ListData, ReadableView, ResponseWith } from '@coffer/sdk';
 
 /*
  * Names of roles and libraries may have slashes (`org/web`), so that one policy rule covers all below a path.
@@ -18,6 +18,6 @@ export async function listBelow(
   records: Collection<unknown>,
   view: ReadableView,
   sent: Parameters<typeof pageOf>[0] & { readonly name: string },
-): Promise<Response | undefined> {
+): Promise<ResponseWith<ListData> | undefined> {
   return listResponse(await records.list(view, sent.name.endsWith('/') ? sent.name : `${sent.name}/`, pageOf(sent)));
 }

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listPath, pageFields, policyText, sharingFields } from '@coffer/sdk';
-import type { MountContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, pageFields, policyText, returns, sharingFields } from '@coffer/sdk';
+import type { MountContext } from '@coffer/sdk';
 import { CONFIG, configs } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { ldifFrom, ldifParts } from './ldif-template.ts';
@@ -12,26 +12,31 @@ export const rolesPath = listPath('role', roles, 'Lists the dynamic roles.', 'Th
 
 const LDIF = { spelling: 'policy-text', asWritten: true } as const;
 
+const fields = {
+  name: field.lowerCaseString('Name of the role.', { default: '' }),
+  creation_ldif: field.string(
+    'LDIF template that creates the account, plain or base64, with {{.Username}}, {{.Password}} and other variables.',
+    LDIF,
+  ),
+  deletion_ldif: field.string('LDIF template that deletes the account.', LDIF),
+  rollback_ldif: field.string('LDIF template that rolls back a failed creation. Default: deletion_ldif.', LDIF),
+  username_template: field.string('Template for generated usernames, with {{.DisplayName}} and {{.RoleName}}.'),
+  default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  ...sharingFields,
+  ...pageFields,
+};
+
+const settingsResponse = returns.settings(fields, ['name', 'after', 'limit']);
+
 export const rolePath = definePath('role/:name+', {
-  fields: {
-    name: field.lowerCaseString('Name of the role.', { default: '' }),
-    creation_ldif: field.string(
-      'LDIF template that creates the account, plain or base64, with {{.Username}}, {{.Password}} and other variables.',
-      LDIF,
-    ),
-    deletion_ldif: field.string('LDIF template that deletes the account.', LDIF),
-    rollback_ldif: field.string('LDIF template that rolls back a failed creation. Default: deletion_ldif.', LDIF),
-    username_template: field.string('Template for generated usernames, with {{.DisplayName}} and {{.RoleName}}.'),
-    default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
-    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
-    ...sharingFields,
-    ...pageFields,
-  },
+  fields,
   help: { synopsis: 'Manages roles for dynamic accounts.' },
   exists: (_: Ldap, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: async (_: Ldap, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Ldap, { name }, { view }) => {
       const role = await roles.get(view, name);
       return (
         role && {
@@ -50,6 +55,7 @@ export const rolePath = definePath('role/:name+', {
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async ({ mount }: Ldap, sent, { view }): Promise<undefined> => {
       checkName(sent.name);
       if ((await configs.get(view, CONFIG))?.isSelfManaged)
@@ -70,10 +76,12 @@ export const rolePath = definePath('role/:name+', {
   },
   list: {
     summary: 'The roles below a path',
+    response: returns.keys,
     handler: (_: Ldap, sent, { view }) => listBelow(roles, view, sent),
   },
   delete: {
     summary: 'Delete a role; its credentials remain until their leases expire',
+    response: returns.empty,
     handler: (_: Ldap, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

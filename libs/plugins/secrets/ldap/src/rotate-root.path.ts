@@ -1,6 +1,6 @@
 import { rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
 import { defineRootRotation } from '@coffer/schedule';
-import { badRequest, definePasswordChange, definePath } from '@coffer/sdk';
+import { badRequest, definePasswordChange, definePath, returns } from '@coffer/sdk';
 import { entryOf } from './account-password.ts';
 import { CONFIG, bindNameOf, configOf, configs, newPassword } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -34,6 +34,7 @@ export const rotateRootPath = definePath('rotate-root', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the password of binddn',
+    response: returns.empty,
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the configuration.
       const { directory } = await configOf(ldap.mount.view);

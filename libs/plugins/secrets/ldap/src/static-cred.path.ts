@@ -1,5 +1,5 @@
 import { describeRotation, nextChangeOf } from '@coffer/schedule';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
 import { describeChange, staticRoles } from './static-role.ts';
@@ -47,6 +47,7 @@ export const rotateRolePath = definePath('rotate-role/:name+', {
   whileLocked: true,
   update: {
     summary: 'Rotate the password of a static role',
+    response: returns.empty,
     handler: async (ldap: Ldap, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the role.
       if (!(await staticRoles.has(ldap.mount.view, name))) throw badRequest(`role doesn't exist: ${name}`);

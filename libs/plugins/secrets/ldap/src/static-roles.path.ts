@@ -1,6 +1,6 @@
 import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, definePath, field, listPath, pageFields } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, pageFields, returns, schema } from '@coffer/sdk';
+import type { FieldValues, RequestContext } from '@coffer/sdk';
 import { takeOver } from './account-password.ts';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -31,13 +31,22 @@ const staticRoleFields = {
   ...pageFields,
 };
 
+const settingsResponse = returns.settings(
+  staticRoleFields,
+  ['name', 'after', 'limit', 'skip_import_rotation', 'rotation_policy', 'disable_automated_rotation'],
+  {
+    last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional(),
+  },
+);
+
 export const staticRolePath = definePath('static-role/:name+', {
   fields: staticRoleFields,
   help: { synopsis: 'Manages static roles, which rotate the passwords of existing accounts.' },
   exists: (_: Ldap, { name }, { view }) => staticRoles.has(view, name),
   read: {
     summary: 'A static role, without the password',
-    handler: async (_: Ldap, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Ldap, { name }, { view }) => {
       const role = await staticRoles.get(view, name);
       if (!role) return undefined;
       const { username, dn, rotation } = role;
@@ -46,6 +55,7 @@ export const staticRolePath = definePath('static-role/:name+', {
   },
   update: {
     summary: 'Create or update a static role; creating it rotates the password',
+    response: returns.empty,
     handler: async (ldap: Ldap, fields, context): Promise<undefined> => {
       const { name } = fields;
       const { view } = context;
@@ -62,10 +72,12 @@ export const staticRolePath = definePath('static-role/:name+', {
   },
   list: {
     summary: 'The static roles below a path',
+    response: returns.keys,
     handler: (_: Ldap, sent, { view }) => listBelow(staticRoles, view, sent),
   },
   delete: {
     summary: 'Delete a static role; the account keeps its current password',
+    response: returns.empty,
     handler: async (ldap: Ldap, { name }, { view }): Promise<undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return;

@@ -1,6 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, defineIntent, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, defineIntent, definePath, field, returns } from '@coffer/sdk';
 import { access } from './access.ts';
 import type { Access } from './access.ts';
 import { NomadApi } from './nomad-api.ts';
@@ -11,24 +10,29 @@ export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined }
 
 const EMPTY: Access = { address: '', token: '', tokenNameMax: 0, caCert: '', clientCert: '', clientKey: '' };
 
+const fields = {
+  address: field.string('URL of Nomad, such as https://nomad.example.com:4646.'),
+  token: field.string('Nomad management token. If there is none, Coffer bootstraps the ACL system.', {
+    secret: true,
+  }),
+  max_token_name_length: field.int("Maximum length of token names in bytes. Default: Nomad's limit, 256.", {
+    secret: false,
+  }),
+  ca_cert: field.string('CA certificate in PEM format to verify Nomad.'),
+  client_cert: field.string('Client certificate in PEM format for mutual TLS.'),
+  client_key: field.string('Private key of the client certificate in PEM format.', { secret: true }),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const accessPath = definePath('config/access', {
-  fields: {
-    address: field.string('URL of Nomad, such as https://nomad.example.com:4646.'),
-    token: field.string('Nomad management token. If there is none, Coffer bootstraps the ACL system.', {
-      secret: true,
-    }),
-    max_token_name_length: field.int("Maximum length of token names in bytes. Default: Nomad's limit, 256.", {
-      secret: false,
-    }),
-    ca_cert: field.string('CA certificate in PEM format to verify Nomad.'),
-    client_cert: field.string('Client certificate in PEM format for mutual TLS.'),
-    client_key: field.string('Private key of the client certificate in PEM format.', { secret: true }),
-  },
+  fields,
   help: { synopsis: 'Configures the connection to Nomad.' },
   exists: async (_: Nomad, _fields, { view }) => (await access.get(view)) !== undefined,
   read: {
     summary: 'The configuration, without the token and the private key',
-    handler: async (_: Nomad, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Nomad, _fields, { view }) => {
       const found = await access.get(view);
       if (!found) return undefined;
       const { address, tokenNameMax, caCert, clientCert } = found;
@@ -37,6 +41,7 @@ export const accessPath = definePath('config/access', {
   },
   update: {
     summary: 'Create or update the configuration',
+    response: returns.empty,
     handler: async (_: Nomad, sent, context): Promise<undefined> => {
       const { view, outside, warn } = context;
       const guard = await credentialGuard(context);
@@ -69,6 +74,7 @@ export const accessPath = definePath('config/access', {
   },
   delete: {
     summary: 'Delete the configuration; no token can be revoked until it is written again',
+    response: returns.empty,
     handler: (_: Nomad, _fields, { view }): undefined => {
       access.delete(view);
     },

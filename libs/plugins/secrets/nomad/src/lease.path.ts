@@ -1,5 +1,5 @@
-import { definePath, field, singleton } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { definePath, field, returns, singleton } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import type { Nomad } from './nomad.ts';
 
 /** Of all tokens of the mount; 0 for the mount's own. */
@@ -13,27 +13,34 @@ const terms = singleton<LeaseTerms>('config/lease');
 export const leaseTermsOf = async (view: ReadableView): Promise<LeaseTerms> =>
   (await terms.get(view)) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 
+const fields = {
+  ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+};
+
+const settingsResponse = returns.settings(fields);
+
 export const leasePath = definePath('config/lease', {
-  fields: {
-    ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
-    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
-  },
+  fields,
   help: { synopsis: 'Configures the leases of tokens.' },
   read: {
     summary: 'The lease configuration',
-    handler: async (_: Nomad, _fields, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Nomad, _fields, { view }) => {
       const found = await terms.get(view);
       return found && { data: { ttl: found.ttlSeconds, max_ttl: found.maxTtlSeconds } };
     },
   },
   update: {
     summary: 'Replace the lease configuration',
+    response: returns.empty,
     handler: (_: Nomad, { ttl = 0, max_ttl: maxTtl = 0 }, { view }): undefined => {
       terms.put(view, { ttlSeconds: ttl, maxTtlSeconds: maxTtl });
     },
   },
   delete: {
     summary: 'Delete the lease configuration',
+    response: returns.empty,
     handler: (_: Nomad, _fields, { view }): undefined => {
       terms.delete(view);
     },

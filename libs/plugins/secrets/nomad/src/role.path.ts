@@ -1,5 +1,4 @@
-import { badRequest, collection, definePath, field, listPath } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, collection, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { Nomad } from './nomad.ts';
 
 const TOKEN_TYPES = ['client', 'management'] as const;
@@ -16,21 +15,26 @@ export const roles = collection<Role>('role/');
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'The roles');
 
+const fields = {
+  name: field.name('Name of the role.', { word: true }),
+  policies: field.commaStrings('Nomad policies to attach to tokens. Required for client tokens.'),
+  global: field.bool('Create tokens that are replicated to all regions. Default: false.'),
+  type: field.string('Token type: client, or management for unrestricted tokens.', {
+    default: 'client',
+    allowedValues: TOKEN_TYPES,
+  }),
+};
+
+const settingsResponse = returns.settings(fields, ['name']);
+
 export const rolePath = definePath('role/:name', {
-  fields: {
-    name: field.name('Name of the role.', { word: true }),
-    policies: field.commaStrings('Nomad policies to attach to tokens. Required for client tokens.'),
-    global: field.bool('Create tokens that are replicated to all regions. Default: false.'),
-    type: field.string('Token type: client, or management for unrestricted tokens.', {
-      default: 'client',
-      allowedValues: TOKEN_TYPES,
-    }),
-  },
+  fields,
   help: { synopsis: 'Manages roles, which define the permissions of tokens.' },
   exists: (_: Nomad, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: async (_: Nomad, { name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Nomad, { name }, { view }) => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
       const policies = role.policies.length === 0 ? null : role.policies;
@@ -39,6 +43,7 @@ export const rolePath = definePath('role/:name', {
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async (_: Nomad, sent, { view }): Promise<undefined> => {
       const before = await roles.get(view, sent.name);
       const policies = sent.policies?.filter((name) => name.trim() !== '') ?? before?.policies ?? [];
@@ -53,6 +58,7 @@ export const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role; its tokens remain until their leases expire',
+    response: returns.empty,
     handler: (_: Nomad, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

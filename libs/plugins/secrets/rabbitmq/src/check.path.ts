@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { definePath, returns } from '@coffer/sdk';
 import type { Rabbitmq } from './rabbitmq.ts';
 
 export const checkPath = definePath('check', {
@@ -7,6 +7,7 @@ export const checkPath = definePath('check', {
   effect: 'ordinary',
   update: {
     summary: 'Test the connection',
+    response: returns.empty,
     handler: async (rabbitmq: Rabbitmq, _fields, { request }): Promise<undefined> => {
       const broker = await rabbitmq.broker();
       await broker.verify(request.signal);

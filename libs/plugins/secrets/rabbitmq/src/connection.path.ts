@@ -1,5 +1,5 @@
 import { parseUrl } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import { Broker } from './broker.ts';
 import { connections } from './connection.ts';
 import type { Rabbitmq } from './rabbitmq.ts';
@@ -17,6 +17,7 @@ export const connectionPath = definePath('config/connection', {
   help: { synopsis: 'Configures the connection to RabbitMQ.' },
   update: {
     summary: 'Replace the connection',
+    response: returns.empty,
     handler: async ({ mount, http }: Rabbitmq, sent, { view, request }): Promise<undefined> => {
       const { connection_uri: uri = '', username = '', password = '' } = sent;
       for (const [name, value] of Object.entries({ connection_uri: uri, username, password }))

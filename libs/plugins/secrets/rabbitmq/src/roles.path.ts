@@ -1,30 +1,37 @@
-import { badRequest, definePath, field, listPath, sharingFields } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, schema, sharingFields } from '@coffer/sdk';
 import { vhostTopicsIn, vhostsIn } from './permissions.ts';
 import type { Rabbitmq } from './rabbitmq.ts';
 import { roles } from './role.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
-export const rolePath = definePath('roles/:name', {
-  fields: {
-    name: field.name('Name of the role.', { word: true }),
-    tags: field.string('Comma-separated user tags, such as management or monitoring.', { default: '' }),
-    vhosts: field.string(
-      'Virtual host permissions as JSON: {"VHOST": {"configure": ".*", "write": ".*", "read": ".*"}}.',
-      {
-        default: '',
-      },
-    ),
-    vhost_topics: field.string('Topic permissions as JSON: {"VHOST": {"EXCHANGE": {"write": ".*", "read": ".*"}}}.', {
+const fields = {
+  name: field.name('Name of the role.', { word: true }),
+  tags: field.string('Comma-separated user tags, such as management or monitoring.', { default: '' }),
+  vhosts: field.string(
+    'Virtual host permissions as JSON: {"VHOST": {"configure": ".*", "write": ".*", "read": ".*"}}.',
+    {
       default: '',
-    }),
-    ...sharingFields,
-  },
+    },
+  ),
+  vhost_topics: field.string('Topic permissions as JSON: {"VHOST": {"EXCHANGE": {"write": ".*", "read": ".*"}}}.', {
+    default: '',
+  }),
+  ...sharingFields,
+};
+
+const settingsResponse = returns.settings(fields, ['name'], {
+  vhosts: schema.map('Permissions by virtual host.').nullable(),
+  vhost_topics: schema.map('Topic permissions by virtual host and exchange.').nullable(),
+});
+
+export const rolePath = definePath('roles/:name', {
+  fields,
   help: { synopsis: 'Manages roles, which define the permissions of users.' },
   read: {
     summary: 'A role',
-    handler: async (_: Rabbitmq, { name }, { view, isLegacy }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Rabbitmq, { name }, { view, isLegacy }) => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
       const { tags, vhosts, vhostTopics, isSharedPerEntity } = role;
@@ -36,6 +43,7 @@ export const rolePath = definePath('roles/:name', {
   },
   update: {
     summary: 'Create or replace a role',
+    response: returns.empty,
     handler: (_: Rabbitmq, sent, { view, warn }): undefined => {
       const { name, tags, vhosts, vhost_topics: vhostTopics, share_per_entity: isSharedPerEntity = false } = sent;
       if (tags === '' && vhosts === '') throw badRequest('both tags and vhosts not specified');
@@ -49,6 +57,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its users remain until their leases expire',
+    response: returns.empty,
     handler: (_: Rabbitmq, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

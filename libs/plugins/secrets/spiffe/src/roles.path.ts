@@ -1,5 +1,5 @@
 import { checkTemplate, claimsOf, plainTemplate } from '@coffer/signed-claims';
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { MountContext, Response } from '@coffer/sdk';
 import { TEMPLATE_RULES, roles } from './records.ts';
 import type { Role } from './records.ts';
@@ -49,6 +49,7 @@ export const rolePath = definePath('role/:name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: MountContext, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -1,5 +1,5 @@
 import { UUID } from '@coffer/kernel';
-import { badRequest, collection, definePath, defineSecretType, field } from '@coffer/sdk';
+import { badRequest, collection, definePath, defineSecretType, field, returns } from '@coffer/sdk';
 import type { Response, StorageView } from '@coffer/sdk';
 import { addIssuer, keyFields } from './issuers.path.ts';
 import { issuers } from './issuers.ts';
@@ -36,6 +36,7 @@ const otpPath = definePath('import/otp/:id', {
   actsAs: ({ role }, operation) => (operation === 'delete' ? [] : [['update', `creds/${role}`]]),
   update: {
     summary: 'Import a one-time password',
+    response: returns.empty,
     handler: async ({ mount }: Ssh, { id, otp, username, ip, role }, { view }): Promise<undefined> => {
       if (otp === '') throw badRequest('otp: must not be empty');
       if (username === '') throw badRequest('username: must not be empty');
@@ -48,6 +49,7 @@ const otpPath = definePath('import/otp/:id', {
   },
   delete: {
     summary: 'Delete an imported one-time password',
+    response: returns.empty,
     handler: async (_: Ssh, { id }, { view }): Promise<undefined> => void (await deleteOtp(view, id)),
   },
 });

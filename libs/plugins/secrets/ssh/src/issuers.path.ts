@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listResponse, managedKeyFields, pageFields, pageOf } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, managedKeyFields, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { Infer, ReadableView, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
 import {
   allIssuers,
   checkIssuerName,
@@ -15,6 +15,7 @@ import type { KeySource } from './new-issuer.ts';
 import { readPublicKey } from './public-key.ts';
 import { roles } from './role.ts';
 import type { Ssh } from './ssh.ts';
+import { defaultResponse, issuerInfoShape, issuerResponse } from './responses.ts';
 
 export const keyFields = {
   private_key: field.string('Private key of an existing CA key pair, in PEM format.', { default: '', secret: true }),
@@ -29,7 +30,7 @@ export const keyFields = {
 
 const reference = field.name('Issuer ID, issuer name, or `default`.', { word: true });
 
-const shown = ({ id, issuer }: FoundIssuer): Response => ({
+const shown = ({ id, issuer }: FoundIssuer): ResponseOf<typeof issuerResponse> => ({
   data: {
     issuer_id: id,
     issuer_name: issuer.name,
@@ -43,7 +44,7 @@ export async function addIssuer(
   sent: KeySource,
   context: RequestContext,
   { id: wantedId, name, isDefault }: { readonly id?: string; readonly name: string; readonly isDefault: boolean },
-): Promise<Response> {
+): Promise<ResponseOf<typeof issuerResponse>> {
   const { view, warn } = context;
   if (name !== '') await checkIssuerName(view, name);
   const newId = wantedId ?? ssh.mount.random.uuid();
@@ -68,7 +69,8 @@ export const caPath = definePath('config/ca', {
   },
   read: {
     summary: 'The public key of the default issuer',
-    handler: async (_: Ssh, _fields, { view }): Promise<Response> => {
+    response: issuerResponse,
+    handler: async (_: Ssh, _fields, { view }) => {
       const found = await lookUpIssuer(view, 'default');
       // Terraform plans a new CA on exactly these words.
       if (!found) throw badRequest("keys haven't been configured yet");
@@ -77,7 +79,8 @@ export const caPath = definePath('config/ca', {
   },
   update: {
     summary: 'Generate or import a CA key',
-    handler: async (ssh: Ssh, sent, context): Promise<Response> => {
+    response: issuerResponse,
+    handler: async (ssh: Ssh, sent, context) => {
       const before = await lookUpIssuer(context.view, 'default');
       // Setup scripts that run again rely on this error, and match its text.
       if (before && !context.isLegacy?.('ssh-ca'))
@@ -90,7 +93,8 @@ export const caPath = definePath('config/ca', {
   },
   delete: {
     summary: 'Delete all issuers',
-    handler: async (_: Ssh, _fields, { view, isLegacy }): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (_: Ssh, _fields, { view, isLegacy }) => {
       const ids = await issuers.list(view);
       for (const id of ids) await removeIssuer(view, id);
       // Vault has one CA at most, and its clients expect 204.
@@ -109,6 +113,7 @@ export const importPath = definePath('issuers/import/:issuer_name?', {
   help: { synopsis: 'Adds an issuer with a generated or imported key.' },
   update: {
     summary: 'Add an issuer',
+    response: issuerResponse,
     handler: (ssh: Ssh, { issuer_name: name, set_default: isDefault, ...sent }, context) =>
       addIssuer(ssh, sent, context, { name: name, isDefault }),
   },
@@ -119,9 +124,10 @@ export const issuersPath = definePath('issuers', {
   help: { synopsis: 'Lists the issuers.' },
   list: {
     summary: 'The issuers by ID',
-    handler: async (_: Ssh, page, { view }): Promise<Response | undefined> => {
+    response: returns.keyInfo(issuerInfoShape),
+    handler: async (_: Ssh, page, { view }) => {
       const defaultId = (await defaultIssuer.get(view))?.id;
-      const info: Record<string, unknown> = {};
+      const info: Record<string, Infer<typeof issuerInfoShape>> = {};
       for (const id of await issuers.list(view, '', pageOf(page))) {
         const issuer = await issuers.get(view, id);
         info[id] = { issuer_name: issuer?.name, is_default: id === defaultId, public_key: issuer?.publicKey };
@@ -149,10 +155,12 @@ export const issuerPath = definePath('issuer/:issuer_ref', {
   help: { synopsis: 'Reads, renames and deletes an issuer.' },
   read: {
     summary: 'An issuer',
+    response: issuerResponse,
     handler: async (_: Ssh, { issuer_ref: wanted }, { view }) => shown(await findIssuer(view, wanted)),
   },
   update: {
     summary: 'Rename an issuer',
+    response: issuerResponse,
     handler: async (_: Ssh, { issuer_ref: wanted, issuer_name: sent }, { view, warn }) => {
       const { id, issuer } = await findIssuer(view, wanted);
       const name = sent;
@@ -166,7 +174,8 @@ export const issuerPath = definePath('issuer/:issuer_ref', {
   },
   delete: {
     summary: 'Delete an issuer',
-    handler: async (_: Ssh, { issuer_ref: wanted }, { view }): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (_: Ssh, { issuer_ref: wanted }, { view }) => {
       const found = await lookUpIssuer(view, wanted);
       if (!found) return undefined;
       const warnings = [...(await rolesNaming(view, [found.id, ...(found.issuer.name ? [found.issuer.name] : [])]))];
@@ -184,13 +193,15 @@ export const defaultIssuerPath = definePath('config/issuers', {
   help: { synopsis: 'Configures the default issuer.' },
   read: {
     summary: 'The ID of the default issuer',
+    response: defaultResponse,
     handler: async (_: Ssh, _fields, { view }) => ({
       data: { default: (await findIssuer(view, 'default')).id },
     }),
   },
   update: {
     summary: 'Set the default issuer',
-    handler: async (_: Ssh, sent, { view }): Promise<Response> => {
+    response: defaultResponse,
+    handler: async (_: Ssh, sent, { view }) => {
       const wanted = sent.default;
       if (wanted === '' || wanted.toLowerCase() === 'default')
         throw badRequest("invalid issuer specification; must be non-empty and can't be 'default'.");
@@ -201,7 +212,7 @@ export const defaultIssuerPath = definePath('config/issuers', {
   },
 });
 
-const plainKey = ({ issuer }: FoundIssuer): Response => ({
+const plainKey = ({ issuer }: FoundIssuer): ResponseWith => ({
   raw: { status: 200, contentType: 'text/plain', body: issuer.publicKey },
 });
 
@@ -211,7 +222,8 @@ export const publicKeyPath = definePath('public_key', {
   unauthenticated: true,
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',
-    handler: async (_: Ssh, _fields, { view, isLegacy }): Promise<Response | undefined> => {
+    response: returns.raw('text/plain'),
+    handler: async (_: Ssh, _fields, { view, isLegacy }) => {
       const found = await (isLegacy?.('error-statuses') ? findIssuer : lookUpIssuer)(view, 'default');
       return found && plainKey(found);
     },
@@ -224,6 +236,7 @@ export const issuerKeyPath = definePath('issuer/:issuer_ref/public_key', {
   unauthenticated: true,
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',
+    response: returns.raw('text/plain'),
     handler: async (_: Ssh, { issuer_ref: wanted }, { view }) => plainKey(await findIssuer(view, wanted)),
   },
 });

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, singleton } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, singleton } from '@coffer/sdk';
 import { roles } from './role.ts';
 import type { Ssh } from './ssh.ts';
 
@@ -20,6 +20,7 @@ export const openRolesPath = definePath('config/zeroaddress', {
   },
   update: {
     summary: 'Set the zero-address roles',
+    response: returns.empty,
     handler: async (_: Ssh, { roles: names }, { view }): Promise<undefined> => {
       if (names.length === 0) throw badRequest('Missing roles');
       for (const name of names) if (!(await roles.has(view, name))) throw badRequest(`Role "${name}" does not exist`);
@@ -28,6 +29,7 @@ export const openRolesPath = definePath('config/zeroaddress', {
   },
   delete: {
     summary: 'Clear the zero-address roles',
+    response: returns.empty,
     handler: (_: Ssh, _fields, { view }): undefined => {
       openRoles.delete(view);
     },

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns, schema } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import { caFields, checkBlocks, checkedCaRole, checkedOtpRole, otpFields, roles } from './role.ts';
 import { openRoles } from './open-roles.path.ts';
 import type { Ssh } from './ssh.ts';
@@ -9,8 +9,9 @@ export const rolesPath = definePath('roles', {
   help: { synopsis: 'Lists the roles.' },
   list: {
     summary: 'The roles with their key types',
-    handler: async (_: Ssh, page, { view }): Promise<Response | undefined> => {
-      const info: Record<string, unknown> = {};
+    response: returns.keyInfo(schema.map()),
+    handler: async (_: Ssh, page, { view }) => {
+      const info: Record<string, Readonly<Record<string, unknown>>> = {};
       for (const name of await roles.list(view, '', pageOf(page))) {
         const role = await roles.get(view, name);
         info[name] =
@@ -23,29 +24,35 @@ export const rolesPath = definePath('roles', {
   },
 });
 
+const settingFields = {
+  role: field.name('Name of the role.'),
+  key_type: field.lowerCaseString('ca for certificates, otp for one-time passwords.', { default: '' }),
+  ...caFields,
+  ...otpFields,
+  // hvac sends it with every role.
+  key_bits: field.int('Ignored.', { default: 1024, deprecated: true, noEffect: 'dynamic keys are not supported' }),
+  allowed_user_key_lengths: field.map(
+    'Allowed sizes of signed keys in bits, by rsa, ec, ed25519 or algorithm name; any if empty.',
+    { default: {} },
+  ),
+};
+
+const settingsResponse = returns.settings(settingFields, ['role', 'key_bits']);
+
 export const rolePath = definePath('roles/:role', {
-  fields: {
-    role: field.name('Name of the role.'),
-    key_type: field.lowerCaseString('ca for certificates, otp for one-time passwords.', { default: '' }),
-    ...caFields,
-    ...otpFields,
-    // hvac sends it with every role.
-    key_bits: field.int('Ignored.', { default: 1024, deprecated: true, noEffect: 'dynamic keys are not supported' }),
-    allowed_user_key_lengths: field.map(
-      'Allowed sizes of signed keys in bits, by rsa, ec, ed25519 or algorithm name; any if empty.',
-      { default: {} },
-    ),
-  },
+  fields: settingFields,
   help: { synopsis: 'Manages roles for SSH certificates and one-time passwords.' },
   read: {
     summary: 'A role',
-    handler: async (_: Ssh, { role: name }, { view }): Promise<Response | undefined> => {
+    response: settingsResponse,
+    handler: async (_: Ssh, { role: name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: { ...role } };
     },
   },
   update: {
     summary: 'Create or replace a role',
+    response: returns.empty,
     handler: (_: Ssh, { role: name, key_type: type, ...sent }, { view, warn }): undefined => {
       const { cidr_list, exclude_cidr_list, port, allowed_user_key_lengths: lengths } = sent;
       const ca = Object.fromEntries(
@@ -68,6 +75,7 @@ export const rolePath = definePath('roles/:role', {
   },
   delete: {
     summary: 'Delete a role; its certificates stay valid until they expire',
+    response: returns.empty,
     handler: async (_: Ssh, { role: name }, { view }): Promise<undefined> => {
       roles.delete(view, name);
       const open = await openRoles.get(view);

@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import { badRequest, definePath, field, managedKeysOf, rejectInFipsMode } from '@coffer/sdk';
-import type { MountContext, RequestContext, Response } from '@coffer/sdk';
+import type { DataOf, MountContext, RequestContext } from '@coffer/sdk';
 import { checkKey, checkWanted } from './allowed-key.ts';
 import { certify } from './certificate.ts';
 import type { CertificateSigner } from './certificate.ts';
@@ -16,6 +16,7 @@ import { termFields, termsFor } from './terms.ts';
 import type { Asked, SentTerms } from './terms.ts';
 import { WireError } from './wire.ts';
 import type { Ssh } from './ssh.ts';
+import { issueResponse, signResponse } from './responses.ts';
 
 /** @throws RequestError where the role wants an algorithm that the issuer's key does not have */
 function signerFor(
@@ -42,7 +43,7 @@ async function signed(
   asked: Asked,
   sent: SentTerms,
   context: RequestContext,
-): Promise<Readonly<Record<string, unknown>>> {
+): Promise<DataOf<typeof signResponse>> {
   const terms = await termsFor(mount, asked, sent, context);
   const { id, issuer } = await findIssuer(context.view, asked.role.issuer_ref);
   if (asked.role.algorithm_signer === 'ssh-rsa')
@@ -74,7 +75,8 @@ export const signPath = definePath('sign/:role', {
   update: {
     summary: 'The signed certificate',
     runs: 'any',
-    handler: async ({ mount }: Ssh, { role: name, public_key: line, ...sent }, context): Promise<Response> => {
+    response: signResponse,
+    handler: async ({ mount }: Ssh, { role: name, public_key: line, ...sent }, context) => {
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`Unknown role: ${name}`);
       const key = keyFrom(line);
@@ -101,7 +103,8 @@ export const issuePath = definePath('issue/:role', {
   update: {
     summary: 'A new key, and a certificate for it',
     runs: 'any',
-    handler: async (ssh: Ssh, { role: name, key_type: type, key_bits: bits, ...sent }, context): Promise<Response> => {
+    response: issueResponse,
+    handler: async (ssh: Ssh, { role: name, key_type: type, key_bits: bits, ...sent }, context) => {
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       if (role.key_type !== 'ca') throw badRequest(`role key type '${role.key_type}' not allowed to issue key pairs`);

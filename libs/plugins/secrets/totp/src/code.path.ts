@@ -3,6 +3,7 @@ import type { MountContext, ReadableView } from '@coffer/sdk';
 import { FORGET_FAILURES_MS, passcodeAt, pauseMsAfter, stepAt, stepOf } from '@coffer/totp';
 import { UNUSED, bytesOf, keys, uses } from './records.ts';
 import type { KeyUse, TotpKey } from './records.ts';
+import { codeResponse, validationResponse } from './responses.ts';
 
 /** Wrong codes in a row before there is a pause. */
 const ATTEMPTS_MAX = 5;
@@ -38,6 +39,7 @@ export const codePath = definePath('code/:name', {
   effect: 'ordinary',
   read: {
     summary: 'The current code',
+    response: codeResponse,
     handler: async (_: MountContext, { name }, { view, nowMs }) => {
       const key = await keyNamed(view, name);
       return { data: { code: passcodeAt(stepAt(nowMs, key), bytesOf(key), key) } };
@@ -45,6 +47,7 @@ export const codePath = definePath('code/:name', {
   },
   update: {
     summary: 'Validate a code',
+    response: validationResponse,
     handler: async (_: MountContext, { name, code: sent = '' }, { view, nowMs, isLegacy }) => {
       const code = sent.trim();
       const key = await keyNamed(view, name);

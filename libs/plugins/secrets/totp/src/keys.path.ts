@@ -1,10 +1,11 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { MountContext, RequestContext, Response, StorageView } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { MountContext, RequestContext, ResponseOf, StorageView } from '@coffer/sdk';
 import { BARCODE_TEXT_MAX, checkFipsKeySize, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
 import { keyFields, secretOf, settingsOf, urlOf } from './key-fields.ts';
 import type { SentKey } from './key-fields.ts';
 import { bytesOf, keys, uses } from './records.ts';
 import type { TotpKey } from './records.ts';
+import { generatedResponse, keyResponse } from './responses.ts';
 
 /** A code that was used stays used, also where the same key is written again. With another period, steps count anew. */
 async function put(view: StorageView, name: string, key: TotpKey): Promise<void> {
@@ -21,7 +22,7 @@ async function generate(
   name: string,
   sent: SentKey,
   { offLoop, view }: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof generatedResponse> | undefined> {
   const settings = settingsOf(sent, undefined);
   const { issuer, accountName } = settings;
   if (accountName === '') throw badRequest('the account_name value is required for generated keys');
@@ -41,6 +42,7 @@ export const keysPath = definePath('keys', {
   help: { synopsis: 'Lists the keys.' },
   list: {
     summary: 'The names of the keys',
+    response: returns.keys,
     handler: async (_: MountContext, fields, { view }) => {
       return listResponse(await keys.list(view, '', pageOf(fields)));
     },
@@ -56,6 +58,7 @@ export const keyPath = definePath('keys/:name', {
   secretAnswer: true,
   read: {
     summary: 'The settings of the key, without its secret',
+    response: keyResponse,
     handler: async (_: MountContext, { name }, { view }) => {
       const key = await keys.get(view, name);
       return (
@@ -73,7 +76,8 @@ export const keyPath = definePath('keys/:name', {
   },
   update: {
     summary: 'Generate or import a key',
-    handler: async (mount: MountContext, { name, ...sent }, context): Promise<Response | undefined> => {
+    response: generatedResponse,
+    handler: async (mount: MountContext, { name, ...sent }, context) => {
       if (sent.generate) {
         if (sent.key) throw badRequest('a key should not be passed if generate is true');
         if (sent.url) throw badRequest('a url should not be passed if generate is true');
@@ -87,6 +91,7 @@ export const keyPath = definePath('keys/:name', {
   },
   delete: {
     summary: 'Delete a key',
+    response: returns.empty,
     handler: (_: MountContext, { name }, { view }): undefined => {
       keys.delete(view, name);
       uses.delete(view, name);

@@ -1,12 +1,13 @@
 import { isPromise, loopShare } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest, unknownMembers } from '@coffer/sdk';
+import type { BatchResult } from './responses.ts';
 
 /** One of `batch_input`: texts and numbers by their names. */
 export type BatchItem = Readonly<Record<string, unknown>>;
 
 /** What became of one. `reference` is the client's own name for it. */
-export type BatchResult = Readonly<Record<string, unknown>>;
+export type { BatchResult };
 
 /** The members that are read as texts. As in Vault, null stands for none. */
 const TEXTS = new Set([

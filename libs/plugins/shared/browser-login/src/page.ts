@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Response } from '@coffer/sdk';
+import type { ResponseWith } from '@coffer/sdk';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -27,15 +27,15 @@ export interface PageOptions {
 }
 
 /** How a login ends that went well. */
-export const successPage = (title: string): Response =>
+export const successPage = (title: string): ResponseWith =>
   page({ status: 200, title, body: '<p>You can close this window and return to your application.</p>' });
 
 /** @param reason any text */
-export const failurePage = (reason: string): Response =>
+export const failurePage = (reason: string): ResponseWith =>
   page({ status: 400, title: 'Login failed', body: `<p>${escaped(reason)}</p>` });
 
 /** A page that may show what comes from outside: nothing else can run there, and no other page can frame it. */
-export function page({ status, title, body, script, data = {} }: PageOptions): Response {
+export function page({ status, title, body, script, data = {} }: PageOptions): ResponseWith {
   const policy = [
     "default-src 'none'",
     ...(script === undefined ? [] : [`script-src ${hashOf(script)}`, "connect-src 'self'"]),

@@ -172,7 +172,7 @@ function checkClientCertificate({ clientCertificate: cert, clientKey: key }: Dir
 }
 
 /** The same fields, without secrets, as reading a configuration shows them. */
-export function describeDirectory(settings: DirectorySettings): Readonly<Record<string, unknown>> {
+export function describeDirectory(settings: DirectorySettings) {
   return {
     url: settings.url,
     binddn: settings.bindDn,

@@ -61,12 +61,7 @@ export function changedPeople(
 }
 
 /** The same fields, without passwords, as reading the configuration shows them. */
-export function describePeople({
-  directory,
-  search,
-  parameters,
-  schema = 'openldap',
-}: PeopleConfig): Readonly<Record<string, unknown>> {
+export function describePeople({ directory, search, parameters, schema = 'openldap' }: PeopleConfig) {
   const { password_policy: policy, ...shown } = search;
   return {
     ...describeDirectory(directory),

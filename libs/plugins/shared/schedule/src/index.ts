@@ -10,5 +10,6 @@ export {
   defineRootRotation,
   describeRootRotation,
   rootRotationFields,
+  rootRotationStatusShape,
 } from './root-rotation.ts';
 export type { RootRotation, RootSchedule, RotationContext, StoreCredential } from './root-rotation.ts';

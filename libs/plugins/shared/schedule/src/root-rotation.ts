@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { RequestError, defineTask, field, singleton } from '@coffer/sdk';
+import { RequestError, defineTask, field, schema, singleton } from '@coffer/sdk';
 import type {
   FieldValues,
+  Infer,
   MountContext,
   ReadableView,
   RecordedIntent,
@@ -80,7 +81,7 @@ export interface RootRotation<E, C> extends TaskType<E> {
     after: C | undefined,
   ): Promise<void>;
   /** For a read of the configuration: the next time and the last failure. Empty unless a rotation is scheduled. */
-  describeStatus(view: ReadableView): Promise<Readonly<Record<string, string>>>;
+  describeStatus(view: ReadableView): Promise<Infer<typeof rootRotationStatusShape>>;
 }
 
 const NAME = 'config';
@@ -95,7 +96,14 @@ interface Status {
 
 const statuses = singleton<Status>('root-rotation-status');
 
-async function describeStatus(view: ReadableView): Promise<Readonly<Record<string, string>>> {
+/** What `describeStatus` adds to the response of a configuration. */
+export const rootRotationStatusShape = {
+  next_vault_rotation: schema.string('When the credential is next rotated (RFC 3339).').optional(),
+  last_rotation_error: schema.string('Why the last rotation failed.').optional(),
+  last_rotation_error_time: schema.string('When it failed (RFC 3339).').optional(),
+};
+
+async function describeStatus(view: ReadableView): Promise<Infer<typeof rootRotationStatusShape>> {
   const status = await statuses.get(view);
   if (!status) return {};
   const { dueMs, failure } = status;

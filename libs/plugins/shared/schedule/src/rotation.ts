@@ -88,7 +88,11 @@ export function hasMissedWindow(rotation: Rotation, dueMs: number, nowMs: number
 }
 
 /** For answers, by the names of the fields. */
-export function describeRotation(rotation: Rotation): Readonly<Record<string, unknown>> {
+export function describeRotation(rotation: Rotation): {
+  readonly rotation_period?: number;
+  readonly rotation_schedule?: string;
+  readonly rotation_window?: number;
+} {
   if ('periodSeconds' in rotation) return { rotation_period: rotation.periodSeconds };
   const { schedule, windowSeconds } = rotation;
   return { rotation_schedule: schedule, ...(windowSeconds > 0 ? { rotation_window: windowSeconds } : {}) };

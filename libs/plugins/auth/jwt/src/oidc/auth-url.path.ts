@@ -1,7 +1,7 @@
 import { isAllowedRedirect, isUrl } from '@coffer/kernel';
 import { createHash } from 'node:crypto';
-import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, field, returns, schema } from '@coffer/sdk';
+import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { configs, hasClient } from '../config.ts';
 import type { Config } from '../config.ts';
 import type { JwtMount } from '../jwt-mount.ts';
@@ -29,6 +29,13 @@ interface Begin {
   readonly context: RequestContext;
 }
 
+const authUrlResponse = returns.data({
+  auth_url: schema.string('Where the user signs in; empty if the redirect URI is not allowed.'),
+  state: schema.string('The state for `oidc/poll`.').optional(),
+  poll_interval: schema.string('Seconds between polls.').optional(),
+  user_code: schema.string('The code that the user enters in the device flow.').optional(),
+});
+
 export const authUrlPath = definePath('oidc/auth_url', {
   fields: {
     role: field.lowerCaseString('Name of the role. Defaults to default_role.'),
@@ -42,7 +49,8 @@ export const authUrlPath = definePath('oidc/auth_url', {
   effect: 'ordinary',
   update: {
     summary: 'Get the authorization URL',
-    handler: async (engine: JwtMount, sent, context): Promise<Response> => {
+    response: authUrlResponse,
+    handler: async (engine: JwtMount, sent, context) => {
       const config = await configs.get(context.view);
       if (!config) throw badRequest('could not load configuration');
       if (!hasClient(config)) throw badRequest('OIDC login is not configured for this mount');
@@ -57,7 +65,7 @@ export const authUrlPath = definePath('oidc/auth_url', {
   },
 });
 
-async function beginInBrowser(begin: Begin): Promise<Response> {
+async function beginInBrowser(begin: Begin): Promise<ResponseOf<typeof authUrlResponse>> {
   const { engine, config, role, context } = begin;
   if (!begin.redirectUri) throw badRequest('missing redirect_uri');
   const { uri, namespace } = config.namespaceInState
@@ -78,7 +86,7 @@ async function beginInBrowser(begin: Begin): Promise<Response> {
   return { data: { auth_url: url, state, poll_interval: String(role.pollIntervalSeconds || POLL_SECONDS) } };
 }
 
-async function beginOnDevice(begin: Begin): Promise<Response> {
+async function beginOnDevice(begin: Begin): Promise<ResponseOf<typeof authUrlResponse>> {
   const { engine, role } = begin;
   const answer = await askProvider(begin, askingForCode, (provider) => provider.deviceCode(role));
   // Some providers wrote `url` before there was a standard.

@@ -1,7 +1,7 @@
 import { failurePage, successPage } from '@coffer/browser-login/page';
 import { equalInConstantTime } from '@coffer/kernel';
-import { RequestError, badRequest, defineIntent, definePath, field } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, defineIntent, definePath, field, returns } from '@coffer/sdk';
+import type { FieldValues, RequestContext, ResponseWith } from '@coffer/sdk';
 import { configs } from '../config.ts';
 import type { Config } from '../config.ts';
 import type { JwtMount } from '../jwt-mount.ts';
@@ -74,7 +74,7 @@ export function requireClient({ clientNonceHash: wanted }: OpenLogin, nonce: str
 }
 
 /** The answer with the token. Its batch ends the login. @throws RequestError where the role does not let him in */
-export function logIn({ engine, config, role, login, context }: Returning, { claims, tokens }: Vouched): Response {
+export function logIn({ engine, config, role, login, context }: Returning, { claims, tokens }: Vouched): ResponseWith {
   if (role.logsClaims)
     engine.mount.log.debug('OIDC provider response', {
       role: login.roleName,
@@ -94,7 +94,8 @@ export const callbackPath = definePath('oidc/callback', {
     summary: 'Complete a login',
     // It ends the login in the store.
     runs: 'active',
-    handler: async (engine: JwtMount, sent, context): Promise<Response> => {
+    response: { ...returns.auth, contentTypes: ['text/html'] },
+    handler: async (engine: JwtMount, sent, context) => {
       const back = await returning(engine, sent.state, context);
       if (back.role.callbackMode === 'direct') return completeInBrowser(back, sent);
       requireClient(back.login, sent.client_nonce);
@@ -104,7 +105,8 @@ export const callbackPath = definePath('oidc/callback', {
   },
   update: {
     summary: 'Receive a form_post response from the provider',
-    handler: async (engine: JwtMount, sent, context): Promise<Response> => {
+    response: returns.raw('text/html'),
+    handler: async (engine: JwtMount, sent, context) => {
       const config = await configs.get(context.view);
       if (config && config.responseMode !== 'form_post') throw new RequestError('unsupported-operation');
       return asPage(async () => {
@@ -119,7 +121,7 @@ export const callbackPath = definePath('oidc/callback', {
 });
 
 /** The person's browser is here, and the client asks for the token at `oidc/poll`. */
-function completeInBrowser(back: Returning, sent: Sent): Promise<Response> {
+function completeInBrowser(back: Returning, sent: Sent): Promise<ResponseWith> {
   const { engine, config, role, login, context } = back;
   return asPage(async () => {
     if (!role.skipsConfirmation && sent.confirmation === '') {
@@ -159,7 +161,7 @@ const wordsOf = (error: string): string =>
   ERRORS.has(error) ? error : 'An unknown error occurred during OIDC authentication.';
 
 /** A refusal as a page: a person reads it. */
-async function asPage(work: () => Promise<Response>): Promise<Response> {
+async function asPage(work: () => Promise<ResponseWith>): Promise<ResponseWith> {
   try {
     return await work();
   } catch (error) {

@@ -1,5 +1,5 @@
 import { escaped, page } from '@coffer/browser-login/page';
-import type { Response } from '@coffer/sdk';
+import type { ResponseWith } from '@coffer/sdk';
 
 /** Tells the window that opened this one, which completes the login. */
 const TELL_OPENER = `const { path, code, state } = document.currentScript.dataset;
@@ -17,7 +17,7 @@ export const DONE = 'Signed in via your OIDC provider';
 export function confirmationPage(
   { address, roleName }: { readonly address: string; readonly roleName: string },
   fields: Readonly<Record<string, string>>,
-): Response {
+): ResponseWith {
   const inputs = Object.entries({ ...fields, confirmation: '1' }).map(
     ([name, value]) => `<input type="hidden" name="${escaped(name)}" value="${escaped(value)}">`,
   );
@@ -31,7 +31,7 @@ export function confirmationPage(
 }
 
 /** Gives on what a provider sent by a form to the window that waits for it. @param mount name of the mount's path */
-export const formPage = (mount: string, code: string, state: string): Response =>
+export const formPage = (mount: string, code: string, state: string): ResponseWith =>
   page({
     status: 200,
     title: 'Completing the login',

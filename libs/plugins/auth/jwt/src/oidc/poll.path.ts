@@ -1,5 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { JwtMount } from '../jwt-mount.ts';
 import { refuseElsewhere } from '../login.path.ts';
 import { askProvider } from './ask-provider.ts';
@@ -21,7 +20,8 @@ export const pollPath = definePath('oidc/poll', {
   login: true,
   update: {
     summary: 'Poll for the result of a login',
-    handler: async (engine: JwtMount, { state, client_nonce: nonce }, context): Promise<Response> => {
+    response: returns.auth,
+    handler: async (engine: JwtMount, { state, client_nonce: nonce }, context) => {
       const back = await returning(engine, state, context);
       requireClient(back.login, nonce);
       refuseElsewhere(back.role, context);

@@ -8,8 +8,9 @@ import {
   listResponse,
   pageFields,
   pageOf,
+  returns,
 } from '@coffer/sdk';
-import type { EngineType, MountContext, Page, Response } from '@coffer/sdk';
+import type { EngineType, MountContext, Page } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
@@ -19,6 +20,7 @@ import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
 import { kv1Secrets } from './secret-tree.ts';
 import { lostWrites } from '../lost-writes.ts';
+import { entryResponse, scannedResponse } from '../responses.ts';
 
 /** KV version 1: values as they are, the last one only. */
 export interface Kv1 {
@@ -51,7 +53,8 @@ const entryPath = definePath(':path*', {
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
   read: {
     summary: 'Read a secret',
-    handler: async ({ mount }: Kv1, { path }, { view }): Promise<Response | undefined> => {
+    response: entryResponse,
+    handler: async ({ mount }: Kv1, { path }, { view }) => {
       const entry = await entryRecords.get(view, path);
       return entry && { data: entry, lease: { id: '', durationSeconds: hintOf(entry, mount), renewable: false } };
     },
@@ -60,6 +63,7 @@ const entryPath = definePath(':path*', {
     summary: 'Write a secret',
     onlyStores: true,
     effect: 'ordinary',
+    response: returns.empty,
     handler: async ({ mount }: Kv1, { path }, { view, request }): Promise<undefined> => {
       refuseFolder(path);
       if (Object.keys(request.data).length === 0) throw badRequest('missing data fields');
@@ -70,6 +74,7 @@ const entryPath = definePath(':path*', {
   delete: {
     summary: 'Delete a secret',
     onlyStores: true,
+    response: returns.empty,
     handler: async ({ mount }: Kv1, { path }, { view }): Promise<undefined> => {
       entryRecords.delete(view, path);
       await mount.events.send(view, { type: 'kv-v1/delete', path, modified: true });
@@ -77,11 +82,13 @@ const entryPath = definePath(':path*', {
   },
   list: {
     summary: 'List the secrets at a path',
+    response: returns.keys,
     handler: async (_: Kv1, { path, ...page }, { view }) =>
       listResponse(await entryRecords.list(view, folderOf(path), pageIn(page))),
   },
   scan: {
     summary: 'List the secrets below a path recursively',
+    response: scannedResponse,
     handler: async (_: Kv1, { path, ...sent }, context) => {
       const [folder, page] = [folderOf(path), pageIn(sent)];
       const names = await scanBelow(context.view, entryRecords.key(folder), page, notDenied(context, folder));

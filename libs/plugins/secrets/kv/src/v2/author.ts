@@ -1,5 +1,6 @@
-import type { RequestContext } from '@coffer/sdk';
+import type { Infer, RequestContext } from '@coffer/sdk';
 import type { Author, AuthorOperation, KeyRecord, VersionRecord } from './records.ts';
+import type { authorShape } from '../responses.ts';
 
 /** Undefined where nobody asked: an upgrade writes by itself. */
 export function authorOf({ caller }: RequestContext, operation: AuthorOperation): Author | undefined {
@@ -33,7 +34,7 @@ export function lastAuthorOf({ updatedBy, versions }: KeyRecord): Author | undef
 }
 
 /** As a read of metadata shows it. */
-export function describeAuthor(author: Author | undefined): Readonly<Record<string, unknown>> | null {
+export function describeAuthor(author: Author | undefined): Infer<typeof authorShape> | null {
   if (!author) return null;
   const { actor, client_id, operation } = author;
   // Only in imported versions: no client wrote them.

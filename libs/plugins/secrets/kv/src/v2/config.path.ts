@@ -1,10 +1,10 @@
 import { formatDuration } from '@coffer/kernel';
-import { definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { orBefore } from './or-before.ts';
 import { configOf, configRecord } from './records.ts';
 import { tellSettings } from './tell.ts';
+import { configResponse } from '../responses.ts';
 
 export const configPath = definePath('config', {
   fields: {
@@ -18,7 +18,8 @@ export const configPath = definePath('config', {
   help: { synopsis: 'Configures the defaults for all keys of this mount.' },
   read: {
     summary: 'The configuration',
-    handler: async (engine: Kv2, _fields, { view }): Promise<Response> => {
+    response: configResponse,
+    handler: async (engine: Kv2, _fields, { view }) => {
       const config = await configOf(engine, view);
       return {
         data: {
@@ -32,6 +33,7 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (engine: Kv2, fields, context): Promise<undefined> => {
       const { view } = context;
       const before = await configOf(engine, view);

@@ -1,5 +1,5 @@
-import { RequestError, definePath, field } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import { refuseFolder } from '../refuse-folder.ts';
 import { authorOf, deletedNow, withVersions } from './author.ts';
 import { checkAndSet, warningsOfOptions } from './check-and-set.ts';
@@ -12,6 +12,7 @@ import { sentData } from './sent-data.ts';
 import { tellNewest } from './tell.ts';
 import { getData } from './version-store.ts';
 import { inNewestForm, writeVersion } from './write-version.ts';
+import { secretResponse, versionResponse } from '../responses.ts';
 
 /**
  * A version, or the newest for 0 and below: its number, its key and its data; `data` is undefined where it may not be
@@ -37,8 +38,8 @@ export async function readVersion(
 export const dataPath = definePath('data/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
-    data: field.any('Write options: `cas`, the expected current version.', { secret: true }),
-    options: field.map('Version to read. Default: the latest.'),
+    data: field.any('The keys and values of the secret, as an object.', { secret: true }),
+    options: field.map('Write options: `cas`, the expected current version.'),
     version: field.int('The version to read; the newest if left out.', { default: 0, inQuery: true }),
   },
   help: {
@@ -49,7 +50,8 @@ export const dataPath = definePath('data/:path*', {
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'Read a version',
-    handler: async (_: Kv2, { path, version }, { view, nowMs }): Promise<Response | undefined> => {
+    response: secretResponse,
+    handler: async (_: Kv2, { path, version }, { view, nowMs }) => {
       const found = await readVersion(view, path, version, nowMs);
       if (!found) return undefined;
       const metadata = versionData(found.key, found.version);
@@ -58,14 +60,16 @@ export const dataPath = definePath('data/:path*', {
     },
   },
   list: {
-    summary: 'Returns the path to use for listing',
+    summary: 'Fails with 404: list secrets at `metadata/`',
+    response: returns.empty,
     handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists'),
   },
   update: {
     summary: 'Write a new version',
     onlyStores: true,
     effect: 'ordinary',
-    handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
+    response: versionResponse,
+    handler: async (engine: Kv2, { path, options }, context) => {
       const { view, nowMs } = context;
       refuseFolder(path);
       const data = sentData(context);
@@ -82,7 +86,8 @@ export const dataPath = definePath('data/:path*', {
     summary: 'Merge into the latest version (RFC 7396)',
     onlyStores: true,
     effect: 'ordinary',
-    handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
+    response: versionResponse,
+    handler: async (engine: Kv2, { path, options }, context) => {
       const { view, nowMs } = context;
       refuseFolder(path);
       const patch = sentData(context);
@@ -103,6 +108,7 @@ export const dataPath = definePath('data/:path*', {
   delete: {
     summary: 'Soft-delete the latest version',
     onlyStores: true,
+    response: returns.empty,
     handler: async (engine: Kv2, { path }, context): Promise<undefined> => {
       const { view, nowMs } = context;
       const key = await keyRecords.get(view, path);

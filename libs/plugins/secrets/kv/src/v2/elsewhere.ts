@@ -1,7 +1,7 @@
-import type { Response } from '@coffer/sdk';
+import type { ResponseWith } from '@coffer/sdk';
 
 /** The response to a request at a path that version 2 does not serve: it names the right one. */
-export function elsewhere(path: string, part: string, verb: string): Response {
+export function elsewhere(path: string, part: string, verb: string): ResponseWith {
   return {
     status: 404,
     warnings: [

@@ -1,5 +1,5 @@
 import { parseIsoTime } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { OrdinaryAccess, StorageView } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from '../refuse-folder.ts';
@@ -143,6 +143,7 @@ export const importPath = definePath('import/:path*', {
   actsAs: ({ path, replace, stage, versions }) => ordinaryAccesses(path, replace, stage, versions),
   update: {
     summary: 'Import a secret',
+    response: returns.empty,
     handler: async (engine: Kv2, sent, { view }): Promise<undefined> => {
       refuseFolder(sent.path);
       const named = Object.entries(sent.versions ?? {}).map(([name, value]) => versionOf(name, value));

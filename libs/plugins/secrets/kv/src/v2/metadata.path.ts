@@ -1,6 +1,6 @@
 import { formatDuration } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { Page, RequestContext } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { DataOf, Page, RequestContext } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { notDenied } from '../scan-filter.ts';
@@ -17,18 +17,22 @@ import type { KeyRecord, Kv2Config } from './records.ts';
 import { kv2Secrets } from './secret-tree.ts';
 import { tellSettings } from './tell.ts';
 import { withoutDeleted } from './without-deleted.ts';
+import { detailsResponse, metadataResponse, scannedResponse } from '../responses.ts';
 
-function keyData(key: KeyRecord): Record<string, unknown> {
-  const versions = key.versions.map((record) => [
-    record.version,
-    {
-      created_by: describeAuthor(record.createdBy),
-      created_time: timeText(record.createdMs),
-      deleted_by: describeAuthor(record.deletedBy),
-      deletion_time: timeText(record.deletedMs),
-      destroyed: record.destroyed,
-    },
-  ]);
+function keyData(key: KeyRecord): DataOf<typeof metadataResponse> {
+  const versions = key.versions.map(
+    (record) =>
+      [
+        record.version,
+        {
+          created_by: describeAuthor(record.createdBy),
+          created_time: timeText(record.createdMs),
+          deleted_by: describeAuthor(record.deletedBy),
+          deletion_time: timeText(record.deletedMs),
+          destroyed: record.destroyed,
+        },
+      ] as const,
+  );
   return {
     cas_required: key.casRequired,
     created_time: timeText(key.createdMs),
@@ -41,7 +45,7 @@ function keyData(key: KeyRecord): Record<string, unknown> {
     metadata_cas_required: key.metadataCasRequired,
     oldest_version: key.oldestVersion,
     updated_time: timeText(key.updatedMs),
-    versions: Object.fromEntries(versions) as unknown,
+    versions: Object.fromEntries(versions),
   };
 }
 
@@ -129,6 +133,7 @@ export const metadataPath = definePath('metadata/:path*', {
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'The metadata of a secret',
+    response: metadataResponse,
     handler: async (_: Kv2, { path }, { view }) => {
       const key = await keyRecords.get(view, path);
       return key && { data: keyData(key) };
@@ -136,6 +141,7 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   update: {
     summary: 'Write metadata; omitted fields keep their values',
+    response: returns.empty,
     handler: async (engine: Kv2, sent, context): Promise<undefined> => {
       const { view, nowMs, warn } = context;
       refuseFolder(sent.path);
@@ -160,6 +166,7 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   patch: {
     summary: 'Merge into the metadata (RFC 7396)',
+    response: returns.empty,
     handler: async (engine: Kv2, sent, context): Promise<undefined> => {
       const { view, nowMs, warn } = context;
       if (setsNothing(sent, context)) return undefined;
@@ -181,6 +188,7 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   delete: {
     summary: 'Delete a secret with all its versions',
+    response: returns.empty,
     handler: async (engine: Kv2, { path }, { view }): Promise<undefined> => {
       if (!(await keyRecords.has(view, path))) return;
       await kv2Secrets.remove(view, path);
@@ -189,6 +197,7 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   list: {
     summary: 'List the secrets at a path',
+    response: returns.keys,
     handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
       const list = (each: Page) => keyRecords.list(context.view, folder, each);
@@ -198,6 +207,7 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   scan: {
     summary: 'List the secrets below a path recursively',
+    response: scannedResponse,
     handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
       const isShown = notDenied(context, `metadata/${folder}`);
@@ -233,8 +243,8 @@ async function details(
   folder: string,
   names: readonly string[],
   isShown: (name: string) => boolean = () => true,
-): Promise<Readonly<Record<string, unknown>>> {
-  const info: [string, unknown][] = [];
+) {
+  const info: [string, Partial<DataOf<typeof metadataResponse>>][] = [];
   for (const name of names) {
     const isHidden =
       name.endsWith('/') || !isShown(name) || caller?.isRestricted?.(`metadata/${folder}${name}`, 'read');
@@ -249,6 +259,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   help: { synopsis: 'Lists secrets together with their metadata.' },
   list: {
     summary: 'List the secrets at a path, with metadata',
+    response: detailsResponse,
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
       requireListable(context, folder);
@@ -258,6 +269,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   },
   scan: {
     summary: 'List the secrets below a path recursively, with metadata',
+    response: detailsResponse,
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
       requireListable(context, folder);

@@ -1,8 +1,9 @@
 import { isoTime } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
-import type { Collection, ReadableView } from '@coffer/sdk';
+import type { Collection, DataOf, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
 import type { Kv2 } from './kv2.ts';
+import type { versionResponse } from '../responses.ts';
 
 /** Without a limit of its own, a key keeps so many versions. */
 export const DEFAULT_VERSIONS_MAX = 10;
@@ -122,7 +123,7 @@ export function newKey(nowMs: number): KeyRecord {
 export const timeText = (milliseconds: number): string => (milliseconds === 0 ? '' : isoTime(milliseconds));
 
 /** A version's metadata, as reads and writes of data show it. */
-export function versionData(key: KeyRecord, version: number): Record<string, unknown> {
+export function versionData(key: KeyRecord, version: number): DataOf<typeof versionResponse> {
   const record = versionOf(key, version);
   return {
     created_time: timeText(record?.createdMs ?? 0),

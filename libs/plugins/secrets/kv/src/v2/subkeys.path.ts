@@ -1,11 +1,11 @@
 import { definePath, field, isRawJson } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { readVersion } from './data.path.ts';
 import type { Kv2 } from './kv2.ts';
 import { versionData } from './records.ts';
+import { subkeysResponse } from '../responses.ts';
 
 /** The names in a secret, without its values: what is no object, is empty or lies deeper than `depth` becomes null. */
-export function subkeysOf(value: unknown, depth: number): unknown {
+export function subkeysOf(value: unknown, depth: number): Readonly<Record<string, unknown>> | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value) || isRawJson(value)) return null;
   const entries = Object.entries(value);
   if (depth === 0 || entries.length === 0) return null;
@@ -21,7 +21,8 @@ export const subkeysPath = definePath('subkeys/:path*', {
   help: { synopsis: 'Reads the structure of a secret without its values.' },
   read: {
     summary: 'The keys of a secret',
-    handler: async (_: Kv2, { path, version, depth }, { view, nowMs }): Promise<Response | undefined> => {
+    response: subkeysResponse,
+    handler: async (_: Kv2, { path, version, depth }, { view, nowMs }) => {
       const found = await readVersion(view, path, version, nowMs);
       if (!found) return undefined;
       const metadata = versionData(found.key, found.version);

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { deletedNow, withVersions } from './author.ts';
@@ -44,6 +44,7 @@ export const deletePath = definePath('delete/:path*', {
   help: { synopsis: 'Marks versions of a secret as deleted; they can be undeleted.' },
   update: {
     summary: 'Delete versions',
+    response: returns.empty,
     handler: (engine: Kv2, { path, versions }, context) =>
       changeVersions(engine, 'delete', context, path, versions, (record) =>
         isGone(record, context.nowMs) ? record : deletedNow(record, context, 'update'),
@@ -57,6 +58,7 @@ export const undeletePath = definePath('undelete/:path*', {
   effect: 'ordinary',
   update: {
     summary: 'Undelete versions',
+    response: returns.empty,
     handler: async (engine: Kv2, { path, versions }, context) => {
       const { view, nowMs } = context;
       // what deletes new versions by their age deletes one that was brought back, too
@@ -75,6 +77,7 @@ export const destroyPath = definePath('destroy/:path*', {
   help: { synopsis: 'Permanently removes the data of versions of a secret.' },
   update: {
     summary: 'Destroy versions',
+    response: returns.empty,
     handler: (engine: Kv2, { path, versions }, context) =>
       changeVersions(engine, 'destroy', context, path, versions, (record) => {
         deleteData(context.view, path, record);

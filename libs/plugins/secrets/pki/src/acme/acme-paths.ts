@@ -1,11 +1,12 @@
 import { RequestError, definePath, field } from '@coffer/sdk';
-import type { FieldValues, Fields, PathDeclaration, RequestContext, Response, WriteEffect } from '@coffer/sdk';
+import type { FieldValues, Fields, PathDeclaration, RequestContext, ResponseWith, WriteEffect } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
 import { directoryFor } from './directory.ts';
 import type { Directory, Named } from './directory.ts';
 import { answerOf, readExchange, usualHeaders } from './exchange.ts';
 import type { AcmeAnswer, Exchange } from './exchange.ts';
 import { AcmeProblem, malformed, problemAnswer } from './problem.ts';
+import { protocolResponse } from './responses.ts';
 
 const role = field.name('Name of the role.', { word: true });
 const issuer_ref = field.name('Issuer ID, issuer name, or "default".');
@@ -31,15 +32,15 @@ interface OpenSpec<F extends Fields> {
     directory: Directory,
     fields: FieldValues<F>,
     context: RequestContext,
-  ) => Promise<Response>;
+  ) => Promise<ResponseWith>;
 }
 
 /** Paths of all directories that anybody reads without a signature. */
 export const openPaths = <const F extends Fields>(end: string, spec: OpenSpec<F>): readonly PathDeclaration<Pki>[] =>
   PLACES.map(([place, placeFields]) => {
-    const handler = (pki: Pki, fields: object, context: RequestContext): Promise<Response> =>
+    const handler = (pki: Pki, fields: object, context: RequestContext): Promise<ResponseWith> =>
       inDirectory(pki, fields, context, (directory) => spec.handler(pki, directory, fields as FieldValues<F>, context));
-    const read = { summary: spec.summary, handler };
+    const read = { summary: spec.summary, response: protocolResponse, handler };
     return definePath(`${place}${end}`, {
       fields: { ...placeFields, ...spec.fields },
       help: { synopsis: spec.synopsis },
@@ -77,7 +78,8 @@ export const signedPaths = <const F extends Fields>(
       answerHeaders: HEADERS,
       update: {
         summary: spec.summary,
-        handler: (pki: Pki, fields: object, context): Promise<Response> =>
+        response: protocolResponse,
+        handler: (pki: Pki, fields: object, context) =>
           inDirectory(pki, fields, context, async (directory) => {
             const exchange = await readExchange(pki, context, directory);
             const answer = await spec.handler(exchange, fields as FieldValues<F>);
@@ -92,8 +94,8 @@ async function inDirectory(
   pki: Pki,
   named: Named,
   context: RequestContext,
-  body: (directory: Directory) => Promise<Response>,
-): Promise<Response> {
+  body: (directory: Directory) => Promise<ResponseWith>,
+): Promise<ResponseWith> {
   let directory: Directory | undefined;
   try {
     directory = await directoryFor(pki, context.view, named, context.relativePath);

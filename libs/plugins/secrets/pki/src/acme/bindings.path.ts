@@ -1,10 +1,10 @@
 import { UUID } from '@coffer/kernel';
-import { RequestError, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
 import { PLACES } from './acme-paths.ts';
 import { bindings } from './bindings.ts';
 import type { Binding } from './bindings.ts';
+import { bindingShape, newBindingResponse } from './responses.ts';
 
 /** Decodes to whole bytes. Keys that began with a dash would be taken for options of clients. */
 const PREFIX = 'vault-eab-0-';
@@ -24,7 +24,8 @@ const newBindingPaths = PLACES.map(([place, placeFields]) =>
     effect: 'ordinary',
     update: {
       summary: 'A new EAB key, returned only once',
-      handler: ({ mount }: Pki, _fields, { view, nowMs, relativePath }): Response => {
+      response: newBindingResponse,
+      handler: ({ mount }: Pki, _fields, { view, nowMs, relativePath }) => {
         const id = mount.random.uuid();
         const key = PREFIX + Buffer.from(mount.random.bytes(KEY_BYTES)).toString('base64url');
         const binding = { key, place: relativePath.slice(0, -'new-eab'.length), createdMs: nowMs };
@@ -40,7 +41,8 @@ const bindingsPath = definePath('eab', {
   help: { synopsis: 'Lists unused EAB keys.' },
   list: {
     summary: 'The key IDs',
-    handler: async (_: Pki, page, { view }): Promise<Response | undefined> => {
+    response: returns.keyInfo(bindingShape),
+    handler: async (_: Pki, page, { view }) => {
       const found = await Promise.all(
         (await bindings.list(view, '', pageOf(page))).map(async (id) => [id, await bindings.get(view, id)] as const),
       );
@@ -55,6 +57,7 @@ const bindingPath = definePath('eab/:key_id', {
   help: { synopsis: 'Deletes an unused EAB key.' },
   delete: {
     summary: 'Delete a key',
+    response: returns.empty,
     handler: async (_: Pki, { key_id: id }, { view, warn }): Promise<undefined> => {
       if (!UUID.test(id)) throw new RequestError('unsupported-path');
       if (await bindings.has(view, id)) bindings.delete(view, id);

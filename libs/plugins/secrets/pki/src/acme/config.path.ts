@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { badRequest, definePath, field, isOpenAddress, openedOf, parseCidr, refuseUnopened } from '@coffer/sdk';
-import type { ReadableView, Response, StorageView } from '@coffer/sdk';
+import type { ReadableView, StorageView } from '@coffer/sdk';
 import { lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
 import { clusterConfig } from '../issuers/urls.ts';
@@ -17,6 +17,7 @@ import type { AcmeConfig } from './acme-config.ts';
 import { NO_CLUSTER_PATH, acmeRole } from './directory.ts';
 import { nonceEpoch } from './nonces.ts';
 import { AcmeProblem } from './problem.ts';
+import { configResponse } from './responses.ts';
 
 const RANGES = ['allowed_internal_addresses', 'challenge_permitted_ip_ranges', 'challenge_excluded_ip_ranges'] as const;
 
@@ -117,11 +118,13 @@ export const acmeConfigPath = definePath('config/acme', {
   help: { synopsis: 'Configures the ACME server.' },
   read: {
     summary: 'The configuration',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({ data: { ...(await acmeConfigOf(view)) } }),
+    response: configResponse,
+    handler: async (_: Pki, _fields, { view }) => ({ data: { ...(await acmeConfigOf(view)) } }),
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (pki: Pki, sent, { view }): Promise<Response> => {
+    response: configResponse,
+    handler: async (pki: Pki, sent, { view }) => {
       const { eab_policy: policy } = sent;
       if (policy !== undefined && !isEabPolicy(policy))
         throw badRequest(

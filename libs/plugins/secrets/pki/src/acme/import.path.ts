@@ -1,4 +1,4 @@
-import { badRequest, collection, definePath, field } from '@coffer/sdk';
+import { badRequest, collection, definePath, field, returns } from '@coffer/sdk';
 import { checkImportedId } from '../imported-id.ts';
 import type { Pki } from '../pki.ts';
 import { accountKeyOf } from './account-key.ts';
@@ -52,6 +52,7 @@ const accountPath = definePath('import/acme-account/:key_id', {
   ],
   update: {
     summary: 'Import an ACME account',
+    response: returns.empty,
     handler: async (_: Pki, sent, { view, nowMs }): Promise<undefined> => {
       const { key_id: id, directory: place } = sent;
       checkImportedId('key_id', id);
@@ -79,6 +80,7 @@ const accountPath = definePath('import/acme-account/:key_id', {
   },
   delete: {
     summary: 'Delete an ACME account; its certificates stay valid',
+    response: returns.empty,
     handler: async (_: Pki, { key_id: id }, { view }): Promise<undefined> => {
       checkImportedId('key_id', id);
       const account = await accounts.get(view, id);
@@ -105,6 +107,7 @@ const bindingPath = definePath('import/acme-eab', {
   actsAs: (sent) => [['update', `${sent.directory}new-eab`]],
   update: {
     summary: 'Import an EAB key',
+    response: returns.empty,
     handler: async (_: Pki, { key_id: id, directory: place, key, ...sent }, { view, nowMs }): Promise<undefined> => {
       checkImportedId('key_id', id);
       checkDirectory(place);

@@ -1,14 +1,14 @@
 import { loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listPath } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import type { DataOf, Infer, ReadableView } from '@coffer/sdk';
 import { fromSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 import { accounts } from './accounts.ts';
 import type { Account } from './accounts.ts';
 import { hostOf } from './identifiers.ts';
 import { authorizationsOf, orderIdsOf, orders, statusOf } from './orders.ts';
-
-type Described = Readonly<Record<string, unknown>>;
+import { accountResponse } from './responses.ts';
+import type { orderShape } from './responses.ts';
 
 /** RFC 3339 in whole seconds; '' for a time that is unknown or has not come. */
 const timeText = (ms = 0): string => (ms === 0 ? '' : new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z'));
@@ -20,7 +20,7 @@ async function accountWithId(view: ReadableView, id: string): Promise<Account> {
   return account;
 }
 
-const describeAccount = (id: string, account: Account): Described => ({
+const describeAccount = (id: string, account: Account): DataOf<typeof accountResponse> => ({
   key_id: id,
   status: account.status,
   directory: account.place,
@@ -38,8 +38,12 @@ const describeAccount = (id: string, account: Account): Described => ({
         },
 });
 
-async function describeOrders(view: ReadableView, accountId: string, nowMs: number): Promise<readonly Described[]> {
-  const described: Described[] = [];
+async function describeOrders(
+  view: ReadableView,
+  accountId: string,
+  nowMs: number,
+): Promise<readonly Infer<typeof orderShape>[]> {
+  const described: Infer<typeof orderShape>[] = [];
   for (const id of await orderIdsOf(view, accountId)) {
     // An account may have thousands of orders.
     await loopShare();
@@ -68,13 +72,15 @@ const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
   help: { synopsis: 'Reads, revokes or reinstates an ACME account.' },
   read: {
     summary: 'An ACME account with its orders',
-    handler: async (_: Pki, { keyid: id }, { view, nowMs }): Promise<Response> => ({
+    response: accountResponse,
+    handler: async (_: Pki, { keyid: id }, { view, nowMs }) => ({
       data: { ...describeAccount(id, await accountWithId(view, id)), orders: await describeOrders(view, id, nowMs) },
     }),
   },
   update: {
     summary: 'Set the status of an ACME account; its certificates stay valid',
-    handler: async (_: Pki, { keyid: id, status }, { view, nowMs }): Promise<Response> => {
+    response: accountResponse,
+    handler: async (_: Pki, { keyid: id, status }, { view, nowMs }) => {
       const before = await accountWithId(view, id);
       if (status !== 'valid' && status !== 'revoked')
         throw badRequest(`status: expected valid or revoked, got "${status}"`);

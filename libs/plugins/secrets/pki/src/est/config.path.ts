@@ -1,10 +1,11 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import { isObject } from '../acme/signed-message.ts';
 import type { Pki } from '../pki.ts';
 import { roles } from '../issuing/role.ts';
 import { VERBATIM, estConfig, estConfigOf, roleIn } from './est-config.ts';
 import type { Authenticators, EstConfig } from './est-config.ts';
+import { configResponse } from './responses.ts';
 
 /** No label may be named as one of these (RFC 7030, section 3.2.2). */
 const OPERATIONS = ['cacerts', 'simpleenroll', 'simplereenroll', 'fullcmc', 'serverkeygen', 'csrattrs'];
@@ -77,11 +78,13 @@ export const estConfigPath = definePath('config/est', {
   help: { synopsis: 'Configures EST enrollment (RFC 7030).' },
   read: {
     summary: 'The configuration',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({ data: { ...(await estConfigOf(view)) } }),
+    response: configResponse,
+    handler: async (_: Pki, _fields, { view }) => ({ data: { ...(await estConfigOf(view)) } }),
   },
   update: {
     summary: 'Update the configuration',
-    handler: async ({ mount }: Pki, { authenticators, ...sent }, { view, nowMs }): Promise<Response> => {
+    response: configResponse,
+    handler: async ({ mount }: Pki, { authenticators, ...sent }, { view, nowMs }) => {
       const config: EstConfig = {
         ...(await estConfigOf(view)),
         ...Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined)),

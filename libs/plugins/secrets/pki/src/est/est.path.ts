@@ -1,5 +1,5 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { PathDeclaration, ReadableView, RequestContext, ResponseWith } from '@coffer/sdk';
 import { der, pemOf } from '@coffer/x509';
 import type { CertificateRequest } from '@coffer/x509';
 import { signAndKeep, wantedFor, wantedVerbatim } from '../issuing/certify.ts';
@@ -17,6 +17,7 @@ import { validityFor, withinIssuer } from '../issuing/validity.ts';
 import { loginOf, refuseRevoked, renewedBy } from './client.ts';
 import { servingConfig } from './est-config.ts';
 import { checkRenewal } from './renewal.ts';
+import { certificatesResponse } from './responses.ts';
 
 const PLACES = [
   ['est/', {}],
@@ -39,7 +40,7 @@ async function roleOf(view: ReadableView, { role: name }: Named): Promise<Role |
 }
 
 /** Certificates as CMS without content and signers (RFC 5272, section 4.1). @param all DER as base64 */
-function answerWith(all: readonly string[]): Response {
+function answerWith(all: readonly string[]): ResponseWith {
   const content = der.sequence(der.objectId('1.2.840.113549.1.7.1'));
   const sorted = all.map((one) => Buffer.from(one, 'base64')).sort((a, b) => a.compare(b));
   const signed = der.sequence(der.integer(1), der.set(), content, der.explicit(0, ...sorted), der.set());
@@ -87,7 +88,8 @@ const authorityPath = ([place, fields]: Place): PathDeclaration<Pki> =>
     answerHeaders: ['content-transfer-encoding'],
     read: {
       summary: 'The CA chain',
-      handler: async (_: Pki, named: Named, { view }): Promise<Response> => {
+      response: certificatesResponse,
+      handler: async (_: Pki, named: Named, { view }) => {
         const issuer = await findIssuer(view, (await roleOf(view, named))?.issuer_ref ?? 'default');
         return answerWith((await chainOf(view, issuer)).map((one) => one.issuer.certificate));
       },
@@ -111,7 +113,8 @@ const enrollPath = ([place, fields]: Place, operation: 'simpleenroll' | 'simpler
     effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
-      handler: async (pki: Pki, named: Named, context): Promise<Response> => {
+      response: certificatesResponse,
+      handler: async (pki: Pki, named: Named, context) => {
         const { view, nowMs } = context;
         const role = await roleOf(view, named);
         await refuseRevoked(context);

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { equalInConstantTime } from '@coffer/kernel';
-import { RequestError, definePath, singleton, basicPair } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { RequestError, basicPair, definePath, returns, singleton } from '@coffer/sdk';
 import { toRenewWithin } from './ending.ts';
 import type { Ending } from './ending.ts';
 import { writeCalendar } from './icalendar.ts';
 import type { CalendarEvent } from './icalendar.ts';
 import { fromSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
+import { calendarPasswordResponse, calendarResponse } from '../responses.ts';
 
 /** The hash of the password by which programs subscribe. */
 const subscription = singleton<{ readonly passwordHash: string }>('config/calendar');
@@ -27,13 +27,15 @@ export const calendarConfigPath = definePath('config/calendar', {
   secretAnswer: true,
   read: {
     summary: 'Whether a password is set',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
+    response: calendarResponse,
+    handler: async (_: Pki, _fields, { view }) => ({
       data: { enabled: (await subscription.get(view)) !== undefined },
     }),
   },
   update: {
     summary: 'Generate a password, returned only once; it replaces the previous one',
-    handler: ({ mount }: Pki, _fields, { view }): Response => {
+    response: calendarPasswordResponse,
+    handler: ({ mount }: Pki, _fields, { view }) => {
       const password = mount.random.base62(PASSWORD_LENGTH);
       subscription.put(view, { passwordHash: hashOf(password) });
       return { data: { password } };
@@ -41,6 +43,7 @@ export const calendarConfigPath = definePath('config/calendar', {
   },
   delete: {
     summary: 'Delete the password, which disables all subscriptions',
+    response: returns.empty,
     handler: (_: Pki, _fields, { view }): undefined => {
       subscription.delete(view);
     },
@@ -61,7 +64,8 @@ export const calendarPath = definePath('calendar', {
   headers: ['authorization'],
   read: {
     summary: 'The calendar',
-    handler: async (_: Pki, _fields, { view, nowMs, request }): Promise<Response> => {
+    response: returns.raw('text/calendar'),
+    handler: async (_: Pki, _fields, { view, nowMs, request }) => {
       const { passwordHash } = (await subscription.get(view)) ?? {};
       const given = hashOf(passwordIn(request.headers.authorization));
       if (passwordHash === undefined || !equalInConstantTime(passwordHash, given)) throw wrongPassword();

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { loopShare } from '@coffer/kernel';
-import { RequestError, definePath, field, listResponse, pageFields } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { RequestError, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
+import type { DataOf, Infer, ReadableView, ResponseWith } from '@coffer/sdk';
 import { certificates, revocations } from './certificate-store.ts';
 import { listPem } from '../revocation/crl.path.ts';
 import { chainOf } from '../issuers/issuer-chain.ts';
@@ -12,12 +12,15 @@ import { fromSerialKey, revocationTimes, serialKey, serialPageOf, serialText } f
 import type { Pki } from '../pki.ts';
 import { authorityKeyIdIn } from '../names/written-names.ts';
 import { pemOf, readCertificate } from '@coffer/x509';
+import { overviewsResponse, rawCertificateResponse, storedResponse } from '../responses.ts';
+import type { overviewShape } from '../responses.ts';
 
 export const certsPath = definePath('certs', {
   fields: pageFields,
   help: { synopsis: 'Lists the serial numbers of stored certificates.' },
   list: {
     summary: 'The serial numbers',
+    response: returns.keys,
     handler: async (_: Pki, page, { view }) =>
       listResponse((await certificates.list(view, '', serialPageOf(page))).map(fromSerialKey)),
   },
@@ -59,9 +62,10 @@ const detailedCertsPath = definePath('certs/detailed', {
   help: { synopsis: 'Lists stored certificates with details.' },
   list: {
     summary: 'The serial numbers, with names, key types and validity periods',
+    response: overviewsResponse,
     handler: async (_: Pki, page, { view, caller }) => {
       if (caller?.isRestricted?.('certs/', 'list')) throw new RequestError('permission-denied');
-      const info: Record<string, unknown> = {};
+      const info: Record<string, Infer<typeof overviewShape>> = {};
       for (const key of await certificates.list(view, '', serialPageOf(page))) {
         const found = await certificates.get(view, key);
         // A mount may have a million of them.
@@ -78,6 +82,7 @@ export const revokedCertsPath = definePath('certs/revoked', {
   help: { synopsis: 'Lists the serial numbers of revoked certificates.' },
   list: {
     summary: 'The serial numbers',
+    response: returns.keys,
     handler: async (_: Pki, sent, { view }) => {
       const page = serialPageOf(sent);
       const folders = await revocations.list(view);
@@ -96,7 +101,7 @@ function authorityKeyIdOf(der: string): { readonly authority_key_id?: string } {
 }
 
 /** A certificate by its number, or by what it is here. */
-async function shown(view: ReadableView, name: string): Promise<Readonly<Record<string, unknown>> | undefined> {
+async function shown(view: ReadableView, name: string): Promise<DataOf<typeof storedResponse> | undefined> {
   if (name === 'ca' || name === 'ca_chain') {
     const found = await findIssuer(view, 'default');
     const status = { ...authorityKeyIdOf(found.issuer.certificate), ...NOT_REVOKED };
@@ -125,7 +130,8 @@ export const certPath = definePath('cert/:serial', {
   unauthenticated: true,
   read: {
     summary: 'A certificate',
-    handler: async (_: Pki, { serial }, { view }): Promise<Response | undefined> => {
+    response: storedResponse,
+    handler: async (_: Pki, { serial }, { view }) => {
       const data = await shown(view, serial);
       return data && { data };
     },
@@ -134,7 +140,7 @@ export const certPath = definePath('cert/:serial', {
 
 const TYPES = { pem: 'application/pem-certificate-chain', der: 'application/pkix-cert' };
 
-function raw(pem: string | undefined, form: keyof typeof TYPES, contentType = TYPES[form]): Response {
+function raw(pem: string | undefined, form: keyof typeof TYPES, contentType = TYPES[form]): ResponseWith {
   const body = form === 'pem' ? (pem ?? '') : Buffer.from((pem ?? '').replace(/-----[^-]+-----/g, ''), 'base64');
   return { raw: { status: pem === undefined ? 204 : 200, contentType, body } };
 }
@@ -156,7 +162,8 @@ const rawCert = (end: '/raw' | '/raw/pem') =>
     unauthenticated: true,
     read: {
       summary: 'A certificate',
-      handler: async (_: Pki, { serial }, { view }): Promise<Response> =>
+      response: rawCertificateResponse,
+      handler: async (_: Pki, { serial }, { view }) =>
         raw(await pemNamed(view, serial), end === '/raw' ? 'der' : 'pem'),
     },
   });
@@ -168,7 +175,8 @@ const defaultCert = (pattern: 'ca' | 'ca/pem') =>
     unauthenticated: true,
     read: {
       summary: 'The certificate',
-      handler: async (_: Pki, _fields, { view }): Promise<Response> => {
+      response: rawCertificateResponse,
+      handler: async (_: Pki, _fields, { view }) => {
         return raw(await pemNamed(view, 'ca'), pattern === 'ca' ? 'der' : 'pem');
       },
     },
@@ -180,7 +188,8 @@ const chainPath = definePath('ca_chain', {
   unauthenticated: true,
   read: {
     summary: 'The certificates',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => {
+    response: rawCertificateResponse,
+    handler: async (_: Pki, _fields, { view }) => {
       const found = await lookUpIssuer(view, 'default');
       const chain = found && (await chainOf(view, found)).map(({ issuer }) => issuerPem(issuer)).join('\n');
       return raw(chain, 'pem', TYPES.der);

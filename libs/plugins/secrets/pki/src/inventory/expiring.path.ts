@@ -3,6 +3,7 @@ import { ENDING_MAX, endingWithin, toRenewWithin } from './ending.ts';
 import { isOrderedByEnd } from './order-by-end.ts';
 import { fromSerialKey, serialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
+import { overviewsResponse } from '../responses.ts';
 
 const DAY_SECONDS = 86_400;
 /** After the last moment that a certificate can name. */
@@ -19,6 +20,7 @@ export const expiringPath = definePath('certs/expiring', {
   help: { synopsis: 'Lists valid certificates in order of expiry.' },
   list: {
     summary: 'The serial numbers, with names, key types and validity periods',
+    response: overviewsResponse,
     handler: async (_: Pki, { within, last, ...sent }, { view, nowMs, warn }) => {
       const { after, limit = ENDING_MAX } = pageOf(sent);
       if (last && after !== undefined) throw badRequest('after cannot be combined with last=true');

@@ -1,14 +1,15 @@
-import { badRequest, definePath, field, listResponse, pageFields } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
 import { metadata } from './metadata.ts';
 import { fromSerialKey, serialKey, serialPageOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
+import { metadataResponse } from '../responses.ts';
 
 const listPath = definePath('cert-metadata', {
   fields: pageFields,
   help: { synopsis: 'Lists the serial numbers of certificates that have metadata.' },
   list: {
     summary: 'The serial numbers',
+    response: returns.keys,
     handler: async (_: Pki, page, { view }) =>
       listResponse((await metadata.list(view, '', serialPageOf(page))).map(fromSerialKey)),
   },
@@ -21,7 +22,8 @@ const onePath = definePath('cert-metadata/:serial', {
   },
   read: {
     summary: 'The metadata of a certificate',
-    handler: async (_: Pki, { serial }, { view }): Promise<Response | undefined> => {
+    response: metadataResponse,
+    handler: async (_: Pki, { serial }, { view }) => {
       const key = serialKey(serial);
       if (key === undefined) throw badRequest('serial: expected a serial number such as 39:dd:2e');
       const found = await metadata.get(view, key);

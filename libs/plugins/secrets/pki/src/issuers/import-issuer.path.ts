@@ -1,5 +1,4 @@
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { checkImportedId } from '../imported-id.ts';
 import type { Pki } from '../pki.ts';
 import { importedCrlNumbers, rebuildLists } from '../revocation/crl.ts';
@@ -15,6 +14,7 @@ import {
   usagesOf,
 } from './issuers.ts';
 import { checkKeyName, idsByPublicKey, keys, readKey } from './keys.ts';
+import { issuerIdResponse, keyIdResponse } from '../responses.ts';
 
 const importKeyPath = definePath('import/key', {
   fields: {
@@ -33,7 +33,8 @@ const importKeyPath = definePath('import/key', {
   ],
   update: {
     summary: 'Import a key with its ID',
-    handler: async (pki: Pki, { key_id: id, key_name: name, private_key: pem }, context): Promise<Response> => {
+    response: keyIdResponse,
+    handler: async (pki: Pki, { key_id: id, key_name: name, private_key: pem }, context) => {
       const { view } = context;
       checkImportedId('key_id', id);
       const key = readKey(pem, name, 'private_key');
@@ -67,7 +68,8 @@ const importIssuerPath = definePath('import/issuer', {
   ],
   update: {
     summary: 'Import an issuer with its ID',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: issuerIdResponse,
+    handler: async (pki: Pki, sent, context) => {
       const { view, offLoop, nowMs } = context;
       checkImportedId('issuer_id', sent.issuer_id);
       if (sent.crl_number < 0) throw badRequest('crl_number: must not be negative');

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import { readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
@@ -41,6 +41,7 @@ export const importPath = definePath('certs/import', {
   actsAs: (sent) => (sent.revocation_time ? [['update', 'revoke']] : []),
   update: {
     summary: 'Import a certificate',
+    response: returns.empty,
     handler: async (_: Pki, sent, { view }): Promise<undefined> => {
       const { acme_account_id: accountId } = sent;
       if (accountId !== '') checkImportedId('acme_account_id', accountId);
@@ -77,6 +78,7 @@ export const tidiedCertificatePath = definePath('import/cert/:serial', {
   actsAs: () => [['update', 'tidy']],
   delete: {
     summary: 'Delete an expired certificate',
+    response: returns.empty,
     handler: async (_: Pki, { serial }, { view, nowMs }): Promise<undefined> => {
       const key = serialKey(serial);
       const stored = key === undefined ? undefined : await certificates.get(view, key);

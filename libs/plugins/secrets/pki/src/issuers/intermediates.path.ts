@@ -1,6 +1,6 @@
 import { loopShare } from '@coffer/kernel';
 import { badRequest, definePath, field, refuseDearKey, rejectManagedKey } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, RequestContext, ResponseOf } from '@coffer/sdk';
 import { extensions, pemOf, writeRequest } from '@coffer/x509';
 import {
   NO_URLS_WARNING,
@@ -24,6 +24,7 @@ import { timeFields } from '../issuing/issue.path.ts';
 import { nameLimitFields } from '../names/name-limits.ts';
 import { unknownUsages, usageExtensions } from '../issuing/usages.ts';
 import { withoutEffect } from '../issuing/without-effect.ts';
+import { bundleResponse, csrResponse } from '../responses.ts';
 
 const { not_before_duration, max_path_length } = authorityFields;
 
@@ -45,7 +46,7 @@ async function newRequest(
   sent: FieldValues<typeof requestFields>,
   context: RequestContext,
   { id, key }: Awaited<ReturnType<typeof keyFor>>,
-): Promise<Response> {
+): Promise<ResponseOf<typeof csrResponse>> {
   const { subject, names } = authorityNames(sent);
   unknownUsages(sent.key_usage).forEach(context.warn);
   const usages = usageExtensions({ key_usage: sent.key_usage, ext_key_usage: [], ext_key_usage_oids: [] });
@@ -75,7 +76,8 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
     effect: 'ordinary',
     update: {
       summary: 'The CSR',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: csrResponse,
+      handler: async (pki: Pki, sent, context) => {
         checkFormat(sent);
         return newRequest(pki, sent, context, await keyFor(pki, sent, context));
       },
@@ -96,7 +98,8 @@ const crossSignPath = definePath('intermediate/cross-sign', {
   effect: 'ordinary',
   update: {
     summary: 'The CSR for cross-signing',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: csrResponse,
+    handler: async (pki: Pki, sent, context) => {
       checkFormat(sent);
       await rejectManagedKey(pki.mount.system, sent, 'keys/generate/kms, and then key_ref', context.warn);
       return newRequest(pki, { ...sent, exported: 'existing' }, context, await existingKey(context.view, sent.key_ref));
@@ -110,7 +113,7 @@ async function importBundle(
   sent: { readonly field: string; readonly pem: string },
   takesKeys: boolean,
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof bundleResponse>> {
   const { field: sentIn, pem } = sent;
   const { view, warn } = context;
   const { keys, certificates } = readBundle(sentIn, pem);
@@ -184,7 +187,8 @@ const importAt = (
     effect: 'ordinary',
     update: {
       summary: 'Import certificates',
-      handler: (pki: Pki, sent, context): Promise<Response> => {
+      response: bundleResponse,
+      handler: (pki: Pki, sent, context) => {
         const sentIn = sent.pem_bundle ? 'pem_bundle' : 'certificate';
         const pem = sent[sentIn];
         if (!pem) throw badRequest("'pem_bundle' and 'certificate' parameters were empty");

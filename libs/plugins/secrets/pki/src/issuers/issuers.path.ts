@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listResponse, unsetList } from '@coffer/sdk';
-import type { IsLegacy, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, returns, unsetList } from '@coffer/sdk';
+import type { DataOf, IsLegacy, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { rawCertificate } from '../inventory/certs.path.ts';
 import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
 import {
@@ -23,6 +23,13 @@ import { NO_URLS, URL_LISTS, checkUrls, hasUrls, unfilledTemplates } from './url
 import { urlFields } from './urls.path.ts';
 import { removeIssuer } from './authority.ts';
 import { rebuildLists } from '../revocation/crl.ts';
+import {
+  defaultIssuerResponse,
+  issuerResponse,
+  issuersResponse,
+  publicIssuerResponse,
+  rawCertificateResponse,
+} from '../responses.ts';
 
 const CHECKS = [
   'disable_critical_extension_checks',
@@ -39,18 +46,22 @@ const issuersPath = definePath('issuers', {
   unauthenticated: true,
   list: {
     summary: 'The issuers',
+    response: issuersResponse,
     handler: async (_: Pki, _fields, { view }) => {
       const all = await allIssuers(view);
       const { defaultId } = (await issuersConfig.get(view)) ?? {};
-      const info = all.map((one) => [
-        one.id,
-        {
-          issuer_name: one.issuer.name,
-          is_default: one.id === defaultId,
-          serial_number: serialTextOf(one.certificate),
-          key_id: one.issuer.keyId,
-        },
-      ]);
+      const info = all.map(
+        (one) =>
+          [
+            one.id,
+            {
+              issuer_name: one.issuer.name,
+              is_default: one.id === defaultId,
+              serial_number: serialTextOf(one.certificate),
+              key_id: one.issuer.keyId,
+            },
+          ] as const,
+      );
       return listResponse(
         all.map(({ id }) => id),
         Object.fromEntries(info),
@@ -60,14 +71,17 @@ const issuersPath = definePath('issuers', {
 });
 
 /** As in Vault, the unused lists of an issuer that has URLs of its own are null. */
-function describeUrls({ urls }: Issuer, isLegacy: IsLegacy | undefined): Readonly<Record<string, unknown>> {
+function describeUrls({ urls }: Issuer, isLegacy: IsLegacy | undefined) {
   const own = urls && hasUrls(urls) ? urls : undefined;
   const unset = (name: string): unknown => (name === 'delta_crl_distribution_points' ? null : unsetList(isLegacy));
   const lists = URL_LISTS.map((name) => [name, own ? (own[name].length > 0 ? own[name] : unset(name)) : []] as const);
   return { ...Object.fromEntries(lists), enable_aia_url_templating: own?.enable_templating ?? false };
 }
 
-export async function describeIssuer({ view, isLegacy }: RequestContext, found: FoundIssuer): Promise<Response> {
+export async function describeIssuer(
+  { view, isLegacy }: RequestContext,
+  found: FoundIssuer,
+): Promise<{ readonly data: DataOf<typeof issuerResponse> }> {
   const { id, issuer } = found;
   const { disabledChecks } = issuer;
   return {
@@ -178,7 +192,12 @@ async function chainIds(view: ReadableView, ownId: string, references: readonly 
 }
 
 /** Keeps other settings. An issuer that may sign lists again has an old one, and nothing would renew it. */
-async function keepChanged(pki: Pki, found: FoundIssuer, issuer: Issuer, context: RequestContext): Promise<Response> {
+async function keepChanged(
+  pki: Pki,
+  found: FoundIssuer,
+  issuer: Issuer,
+  context: RequestContext,
+): Promise<ResponseOf<typeof issuerResponse>> {
   const { view, offLoop, nowMs } = context;
   if (!usagesOf(found.certificate).includes('crl-signing'))
     context.warn('The issuer cannot sign CRLs, regardless of usage: its certificate lacks the key usage CRLSign.');
@@ -220,12 +239,14 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   help: { synopsis: 'Reads, updates and deletes an issuer.' },
   read: {
     summary: 'An issuer',
+    response: issuerResponse,
     handler: async (_: Pki, { issuer_ref: reference }, context) =>
       describeIssuer(context, await readIssuer(context, reference)),
   },
   update: {
     summary: 'Replace the settings of an issuer',
-    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
+    response: issuerResponse,
+    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context) => {
       const { view } = context;
       const found = await findIssuer(view, reference);
       const { certificate, keyId, revokedMs } = found.issuer;
@@ -246,7 +267,8 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   },
   patch: {
     summary: 'Patch the settings of an issuer',
-    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
+    response: issuerResponse,
+    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context) => {
       const { view } = context;
       const found = await findIssuer(view, reference);
       const issuer = await changed(view, found, found.issuer, sent);
@@ -255,7 +277,8 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   },
   delete: {
     summary: 'Delete an issuer; its key is kept',
-    handler: async (_: Pki, { issuer_ref: reference }, { view, warn }): Promise<Response> => {
+    response: returns.empty,
+    handler: async (_: Pki, { issuer_ref: reference }, { view, warn }) => {
       const found = await lookUpIssuer(view, reference);
       if (!found) return { status: 200 };
       await removeIssuer(view, found.id);
@@ -281,10 +304,11 @@ const openForms = (['json', 'pem', 'der'] as const).map((form) =>
     unauthenticated: true,
     read: {
       summary: 'The certificate',
-      handler: async (_: Pki, { issuer_ref: reference }, context): Promise<Response> => {
+      response: form === 'json' ? publicIssuerResponse : rawCertificateResponse,
+      handler: async (_: Pki, { issuer_ref: reference }, context) => {
         const found = await readIssuer(context, reference);
         if (form !== 'json') return rawCertificate(issuerPem(found.issuer), form);
-        const { certificate, ca_chain, issuer_id, issuer_name } = (await describeIssuer(context, found)).data ?? {};
+        const { certificate, ca_chain, issuer_id, issuer_name } = (await describeIssuer(context, found)).data;
         return { data: { certificate, ca_chain, issuer_id, issuer_name } };
       },
     },
@@ -297,7 +321,11 @@ interface SentDefault {
 }
 
 /** @throws RequestError where the default names no issuer */
-async function chooseDefault(_: Pki, sent: SentDefault, { view }: RequestContext): Promise<Response> {
+async function chooseDefault(
+  _: Pki,
+  sent: SentDefault,
+  { view }: RequestContext,
+): Promise<ResponseOf<typeof defaultIssuerResponse>> {
   if (!sent.default || sent.default === 'default')
     throw badRequest("Invalid issuer specification; must be non-empty and can't be 'default'.");
   const found = await lookUpIssuer(view, sent.default);
@@ -317,19 +345,20 @@ const configPath = definePath('config/issuers', {
   help: { synopsis: 'Configures the default issuer.' },
   read: {
     summary: 'The default',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => {
+    response: defaultIssuerResponse,
+    handler: async (_: Pki, _fields, { view }) => {
       const { defaultId = '', followsLatest = false } = (await issuersConfig.get(view)) ?? {};
       return { data: { default: defaultId, default_follows_latest_issuer: followsLatest } };
     },
   },
-  update: { summary: 'Set the default', handler: chooseDefault },
+  update: { summary: 'Set the default', response: defaultIssuerResponse, handler: chooseDefault },
 });
 
 /** The second step of a change of roots, whose first is `root/rotate`. */
 const replacePath = definePath('root/replace', {
   fields: { default: field.string('Issuer to make the default.', { default: 'next' }) },
   help: { synopsis: 'Makes the next root the default.' },
-  update: { summary: 'Replace the default issuer', handler: chooseDefault },
+  update: { summary: 'Replace the default issuer', response: defaultIssuerResponse, handler: chooseDefault },
 });
 
 export const issuerPaths = [issuersPath, issuerPath, ...openForms, configPath, replacePath];

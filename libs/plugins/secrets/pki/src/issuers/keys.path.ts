@@ -1,5 +1,4 @@
-import { badRequest, definePath, field, listResponse, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, managedKeyFields, rejectManagedKey, returns } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
 import { allIssuers } from './issuers.ts';
 import {
@@ -20,17 +19,22 @@ import { secretPem } from '../issuing/secret-form.ts';
 import { readBundle } from './read-bundle.ts';
 import { importKey } from './import-key.ts';
 import { KMS_PATH, addManagedKey } from './managed-key.ts';
+import { defaultKeyResponse, keyResponse, keysResponse } from '../responses.ts';
 
 const keysPath = definePath('keys', {
   fields: {},
   help: { synopsis: 'Lists the keys.' },
   list: {
     summary: 'The keys',
+    response: keysResponse,
     handler: async (_: Pki, _fields, { view }) => {
       const ids = await keys.list(view);
       const { id: defaultId } = (await defaultKey.get(view)) ?? {};
       const info = await Promise.all(
-        ids.map(async (id) => [id, { key_name: (await keys.get(view, id))?.name ?? '', is_default: id === defaultId }]),
+        ids.map(
+          async (id) =>
+            [id, { key_name: (await keys.get(view, id))?.name ?? '', is_default: id === defaultId }] as const,
+        ),
       );
       return listResponse(ids, Object.fromEntries(info));
     },
@@ -50,7 +54,8 @@ const generatePath = definePath('keys/generate/:exported', {
   effect: 'ordinary',
   update: {
     summary: 'A new key',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: keyResponse,
+    handler: async (pki: Pki, sent, context) => {
       const { view, offLoop, request, warn } = context;
       if (sent.exported === 'kms') {
         const { id, key } = await addManagedKey(pki, sent, context);
@@ -84,7 +89,8 @@ const importPath = definePath('keys/import', {
   effect: 'ordinary',
   update: {
     summary: 'Import a key',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: keyResponse,
+    handler: async (pki: Pki, sent, context) => {
       const { view, warn } = context;
       const { pem_bundle: pem = '', key_name: name } = sent;
       if (readBundle('pem_bundle', pem).keys.length > 1)
@@ -109,7 +115,8 @@ const keyPath = definePath('key/:key_ref', {
   help: { synopsis: 'Reads, renames and deletes a key.' },
   read: {
     summary: 'A key, without its private part',
-    handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response> => {
+    response: keyResponse,
+    handler: async (_: Pki, { key_ref: reference }, { view }) => {
       const { id, key } = await findKey(view, reference);
       const keyId = serialText(extensions.keyIdOf(Buffer.from(key.publicKey, 'base64')));
       const managed = key.managedKey && { managed_key_id: key.managedKey.id, managed_key_name: key.managedKey.name };
@@ -118,7 +125,8 @@ const keyPath = definePath('key/:key_ref', {
   },
   update: {
     summary: 'Rename a key',
-    handler: async (_: Pki, { key_ref: reference, key_name: name }, { view }): Promise<Response> => {
+    response: keyResponse,
+    handler: async (_: Pki, { key_ref: reference, key_name: name }, { view }) => {
       const { id, key } = await findKey(view, reference);
       await checkKeyName(view, name, id);
       keys.put(view, id, { ...key, name });
@@ -127,7 +135,8 @@ const keyPath = definePath('key/:key_ref', {
   },
   delete: {
     summary: 'Delete a key that no issuer uses',
-    handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response | undefined> => {
+    response: returns.empty,
+    handler: async (_: Pki, { key_ref: reference }, { view }) => {
       const found = await findKey(view, reference).catch(() => undefined);
       if (!found) return undefined;
       const user = (await allIssuers(view)).find(({ issuer }) => issuer.keyId === found.id);
@@ -145,13 +154,15 @@ const configPath = definePath('config/keys', {
   help: { synopsis: 'Configures the default key.' },
   read: {
     summary: 'The default',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
+    response: defaultKeyResponse,
+    handler: async (_: Pki, _fields, { view }) => ({
       data: { default: (await defaultKey.get(view))?.id ?? '' },
     }),
   },
   update: {
     summary: 'Set the default',
-    handler: async (_: Pki, { default: reference = '' }, { view }): Promise<Response> => {
+    response: defaultKeyResponse,
+    handler: async (_: Pki, { default: reference = '' }, { view }) => {
       if (reference === '' || reference === 'default')
         throw badRequest("Invalid key specification; must be non-empty and can't be 'default'.");
       const found = await findKey(view, reference).catch((error: unknown) => {

@@ -1,5 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
 import type { Certificate, CertificateRequest } from '@coffer/x509';
 import {
@@ -37,6 +36,7 @@ import { validityFor, withinIssuer } from '../issuing/validity.ts';
 import { removeIssuer } from './authority.ts';
 import { checkReadable, withRequested } from '../issuing/requested-extensions.ts';
 import { issuedAuthority } from '../revocation/issued-certificate.ts';
+import { intermediateResponse, rootResponse } from '../responses.ts';
 
 const TIME_RULES = {
   ttl: 0,
@@ -48,7 +48,7 @@ const TIME_RULES = {
 };
 
 /** A certificate alone, in the form that the caller wants for all. */
-const alone = ({ format }: { readonly format: string }, certificate: string): unknown =>
+const alone = ({ format }: { readonly format: string }, certificate: string): string =>
   formatted({ format: format === 'der' ? 'der' : 'pem' }, certificate, undefined, []).certificate;
 
 const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/:exported' | 'root/rotate/:exported') =>
@@ -63,7 +63,8 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
     effect: 'ordinary',
     update: {
       summary: 'The new root CA',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: rootResponse,
+      handler: async (pki: Pki, sent, context) => {
         const { view, nowMs, offLoop, warn } = context;
         checkFormat(sent);
         // a root that follows another is called so, if nobody says more, and it is the only one
@@ -175,7 +176,8 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
     effect: 'ordinary',
     update: {
       summary: 'The intermediate CA certificate',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: intermediateResponse,
+      handler: async (pki: Pki, sent, context) => {
         const { view, nowMs, offLoop, warn } = context;
         checkFormat(sent);
         const csr = readCsr(sent.csr);
@@ -215,7 +217,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
         const { notAfterMs } = validity;
         keepCertificate(view, toSerialKey(serial), { certificate, issuerId: issuer.id, notAfterMs, revokedMs: 0 });
         const shown = formatted(sent, certificate, undefined, signers);
-        const chain = (shown.ca_chain as readonly string[] | undefined) ?? [];
+        const chain = shown.ca_chain ?? [];
         return {
           data: {
             ...shown,
@@ -234,7 +236,8 @@ const rootPath = definePath('root', {
   sudo: true,
   delete: {
     summary: 'Delete all issuers and keys',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => {
+    response: returns.empty,
+    handler: async (_: Pki, _fields, { view }) => {
       for (const id of await issuers.list(view)) await removeIssuer(view, id);
       for (const id of await keys.list(view)) keys.delete(view, id);
       issuersConfig.put(view, { defaultId: '', followsLatest: false });

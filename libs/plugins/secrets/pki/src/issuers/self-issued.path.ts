@@ -1,5 +1,4 @@
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { extensions, pemBlocks, pemOf, writeCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
 import { issuerPem, keyIdOf, readSentCertificate, signerOf, signingIssuer } from './issuers.ts';
@@ -8,6 +7,7 @@ import { serialBytes, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
 import { OF_SIGNER } from '../issuing/requested-extensions.ts';
+import { selfIssuedResponse } from '../responses.ts';
 
 /** The certificate of another root. @throws RequestError */
 function rootIn(pem: string): Certificate {
@@ -41,7 +41,8 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
     effect: 'ordinary',
     update: {
       summary: 'Cross-sign a root certificate',
-      handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
+      response: selfIssuedResponse,
+      handler: async (pki: Pki, sent, { view, offLoop }) => {
         const root = rootIn(sent.certificate);
         const issuer = await signingIssuer(view, sent.issuer_ref);
         const { type } = kindOf(root.publicKey);

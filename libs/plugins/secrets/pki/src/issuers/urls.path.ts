@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
 import { NO_URLS, checkUrls, clusterConfig, isUrl, unfilledTemplates, urlsConfig } from './urls.ts';
+import { clusterResponse, urlsResponse } from '../responses.ts';
 
 /** Also of issuers, which may have their own. */
 export const urlFields = {
@@ -19,13 +19,15 @@ export const urlsPath = definePath('config/urls', {
   help: { synopsis: 'Configures the AIA, CRL and OCSP URLs in new certificates.' },
   read: {
     summary: 'The URLs',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
+    response: urlsResponse,
+    handler: async (_: Pki, _fields, { view }) => ({
       data: { ...((await urlsConfig.get(view)) ?? NO_URLS) },
     }),
   },
   update: {
     summary: 'Update the URLs',
-    handler: async (_: Pki, sent, { view, warn }): Promise<Response> => {
+    response: urlsResponse,
+    handler: async (_: Pki, sent, { view, warn }) => {
       const before = (await urlsConfig.get(view)) ?? NO_URLS;
       const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));
       const urls = { ...before, ...given };
@@ -45,13 +47,15 @@ export const clusterPath = definePath('config/cluster', {
   help: { synopsis: 'Configures the external URLs of this mount.' },
   read: {
     summary: 'The URLs',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
+    response: clusterResponse,
+    handler: async (_: Pki, _fields, { view }) => ({
       data: { ...((await clusterConfig.get(view)) ?? { path: '', aia_path: '' }) },
     }),
   },
   update: {
     summary: 'Set the URLs',
-    handler: async (_: Pki, sent, { view }): Promise<Response> => {
+    response: clusterResponse,
+    handler: async (_: Pki, sent, { view }) => {
       const before = (await clusterConfig.get(view)) ?? { path: '', aia_path: '' };
       const after = { path: sent.path ?? before.path, aia_path: sent.aia_path ?? before.aia_path };
       for (const [name, text] of Object.entries(after))

@@ -1,9 +1,11 @@
 import { badRequest, field } from '@coffer/sdk';
+import type { Infer } from '@coffer/sdk';
 import { issuerPem, isSelfSigned } from '../issuers/issuers.ts';
 import type { FoundIssuer } from '../issuers/issuers.ts';
 import type { Key } from '../issuers/keys.ts';
 import { secretForm, secretPem } from './secret-form.ts';
 import { pemOf } from '@coffer/x509';
+import type { formattedShape } from '../responses.ts';
 
 export const formatFields = {
   format: field.string('Output format: pem, der (base64-encoded) or pem_bundle (concatenated PEM).', {
@@ -31,7 +33,7 @@ export function formatted(
   certificate: string,
   key: Key | undefined,
   chain: readonly FoundIssuer[],
-): Readonly<Record<string, unknown>> {
+): Infer<typeof formattedShape> {
   const isDer = form.format === 'der';
   const keyFormat = form.private_key_format === 'pkcs8' ? 'pkcs8' : '';
   const one = pemOf('CERTIFICATE', certificate);

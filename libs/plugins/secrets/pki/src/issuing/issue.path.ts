@@ -1,5 +1,5 @@
 import { badRequest, definePath, defineSecretType, field } from '@coffer/sdk';
-import type { Field, RequestContext, Response } from '@coffer/sdk';
+import type { Field, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { CertificateRequest } from '@coffer/x509';
 import { certificates } from '../inventory/certificate-store.ts';
 import { signAndKeep, wantedFor, wantedVerbatim } from './certify.ts';
@@ -26,6 +26,7 @@ import { validityFor, withinIssuer } from './validity.ts';
 import type { TimeWish } from './validity.ts';
 import { withoutEffect } from './without-effect.ts';
 import { issuedCertificate } from '../revocation/issued-certificate.ts';
+import { issuedResponse } from '../responses.ts';
 
 /** Each name is compared with all patterns of the role. A certificate of 64 KiB holds hardly more. */
 const NAMES = { itemsMax: 2000 };
@@ -69,7 +70,7 @@ async function answerCertificate(
   sent: Sent,
   context: RequestContext,
   key?: Key,
-): Promise<Response> {
+): Promise<ResponseOf<typeof issuedResponse>> {
   const { view, nowMs } = context;
   const { role, issuer } = wanted;
   const validity = withinIssuer(
@@ -115,7 +116,7 @@ async function certify(
   sent: Parameters<typeof subjectFor>[1] & Sent,
   given: { readonly csr: CertificateRequest } | { readonly key: Key },
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof issuedResponse>> {
   const issuer = await signingIssuer(context.view, reference);
   const csr = 'csr' in given ? given.csr : undefined;
   const subject = await subjectFor(role, sent, csr, context);
@@ -173,7 +174,8 @@ const issuePath = (place: Place) =>
     effect: 'ordinary',
     update: {
       summary: 'A new certificate with its key',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: issuedResponse,
+      handler: async (pki: Pki, sent, context) => {
         checkLeafFormat(sent, context);
         const role = await roleNamed(context.view, sent.role);
         const kind = role.key_type === 'any' ? sent : role;
@@ -195,7 +197,8 @@ const signPath = (place: Place) =>
     effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: issuedResponse,
+      handler: async (pki: Pki, sent, context) => {
         checkLeafFormat(sent, context);
         const role = await roleNamed(context.view, sent.role);
         const csr = readCsr(sent.csr);
@@ -229,7 +232,8 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
-      handler: async (pki: Pki, sent, context): Promise<Response> => {
+      response: issuedResponse,
+      handler: async (pki: Pki, sent, context) => {
         checkLeafFormat(sent, context);
         const name = (sent as { readonly role?: string }).role;
         const role = name === undefined ? undefined : await roleNamed(context.view, name);

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
+import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
 import { policiesInJson } from './policy-identifiers.ts';
@@ -12,7 +12,13 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles
 const settingsIn = (sent: Role): Role =>
   Object.fromEntries(Object.entries(sent).filter(([name]) => Object.hasOwn(roleFields, name))) as Role;
 
-async function save({ view, request, isLegacy }: RequestContext, name: string, sent: Role): Promise<Response> {
+const roleResponse = returns.settings(roleFields);
+
+async function save(
+  { view, request, isLegacy }: RequestContext,
+  name: string,
+  sent: Role,
+): Promise<ResponseOf<typeof roleResponse>> {
   const policies = policiesInJson(request.data.policy_identifiers) ?? sent.policy_identifiers;
   const issuer = await lookUpIssuer(view, sent.issuer_ref || 'default');
   const signsWithRsa = isLegacy?.('response-values')
@@ -44,18 +50,21 @@ export const rolePath = definePath('roles/:name', {
   help: { synopsis: 'Manages roles, which constrain the certificates that are issued.' },
   read: {
     summary: 'A role',
-    handler: async (_: Pki, { name }, { view }): Promise<Response | undefined> => {
+    response: roleResponse,
+    handler: async (_: Pki, { name }, { view }) => {
       const role = await roles.get(view, name);
       return role && { data: { ...ANY_ROLE, ...role } };
     },
   },
   update: {
     summary: 'Create or replace a role',
+    response: roleResponse,
     handler: (_: Pki, sent, context) => save(context, sent.name, settingsIn(sent)),
   },
   patch: {
     summary: 'Patch a role',
-    handler: async (_: Pki, { name, ...sent }, context): Promise<Response> => {
+    response: roleResponse,
+    handler: async (_: Pki, { name, ...sent }, context) => {
       const { view, request } = context;
       const before = await roles.get(view, name);
       if (!before) throw badRequest('Unable to fetch role entry to patch');
@@ -69,6 +78,7 @@ export const rolePath = definePath('roles/:name', {
   },
   delete: {
     summary: 'Delete a role; its certificates stay valid',
+    response: returns.empty,
     handler: (_: Pki, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

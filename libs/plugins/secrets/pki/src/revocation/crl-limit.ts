@@ -1,5 +1,5 @@
 import { collection, failedWith } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import type { ResponseWith } from '@coffer/sdk';
 
 /** Issuers whose CRL was not rebuilt the last time, with the number of entries that it would have had. */
 export const overLimit = collection<{ readonly count: number }>('crl-over-limit/');
@@ -14,4 +14,6 @@ export function exceededLimit(
 }
 
 /** Fails with 500 as in Vault, but only after the commit: a revocation must be kept, and OCSP reports it. */
-export const failAfterCommit = (text: string): Response => ({ afterCommit: () => Promise.reject(failedWith(text)) });
+export const failAfterCommit = (text: string): ResponseWith => ({
+  afterCommit: () => Promise.reject(failedWith(text)),
+});

@@ -1,6 +1,6 @@
 import { parseDurationSeconds } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { ReadableView, ResponseOf, ResponseWith } from '@coffer/sdk';
 import { USUAL_CRL_CONFIG, crlConfig, crlConfigOf, rebuildLists } from './crl.ts';
 import type { CrlConfig } from './crl.ts';
 import { failAfterCommit } from './crl-limit.ts';
@@ -8,6 +8,7 @@ import { findIssuer, lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
 import { pemOf } from '@coffer/x509';
 import { readList } from './list-store.ts';
+import { crlResponse, rawCrlResponse, rotatedResponse } from '../responses.ts';
 
 const configFields = {
   expiry: field.string('Validity period of a CRL.'),
@@ -31,7 +32,9 @@ const crossClusterFields = {
   unified_crl_on_existing_paths: field.bool('Serve the unified CRL at the standard paths.', ONE_CLUSTER),
 };
 
-const describeConfig = (config: CrlConfig): Response => ({
+const configResponse = returns.data(schema.fields({ ...configFields, ...crossClusterFields }));
+
+const describeConfig = (config: CrlConfig): ResponseOf<typeof configResponse> => ({
   data: {
     cross_cluster_revocation: false,
     unified_crl: false,
@@ -68,15 +71,13 @@ export const crlConfigPath = definePath('config/crl', {
   help: { synopsis: 'Configures CRLs and OCSP.' },
   read: {
     summary: 'The configuration',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => describeConfig(await crlConfigOf(view)),
+    response: configResponse,
+    handler: async (_: Pki, _fields, { view }) => describeConfig(await crlConfigOf(view)),
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (
-      pki: Pki,
-      { max_crl_entries: max = 0, ...sent },
-      { view, offLoop, nowMs, warn },
-    ): Promise<Response> => {
+    response: configResponse,
+    handler: async (pki: Pki, { max_crl_entries: max = 0, ...sent }, { view, offLoop, nowMs, warn }) => {
       if (max < -1) warn('max_crl_entries has no effect: expected a positive number, or -1 for no limit');
       const limit = max > 0 || max === -1 ? { max_crl_entries: max } : {};
       const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));
@@ -106,7 +107,7 @@ export const listPem = async (view: ReadableView, reference: string, isDelta = f
 const TYPES = { pem: 'application/x-pem-file', der: 'application/pkix-crl' };
 
 /** @param der undefined: 204 */
-const rawList = (der: string | undefined, form: keyof typeof TYPES): Response => {
+const rawList = (der: string | undefined, form: keyof typeof TYPES): ResponseWith => {
   const body = form === 'pem' ? (asPem(der) ?? '') : Buffer.from(der ?? '', 'base64');
   return { raw: { status: der === undefined ? 204 : 200, contentType: TYPES[form], body } };
 };
@@ -118,6 +119,7 @@ const openList = (pattern: string, form: keyof typeof TYPES, isDelta: boolean) =
     unauthenticated: true,
     read: {
       summary: 'The CRL',
+      response: rawCrlResponse,
       handler: async (_: Pki, _fields, { view }) => rawList(await listOf(view, 'default', isDelta), form),
     },
   });
@@ -129,7 +131,8 @@ const ofIssuer = (end: '' | '/pem' | '/der' | '/delta' | '/delta/pem' | '/delta/
     unauthenticated: true,
     read: {
       summary: 'The CRL',
-      handler: async (_: Pki, { issuer_ref: reference }, { view }): Promise<Response> => {
+      response: end === '' || end === '/delta' ? crlResponse : rawCrlResponse,
+      handler: async (_: Pki, { issuer_ref: reference }, { view }) => {
         await findIssuer(view, reference);
         const der = await listOf(view, reference, end.startsWith('/delta'));
         if (end.endsWith('pem')) return rawList(der, 'pem');
@@ -145,7 +148,8 @@ const rotate = (pattern: 'crl/rotate' | 'crl/rotate-delta') =>
     read: {
       summary: 'Rebuild the CRLs',
       runs: 'active',
-      handler: async (pki: Pki, _fields, { view, offLoop, nowMs, warn }): Promise<Response> => {
+      response: rotatedResponse,
+      handler: async (pki: Pki, _fields, { view, offLoop, nowMs, warn }) => {
         const isDelta = pattern === 'crl/rotate-delta';
         if (isDelta && !(await crlConfigOf(view)).enable_delta) {
           warn('requested rebuild of delta CRL when delta CRL is not enabled');

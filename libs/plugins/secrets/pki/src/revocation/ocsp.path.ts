@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { ReadableView, RequestContext, ResponseWith } from '@coffer/sdk';
 import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from '../issuers/authority.ts';
 import { certificates, findRevocation } from '../inventory/certificate-store.ts';
@@ -11,16 +11,18 @@ import type { FoundIssuer } from '../issuers/issuers.ts';
 import { keys } from '../issuers/keys.ts';
 import { serialKeyOfDer } from '../pki.ts';
 import type { Pki } from '../pki.ts';
+import { ocspResponse } from '../responses.ts';
 
 /** RFC 6960, section 4.2.1, and the statuses that Vault answers with. */
 const MALFORMED = { code: 1, status: 400 };
 const TRY_LATER = { code: 3, status: 503 };
 const UNAUTHORIZED = { code: 6, status: 401 };
 
-const answer = (status: number, body: Uint8Array): Response => ({
+const answer = (status: number, body: Uint8Array): ResponseWith => ({
   raw: { status, contentType: 'application/ocsp-response', body },
 });
-const refusal = ({ code, status }: typeof MALFORMED): Response => answer(status, der.sequence(der.enumerated(code)));
+const refusal = ({ code, status }: typeof MALFORMED): ResponseWith =>
+  answer(status, der.sequence(der.enumerated(code)));
 
 /** More than one question, with room for a nonce. */
 const BYTES_MAX = 2048;
@@ -88,7 +90,7 @@ async function respond(
   pki: Pki,
   bytes: Uint8Array,
   { request, view, nowMs, offLoop }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseWith> {
   const config = await crlConfigOf(view);
   if (config.ocsp_disable) return refusal(UNAUTHORIZED);
   let question: Question;
@@ -137,7 +139,8 @@ const getPath = definePath('ocsp/:request+', {
   unauthenticated: true,
   read: {
     summary: 'The status of a certificate',
-    handler: (pki: Pki, { request }, context): Promise<Response> | Response => {
+    response: ocspResponse,
+    handler: (pki: Pki, { request }, context) => {
       const text = request.replaceAll(' ', '+');
       if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length > BYTES_MAX * 2) return refusal(MALFORMED);
       return respond(pki, Buffer.from(text, 'base64'), context);
@@ -153,7 +156,8 @@ const postPath = definePath('ocsp', {
   update: {
     summary: 'The status of a certificate',
     runs: 'any',
-    handler: (pki: Pki, _fields, context): Promise<Response> | Response => {
+    response: ocspResponse,
+    handler: (pki: Pki, _fields, context) => {
       const { rawBody = new Uint8Array() } = context.request;
       return rawBody.length === 0 || rawBody.length > BYTES_MAX ? refusal(MALFORMED) : respond(pki, rawBody, context);
     },

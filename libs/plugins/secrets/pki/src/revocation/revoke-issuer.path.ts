@@ -1,10 +1,10 @@
 import { definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { describeIssuer } from '../issuers/issuers.path.ts';
 import { findIssuer, isSelfSigned, issuersConfig } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
 import { afterManagedCrls } from './crl.ts';
 import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
+import { issuerResponse } from '../responses.ts';
 
 export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
   fields: { issuer_ref: field.name('Issuer ID, issuer name, or "default".') },
@@ -12,7 +12,8 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
   effect: 'revocation',
   update: {
     summary: 'Revoke an issuer',
-    handler: async (pki: Pki, { issuer_ref: reference }, context): Promise<Response> => {
+    response: issuerResponse,
+    handler: async (pki: Pki, { issuer_ref: reference }, context) => {
       const { view, nowMs, warn } = context;
       const found = await findIssuer(view, reference);
       if (found.issuer.revokedMs > 0) return describeIssuer(context, found);

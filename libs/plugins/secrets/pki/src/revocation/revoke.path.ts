@@ -1,6 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from '../inventory/certificate-store.ts';
 import { afterManagedCrls, hasLists } from './crl.ts';
@@ -11,6 +11,7 @@ import { readKey } from '../issuers/keys.ts';
 import { revocationTimes, serialKey, serialTextOf, toSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 import { expiredText, revoke } from './revoke.ts';
+import { revokedResponse } from '../responses.ts';
 
 const fields = {
   serial_number: field.string('Serial number of the certificate.'),
@@ -28,7 +29,7 @@ async function revokeOne(
   sent: Sent,
   { view, offLoop, nowMs, warn, isLegacy }: RequestContext,
   privateKey?: string,
-): Promise<Response> {
+): Promise<ResponseOf<typeof revokedResponse>> {
   if (!sent.serial_number && !sent.certificate)
     throw badRequest('The serial number or certificate to revoke must be provided.');
   if (sent.serial_number && sent.certificate)
@@ -51,7 +52,7 @@ export const revokePath = definePath('revoke', {
   fields,
   help: { synopsis: 'Revokes a certificate.' },
   effect: 'revocation',
-  update: { summary: 'Revoke a certificate', handler: revokeOne },
+  update: { summary: 'Revoke a certificate', response: revokedResponse, handler: revokeOne },
 });
 
 /** A path of its own, so that policies let those revoke who have the key, and nobody else's certificates. */
@@ -61,7 +62,8 @@ export const revokeWithKeyPath = definePath('revoke-with-key', {
   effect: 'revocation',
   update: {
     summary: 'Revoke a certificate by its key',
-    handler: (pki: Pki, sent, context): Promise<Response> => {
+    response: revokedResponse,
+    handler: (pki: Pki, sent, context) => {
       if (!sent.private_key) throw badRequest('Must have private key to revoke via the /revoke-with-key path.');
       return revokeOne(pki, sent, context, sent.private_key);
     },

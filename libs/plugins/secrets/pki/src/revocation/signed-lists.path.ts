@@ -1,6 +1,6 @@
 import { forEachSharing, loopShare, mapSharing, ownTurn } from '@coffer/kernel';
 import { badRequest, coerce, definePath, field } from '@coffer/sdk';
-import type { FieldValues, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { X509Error, der, extensions, tbsCertList, pemBlocks, pemOf, readRevocationList, signed } from '@coffer/x509';
 import type { ListMember, ListParts, Revocation } from '@coffer/x509';
 import { authorityKeyIdOf } from './crl.ts';
@@ -11,6 +11,7 @@ import { keys } from '../issuers/keys.ts';
 import type { Key } from '../issuers/keys.ts';
 import { serialBytes, serialKey, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
+import { crlResponse } from '../responses.ts';
 
 const listFields = {
   issuer_ref: field.name('Signing issuer: ID, name, or "default".'),
@@ -40,7 +41,7 @@ async function signList(
   { issuer, certificate, key }: FoundIssuer & { readonly key: Key },
   content: Pick<ListParts, 'revoked' | 'extensions'>,
   { nowMs, offLoop }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof crlResponse>> {
   if (sent.next_update <= 0) throw badRequest('next_update parameter must be greater than 0');
   if (sent.crl_number < 0) throw badRequest('crl_number parameter must be 0 or greater');
   const base = sent.delta_crl_base_number;
@@ -103,7 +104,8 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   effect: 'ordinary',
   update: {
     summary: 'Combine and re-sign CRLs',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: crlResponse,
+    handler: async (pki: Pki, sent, context) => {
       checkListFormat(sent.format);
       const issuer = await listIssuer(context.view, sent.issuer_ref);
       const oldest = new Map<string, number>();
@@ -187,7 +189,8 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
   effect: 'ordinary',
   update: {
     summary: 'Sign a CRL',
-    handler: async (pki: Pki, sent, context): Promise<Response> => {
+    response: crlResponse,
+    handler: async (pki: Pki, sent, context) => {
       checkListFormat(sent.format);
       const content = {
         revoked: await revokedIn(sent.revoked_certs),

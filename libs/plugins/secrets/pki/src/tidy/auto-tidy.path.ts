@@ -1,5 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { ReadableView, ResponseOf } from '@coffer/sdk';
 import { schedulePublishing } from '../inventory/certificate-counts.ts';
 import type { Pki } from '../pki.ts';
 import { STARTUP_BACKOFF, autoTidy, scheduleTidy } from './tidy.ts';
@@ -41,19 +41,28 @@ function checkConfig(config: Required<AutoTidy>): void {
     throw badRequest('publish_stored_certificate_count_metrics needs maintain_stored_certificate_counts');
 }
 
+const configResponse = returns.data({
+  ...schema.fields({ ...wishFields, ...ownFields }, ['tidy_revocation_list']),
+  tidy_invalid_certs: schema.bool('Always false.'),
+});
+
 /** `tidy_invalid_certs` is OpenBao's: its clients look for the name. */
-const describeConfig = (config: AutoTidy): Response => ({ data: { ...config, tidy_invalid_certs: false } });
+const describeConfig = (config: Required<AutoTidy>): ResponseOf<typeof configResponse> => ({
+  data: { ...config, tidy_invalid_certs: false },
+});
 
 export const autoTidyPath = definePath('config/auto-tidy', {
   fields: { ...wishFields, ...ownFields },
   help: { synopsis: 'Configures automatic tidy.' },
   read: {
     summary: 'The configuration',
-    handler: async (_: Pki, _fields, { view }): Promise<Response> => describeConfig(await configOf(view)),
+    response: configResponse,
+    handler: async (_: Pki, _fields, { view }) => describeConfig(await configOf(view)),
   },
   update: {
     summary: 'Update the configuration',
-    handler: async ({ mount }: Pki, sent, { view }): Promise<Response> => {
+    response: configResponse,
+    handler: async ({ mount }: Pki, sent, { view }) => {
       const before = await configOf(view);
       const own = Object.entries(sent).filter(([name, value]) => name in ownFields && value !== undefined);
       const config = { ...before, ...wishOf(sent, before), ...Object.fromEntries(own) };

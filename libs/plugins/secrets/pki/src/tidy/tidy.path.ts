@@ -1,5 +1,5 @@
-import { definePath } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { definePath, returns } from '@coffer/sdk';
+import type { ResponseWith } from '@coffer/sdk';
 import { NO_COUNTS } from '../acme/tidy-acme.ts';
 import { autoTidyPath } from './auto-tidy.path.ts';
 import { countCertificates } from '../inventory/certificate-counts.ts';
@@ -7,16 +7,18 @@ import type { Pki } from '../pki.ts';
 import { autoTidy, begun, scheduleTidy, tidyStatus, tidying } from './tidy.ts';
 import type { TidyStatus } from './tidy.ts';
 import { USUAL, hasTargets, wishFields, wishOf } from './tidy-wish.ts';
+import { statusResponse } from './responses.ts';
 
 /** Vault's 202 names no mount type. */
-const accepted = (warning: string): Response => ({ status: 202, mountType: '', warnings: [warning] });
+const accepted = (warning: string): ResponseWith => ({ status: 202, mountType: '', warnings: [warning] });
 
 const tidyPath = definePath('tidy', {
   fields: wishFields,
   help: { synopsis: 'Removes expired certificates and related records in the background.' },
   update: {
     summary: 'Start a tidy operation',
-    handler: async ({ mount }: Pki, sent, { view, nowMs }): Promise<Response> => {
+    response: returns.accepted,
+    handler: async ({ mount }: Pki, sent, { view, nowMs }) => {
       const wish = wishOf(sent, USUAL);
       if (!hasTargets(wish)) return accepted('No targets to tidy; specify tidy_cert_store=true or another one.');
       if ((await tidyStatus.get(view))?.state === 'Running') return accepted('Tidy operation already in progress.');
@@ -60,7 +62,8 @@ const statusPath = definePath('tidy-status', {
   help: { synopsis: 'Returns the status of the latest tidy operation.' },
   read: {
     summary: 'The tidy status',
-    handler: async ({ mount, loadedMs }: Pki, _fields, { view }): Promise<Response> => {
+    response: statusResponse,
+    handler: async ({ mount, loadedMs }: Pki, _fields, { view }) => {
       const found = await tidyStatus.get(view);
       const finished = time(found?.finishedMs);
       const counts = (await autoTidy.get(view))?.maintain_stored_certificate_counts
@@ -97,7 +100,8 @@ const cancelPath = definePath('tidy-cancel', {
   effect: 'ordinary',
   update: {
     summary: 'Cancel the tidy operation',
-    handler: async ({ mount }: Pki, _fields, { view, nowMs }): Promise<Response> => {
+    response: returns.empty,
+    handler: async ({ mount }: Pki, _fields, { view, nowMs }) => {
       const found = await tidyStatus.get(view);
       if (found?.state !== 'Running')
         return { warnings: ['Tidy operation cannot be cancelled as none is currently running.'] };

@@ -1,10 +1,10 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
 import { encrypt } from './cipher.ts';
 import { usableKey } from '../keys/key.ts';
 import { paddingField, encryptionPadding } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
+import { dataKeyResponse } from '../responses.ts';
 
 const BITS: readonly number[] = [128, 256, 512];
 const { context, associated_data, nonce } = bindingFields;
@@ -27,7 +27,8 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
   update: {
     summary: 'A new data key',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, { view, offLoop, isLegacy, warn }): Promise<Response> => {
+    response: dataKeyResponse,
+    handler: async ({ mount }: Transit, sent, { view, offLoop, isLegacy, warn }) => {
       if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
         throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
       const key = await usableKey(view, sent.name, 'encryption key not found');

@@ -1,5 +1,5 @@
 import { RequestError, badRequest, definePath, failedOrBadRequest, field } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, RequestContext, ResponseWith } from '@coffer/sdk';
 import { batchOf, checkContexts, eachOf, keyVersionOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
 import type { BatchItem, BatchResult } from '../batch.ts';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
@@ -11,6 +11,7 @@ import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
 import { decryptionPadding, encryptionPadding, paddingField } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
+import { decryptResponse, encryptResponse } from '../responses.ts';
 
 const MISSING = 'encryption key not found';
 
@@ -35,7 +36,7 @@ function batchAnswer(
   { results, failed }: { readonly results: readonly BatchResult[]; readonly failed: number },
   partialStatus: number | undefined,
   { warn }: RequestContext,
-): Response {
+): ResponseWith<{ readonly batch_results: readonly BatchResult[] }> {
   const data = { batch_results: results };
   if (failed === 0) return { data };
   if (partialStatus === undefined || failed === results.length) return { status: 400, data };
@@ -54,7 +55,8 @@ export const encryptPath = definePath('encrypt/:name', {
   update: {
     summary: 'Encrypt',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
+    response: encryptResponse,
+    handler: async ({ mount }: Transit, sent, context) => {
       const batch = batchOf(sent.batch_input, context.warn, 'plaintext');
       if (!batch && sent.plaintext === undefined) throw badRequest('missing plaintext to encrypt');
       checkContexts(batch ?? []);
@@ -131,7 +133,8 @@ export const decryptPath = definePath('decrypt/:name', {
   update: {
     summary: 'Decrypt',
     runs: 'any',
-    handler: async (_: Transit, sent, context): Promise<Response> => {
+    response: decryptResponse,
+    handler: async (_: Transit, sent, context) => {
       const batch = batchOf(sent.batch_input, context.warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
@@ -165,7 +168,8 @@ export const rewrapPath = definePath('rewrap/:name', {
   update: {
     summary: 'Rewrap ciphertext',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
+    response: encryptResponse,
+    handler: async ({ mount }: Transit, sent, context) => {
       const { view, offLoop, warn } = context;
       const batch = batchOf(sent.batch_input, warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');

@@ -1,10 +1,10 @@
-import { badRequest, definePath, failedOrBadRequest, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, failedOrBadRequest, field, returns } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from '../keys/auto-rotation.ts';
 import { keys, usableKey } from '../keys/key.ts';
 import type { Transit } from '../transit.ts';
 import { backupOf, readBackup } from './vault-backup.ts';
+import { backupResponse } from '../responses.ts';
 
 export const backupPath = definePath('backup/:name', {
   fields: { name: field.name('Name of the key.', { word: true }) },
@@ -15,7 +15,8 @@ export const backupPath = definePath('backup/:name', {
     summary: 'The plaintext backup',
     // It notes when that was.
     runs: 'active',
-    handler: async (_: Transit, { name }, { view, isLegacy, nowMs }): Promise<Response> => {
+    response: backupResponse,
+    handler: async (_: Transit, { name }, { view, isLegacy, nowMs }) => {
       const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
       if (!key.isExportable) throw failedOrBadRequest(isLegacy, 'exporting is disallowed on the policy');
       if (!key.allowsPlaintextBackup)
@@ -38,6 +39,7 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
     help: { synopsis: 'Restores a key from its backup.' },
     update: {
       summary: 'Restore a key',
+      response: returns.empty,
       handler: async ({ mount }: Transit, sent, { view, isLegacy, nowMs, warn }): Promise<undefined> => {
         if (!sent.backup) throw badRequest("'backup' must be supplied");
         const isPath = (name: string): boolean => name.includes('/');

@@ -1,6 +1,5 @@
 import { mapSharing } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import { FORMATS, publicHalfText, secretText, symmetricText } from './export-forms.ts';
 import type { Format } from './export-forms.ts';
 import { checkInUse, keys, typeOf } from '../keys/key.ts';
@@ -8,6 +7,7 @@ import type { Key, KeyVersion } from '../keys/key.ts';
 import { encrypts, signs } from '../keys/key-types.ts';
 import type { Transit } from '../transit.ts';
 import { pemOf } from '@coffer/x509';
+import { exportResponse } from '../responses.ts';
 
 const KINDS = ['encryption-key', 'signing-key', 'hmac-key', 'public-key', 'certificate-chain'] as const;
 type Kind = (typeof KINDS)[number];
@@ -55,7 +55,8 @@ export const exportPath = definePath('export/:type/:name/:version?', {
   secretAnswer: true,
   read: {
     summary: 'The key',
-    handler: async (_: Transit, { type: wanted, name, version, ...sent }, { view }): Promise<Response | undefined> => {
+    response: exportResponse,
+    handler: async (_: Transit, { type: wanted, name, version, ...sent }, { view }) => {
       const kind = KINDS.find((each) => each === wanted);
       if (!kind) throw badRequest(`invalid export type: ${wanted}`);
       const format = FORMATS.find((each) => each === sent.format);

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { versionOf } from '../keys/key.ts';
 import type { Transit } from '../transit.ts';
@@ -16,6 +16,7 @@ export const importWrappingKeyPath = definePath('import/wrapping-key', {
   actsAs: () => [['update', 'wrapping_key']],
   update: {
     summary: 'Import the wrapping key',
+    response: returns.empty,
     handler: async (_: Transit, { backup }, { view, warn }): Promise<undefined> => {
       if (backup === '') throw badRequest("'backup' must be supplied");
       decodeBase64(backup);

@@ -1,6 +1,6 @@
 import { mapSharing } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from '../keys/auto-rotation.ts';
 import { importedPublic, importedSecret } from './imported-version.ts';
@@ -14,6 +14,7 @@ import { withVersion } from '../keys/new-version.ts';
 import type { Transit } from '../transit.ts';
 import { wrappingPair, wrappingSecret } from './wrapping-key.ts';
 import { pemOf } from '@coffer/x509';
+import { exportResponse, wrappingKeyResponse } from '../responses.ts';
 
 export const wrappingKeyPath = definePath('wrapping_key', {
   fields: {},
@@ -22,7 +23,8 @@ export const wrappingKeyPath = definePath('wrapping_key', {
     summary: 'The public key',
     // The first who asks makes it.
     runs: 'active',
-    handler: async (_: Transit, _fields, { view, offLoop }): Promise<Response> => ({
+    response: wrappingKeyResponse,
+    handler: async (_: Transit, _fields, { view, offLoop }) => ({
       data: { public_key: pemOf('PUBLIC KEY', (await wrappingPair(view, offLoop)).publicKey) },
     }),
   },
@@ -77,6 +79,7 @@ export const importPath = definePath('keys/:name/import', {
   help: { synopsis: 'Imports an externally generated key.' },
   update: {
     summary: 'Import a key',
+    response: returns.empty,
     handler: async (transit: Transit, sent, context): Promise<undefined> => {
       const { view, nowMs } = context;
       oaepHash(sent.hash_function);
@@ -125,6 +128,7 @@ export const importVersionPath = definePath('keys/:name/import_version', {
   help: { synopsis: 'Imports a new version of an imported key.' },
   update: {
     summary: 'Import a version of a key',
+    response: returns.empty,
     handler: async (transit: Transit, sent, context): Promise<undefined> => {
       const { view } = context;
       const missing = `no key found with name ${sent.name}; to import a new key, use the import/ endpoint`;
@@ -151,7 +155,8 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
   help: { synopsis: 'Exports a key wrapped for import into another mount (BYOK).' },
   read: {
     summary: 'The wrapped key',
-    handler: async (_: Transit, { destination, source, version, hash }, { view }): Promise<Response> => {
+    response: exportResponse,
+    handler: async (_: Transit, { destination, source, version, hash }, { view }) => {
       const to = await usableKey(view, destination, 'no such destination key to export to');
       const from = await usableKey(view, source, 'no such source key for export');
       if (!typeOf(to).rsaBits || to.managedType)

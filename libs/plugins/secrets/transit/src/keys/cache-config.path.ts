@@ -1,6 +1,6 @@
 import { badRequest, definePath, field, singleton } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import type { Transit } from '../transit.ts';
+import { cacheConfigResponse } from '../responses.ts';
 
 const cacheConfig = singleton<{ readonly size: number }>('config/cache');
 
@@ -16,13 +16,15 @@ export const cacheConfigPath = definePath('cache-config', {
   },
   read: {
     summary: 'The cache size',
-    handler: async (_: Transit, _fields, { view }): Promise<Response> => ({
+    response: cacheConfigResponse,
+    handler: async (_: Transit, _fields, { view }) => ({
       data: { size: (await cacheConfig.get(view))?.size ?? 0 },
     }),
   },
   update: {
     summary: 'Set the cache size',
-    handler: (_: Transit, { size }, { view, warn }): Response => {
+    response: cacheConfigResponse,
+    handler: (_: Transit, { size }, { view, warn }) => {
       if (size !== 0 && size < SIZE_MIN) throw badRequest(`size: expected 0, or ${String(SIZE_MIN)} or more`);
       cacheConfig.put(view, { size });
       warn("size has no effect: keys are held in the node's storage cache");

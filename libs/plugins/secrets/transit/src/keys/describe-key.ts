@@ -6,6 +6,8 @@ import { ed25519From, ed25519Parts } from './key-material.ts';
 import { derives, encrypts, signs } from './key-types.ts';
 import type { KeyType } from './key-types.ts';
 import { pemOf } from '@coffer/x509';
+import type { DataOf, Infer } from '@coffer/sdk';
+import type { keyPairShape, keyResponse } from '../responses.ts';
 
 const timeText = (ms: number): string => new Date(ms).toISOString();
 const moment = ({ timeMs, version }: Moment) => ({ time: timeText(timeMs), version });
@@ -21,11 +23,7 @@ export function publicText(key: Key, version: KeyVersion, context: Buffer = Buff
 }
 
 /** @param context of a derived key, whose public half is shown then */
-export async function describeKey(
-  name: string,
-  key: Key,
-  context?: Buffer,
-): Promise<Readonly<Record<string, unknown>>> {
+export async function describeKey(name: string, key: Key, context?: Buffer): Promise<DataOf<typeof keyResponse>> {
   const type = typeOf(key);
   return {
     name,
@@ -56,14 +54,10 @@ export async function describeKey(
 }
 
 /** Those that still decrypt. */
-async function versionsOf(
-  key: Key,
-  type: KeyType,
-  context: Buffer | undefined,
-): Promise<Readonly<Record<string, unknown>>> {
+async function versionsOf(key: Key, type: KeyType, context: Buffer | undefined) {
   const shown = Object.entries(key.versions).filter(([number]) => Number(number) >= key.minDecryptionVersion);
   return Object.fromEntries(
-    await mapSharing(shown, ([number, version]): readonly [string, unknown] => [
+    await mapSharing(shown, ([number, version]): readonly [string, number | Infer<typeof keyPairShape>] => [
       number,
       type.aead
         ? Math.floor(version.createdMs / 1000)

@@ -1,5 +1,5 @@
 import { badRequest, definePath, field, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
-import type { Response, StorageView } from '@coffer/sdk';
+import type { ResponseOf, StorageView } from '@coffer/sdk';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
 import { checkInUse, keys } from './key.ts';
@@ -8,10 +8,11 @@ import { changedKey } from './key-settings.ts';
 import { MANAGED_TYPE, checkManagedSettings, withManagedVersion } from './managed-key.ts';
 import { newVersion, rotated } from './new-version.ts';
 import type { Transit } from '../transit.ts';
+import { keyResponse } from '../responses.ts';
 
 const nameField = { name: field.name('Name of the key.', { word: true }) };
 
-async function save(view: StorageView, name: string, key: Key): Promise<Response> {
+async function save(view: StorageView, name: string, key: Key): Promise<ResponseOf<typeof keyResponse>> {
   keys.put(view, name, key);
   return { data: await describeKey(name, key) };
 }
@@ -36,7 +37,8 @@ export const keyConfigPath = definePath('keys/:name/config', {
   help: { synopsis: 'Configures a key.' },
   update: {
     summary: 'Update the configuration of a key',
-    handler: async ({ mount }: Transit, sent, { view, nowMs }): Promise<Response> => {
+    response: keyResponse,
+    handler: async ({ mount }: Transit, sent, { view, nowMs }) => {
       const before = await presentKey(view, sent.name);
       const key = changedKey(before, sent);
       if (key.managedType) checkManagedSettings(key);
@@ -53,7 +55,8 @@ export const rotatePath = definePath('keys/:name/rotate', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate a key',
-    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
+    response: keyResponse,
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }) => {
       const { name } = sent;
       const key = await keys.get(view, name);
       if (!key) throw badRequest('key not found');
@@ -77,7 +80,8 @@ export const trimPath = definePath('keys/:name/trim', {
   help: { synopsis: 'Permanently deletes old versions of a key.' },
   update: {
     summary: 'Trim old versions',
-    handler: async (_: Transit, { name, min_available_version: least }, { view }): Promise<Response> => {
+    response: keyResponse,
+    handler: async (_: Transit, { name, min_available_version: least }, { view }) => {
       if (least === undefined) throw badRequest('missing min_available_version');
       const key = await keys.get(view, name);
       if (!key) throw badRequest('invalid key name');
@@ -95,14 +99,18 @@ export const trimPath = definePath('keys/:name/trim', {
   },
 });
 
-const markSoftDeleted = async (view: StorageView, name: string, isSoftDeleted: boolean): Promise<Response> =>
-  save(view, name, { ...(await presentKey(view, name)), isSoftDeleted });
+const markSoftDeleted = async (
+  view: StorageView,
+  name: string,
+  isSoftDeleted: boolean,
+): Promise<ResponseOf<typeof keyResponse>> => save(view, name, { ...(await presentKey(view, name)), isSoftDeleted });
 
 export const softDeletePath = definePath('keys/:name/soft-delete', {
   fields: nameField,
   help: { synopsis: 'Soft-deletes a key: it cannot be used until it is restored.' },
   delete: {
     summary: 'Soft-delete a key',
+    response: keyResponse,
     handler: (_: Transit, { name }, { view }) => markSoftDeleted(view, name, true),
   },
 });
@@ -112,6 +120,7 @@ export const softRestorePath = definePath('keys/:name/soft-delete-restore', {
   help: { synopsis: 'Restores a soft-deleted key.' },
   update: {
     summary: 'Restore a soft-deleted key',
+    response: keyResponse,
     handler: (_: Transit, { name }, { view }) => markSoftDeleted(view, name, false),
   },
 });

@@ -1,6 +1,6 @@
 import { definePath, field, singleton } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
 import type { Transit } from '../transit.ts';
+import { keysConfigResponse } from '../responses.ts';
 
 export const keysConfig = singleton<{ readonly disablesUpsert: boolean }>('config/keys');
 
@@ -9,13 +9,15 @@ export const keysConfigPath = definePath('config/keys', {
   help: { synopsis: 'Configures key creation for the mount.' },
   read: {
     summary: 'The configuration',
-    handler: async (_: Transit, _fields, { view }): Promise<Response> => ({
+    response: keysConfigResponse,
+    handler: async (_: Transit, _fields, { view }) => ({
       data: { disable_upsert: (await keysConfig.get(view))?.disablesUpsert ?? false },
     }),
   },
   update: {
     summary: 'Update the configuration',
-    handler: (_: Transit, { disable_upsert: disablesUpsert }, { view }): Response => {
+    response: keysConfigResponse,
+    handler: (_: Transit, { disable_upsert: disablesUpsert }, { view }) => {
       keysConfig.put(view, { disablesUpsert });
       return { data: { disable_upsert: disablesUpsert } };
     },

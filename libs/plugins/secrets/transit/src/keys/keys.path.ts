@@ -1,5 +1,4 @@
-import { badRequest, definePath, field, managedKeyFields, rejectManagedKey, listPath } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, managedKeyFields, rejectManagedKey, returns } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
@@ -10,6 +9,7 @@ import { MANAGED_TYPE, checkManagedSettings, withManagedVersion } from './manage
 import { checkWish, newKey } from './new-key.ts';
 import type { KeyWish } from './new-key.ts';
 import type { Transit } from '../transit.ts';
+import { keyResponse } from '../responses.ts';
 
 /** Of types that have several. */
 export const parameterSetField = field.string(
@@ -52,7 +52,8 @@ export const keyPath = definePath('keys/:name', {
   help: { synopsis: 'Creates, reads and deletes keys.' },
   read: {
     summary: 'A key, without its secret material',
-    handler: async (_: Transit, { name, context }, { view }): Promise<Response | undefined> => {
+    response: keyResponse,
+    handler: async (_: Transit, { name, context }, { view }) => {
       const key = await keys.get(view, name);
       return key && { data: await describeKey(name, key, decodeBase64(context ?? '')) };
     },
@@ -60,7 +61,8 @@ export const keyPath = definePath('keys/:name', {
   update: {
     summary: 'Create a key; an existing key is left unchanged',
     effect: 'ordinary',
-    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
+    response: keyResponse,
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }) => {
       const { name } = sent;
       const wish = {
         type: sent.type,
@@ -92,6 +94,7 @@ export const keyPath = definePath('keys/:name', {
   },
   delete: {
     summary: 'Delete a key permanently; requires deletion_allowed',
+    response: returns.empty,
     handler: async ({ mount }: Transit, { name }, { view }): Promise<undefined> => {
       const key = await keys.get(view, name);
       if (!key) throw badRequest(`error deleting policy ${name}: could not delete key; not found`);

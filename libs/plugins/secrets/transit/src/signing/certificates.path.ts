@@ -1,5 +1,5 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import {
   X509Error,
   allPemBlocks,
@@ -17,6 +17,7 @@ import type { Key, KeyVersion } from '../keys/key.ts';
 import { privateKeyOf } from '../keys/key-material.ts';
 import { signs } from '../keys/key-types.ts';
 import type { Transit } from '../transit.ts';
+import { certificateResponse, csrResponse } from '../responses.ts';
 
 const common = {
   name: field.name('Name of the key.', { word: true }),
@@ -64,7 +65,8 @@ export const csrPath = definePath('keys/:name/csr', {
   update: {
     summary: 'A CSR signed by the key',
     runs: 'any',
-    handler: async (transit: Transit, { name, version: wanted, csr }, context): Promise<Response> => {
+    response: csrResponse,
+    handler: async (transit: Transit, { name, version: wanted, csr }, context) => {
       const key = await signingKey(name, context);
       const version = versionOf(key, wanted === 0 ? key.latestVersion : wanted);
       const template = templateFrom(csr);
@@ -111,7 +113,8 @@ export const setCertificatePath = definePath('keys/:name/set-certificate', {
   help: { synopsis: 'Stores a certificate chain with its key.' },
   update: {
     summary: 'Set the certificate chain',
-    handler: async (_: Transit, { name, version: wanted, certificate_chain: pem }, { view }): Promise<Response> => {
+    response: certificateResponse,
+    handler: async (_: Transit, { name, version: wanted, certificate_chain: pem }, { view }) => {
       const key = await signingKey(name, { view });
       const chain = chainFrom(pem);
       const number = wanted === 0 ? key.latestVersion : wanted;

@@ -1,7 +1,7 @@
 import { equalInConstantTime } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
 import { batchOf, eachOf, textOf } from '../batch.ts';
 import type { BatchItem, BatchResult } from '../batch.ts';
@@ -15,6 +15,7 @@ import type { Transit } from '../transit.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import { decodeInput } from '../decode-input.ts';
 import { checkFipsSignature, warnOfFipsSalt } from '../fips.ts';
+import { hmacResponse, signResponse, verifyResponse } from '../responses.ts';
 
 const inputFields = {
   name: field.name('Name of the key.', { word: true }),
@@ -53,7 +54,8 @@ export const signPaths = both((end) =>
     update: {
       summary: 'Sign',
       runs: 'any',
-      handler: async ({ mount }: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+      response: signResponse,
+      handler: async ({ mount }: Transit, sent, { view, offLoop, warn }) => {
         const key = await usableKey(view, sent.name, 'signing key not found');
         if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support signing`);
         const options = signatureOptions(sent, typeOf(key));
@@ -96,7 +98,8 @@ export const hmacPaths = both((end) =>
     update: {
       summary: 'Generate an HMAC',
       runs: 'any',
-      handler: async (_: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+      response: hmacResponse,
+      handler: async (_: Transit, sent, { view, offLoop, warn }) => {
         const key = await usableKey(view, sent.name, 'encryption key not found');
         const hash = hashNamed(sent.urlalgorithm || sent.algorithm);
         const version = sent.key_version || key.latestVersion;
@@ -133,7 +136,8 @@ export const verifyPaths = both((end) =>
     update: {
       summary: 'Verify',
       runs: 'any',
-      handler: async (transit: Transit, sent, context): Promise<Response> => {
+      response: verifyResponse,
+      handler: async (transit: Transit, sent, context) => {
         const batch = batchOf(sent.batch_input, context.warn);
         const kind = kindOf(batch ?? [sent]);
         const key = await usableKey(context.view, sent.name, 'signature verification key not found');
