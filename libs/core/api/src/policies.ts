@@ -71,8 +71,8 @@ export interface Acl {
   /** For `sys/internal/ui/resultant-acl`. */
   describe(): {
     readonly root: boolean;
-    readonly exactPaths: Readonly<Record<string, unknown>>;
-    readonly globPaths: Readonly<Record<string, unknown>>;
+    readonly exactPaths: Readonly<Record<string, { readonly capabilities: readonly string[] }>>;
+    readonly globPaths: Readonly<Record<string, { readonly capabilities: readonly string[] }>>;
   };
 }
 

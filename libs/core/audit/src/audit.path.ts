@@ -1,9 +1,11 @@
-import { badRequest, checkHeaderName, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, checkHeaderName, definePath, field, returns } from '@coffer/sdk';
+import type { Infer, PathDeclaration, Response } from '@coffer/sdk';
 import type { AuditDeviceRecord } from '@coffer/core-api';
 import type { AuditService } from './audit-service.ts';
+import { devicesResponse, hashResponse } from './responses.ts';
+import type { deviceShape } from './responses.ts';
 
-function describe({ path, type, description, local, options }: AuditDeviceRecord): Record<string, unknown> {
+function describe({ path, type, description, local, options }: AuditDeviceRecord): Infer<typeof deviceShape> {
   return { path, type, description, local, options };
 }
 
@@ -15,7 +17,8 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     sudo: true,
     read: {
       summary: 'List audit devices',
-      handler: (audit: AuditService): Response => ({
+      response: devicesResponse,
+      handler: (audit: AuditService) => ({
         alsoAtTopLevel: true,
         data: Object.fromEntries(audit.list().map((device) => [device.path, describe(device)])),
         ...(audit.warnings.length > 0 && { warnings: audit.warnings }),
@@ -35,10 +38,8 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Enable a device',
-      handler: async (
-        audit: AuditService,
-        { path, type, description, options, local },
-      ): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async (audit: AuditService, { path, type, description, options, local }) => {
         if (!type) throw badRequest('missing type of the audit device');
         const warnings = await audit.enable(path, type, description, local, options ?? {});
         return warnings.length === 0 ? undefined : { warnings };
@@ -46,6 +47,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     delete: {
       summary: 'Disable a device',
+      response: returns.empty,
       handler: async (audit: AuditService, { path }, context): Promise<undefined> => {
         const before = audit.warnings;
         await audit.disable(path);
@@ -59,7 +61,8 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     update: {
       summary: 'Hash a string',
       runs: 'any',
-      handler: (audit: AuditService, { path, input }): Response => {
+      response: hashResponse,
+      handler: (audit: AuditService, { path, input }) => {
         if (!input) throw badRequest('the "input" parameter is empty');
         return { alsoAtTopLevel: true, data: { hash: audit.hash(path, input) } };
       },
@@ -93,6 +96,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     update: {
       summary: 'Start auditing a header',
+      response: returns.empty,
       handler: async (audit: AuditService, { header, hmac }): Promise<undefined> => {
         // The token of the caller is never a header to be written.
         if (['x-vault-token', 'authorization', 'cookie'].includes(header.toLowerCase()))
@@ -103,6 +107,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     delete: {
       summary: 'Stop auditing a header',
+      response: returns.empty,
       handler: async (audit: AuditService, { header }): Promise<undefined> => {
         await audit.setHeader(header, undefined);
       },

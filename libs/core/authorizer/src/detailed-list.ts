@@ -1,5 +1,5 @@
 import { field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, ListData, RequestContext, ResponseWith } from '@coffer/sdk';
 import { isUnconditional } from './conditions.ts';
 import { coreContext } from './core-context.ts';
 
@@ -9,22 +9,22 @@ export const detailedListFields = {
   detailed: field.bool('Also return, in key_info, the entries that the caller may read.', { inQuery: true }),
 };
 
-interface Listing<T> {
+interface Listing<T, I> {
   /** API path of the entries within the namespace, with a trailing slash. */
   readonly folder: string;
   /** Whether reading an entry needs `sudo`. */
   readonly sudo?: boolean;
   readonly entries: readonly T[];
   /** What a read of the entry returns. */
-  readonly describe: (entry: T) => unknown;
+  readonly describe: (entry: T) => I | Promise<I>;
 }
 
 /** One page of a list, by name. The right to list shows names only: details need the right to read each entry. */
-export async function detailedList<T extends { readonly name: string }>(
-  { folder, sudo = false, entries, describe }: Listing<T>,
+export async function detailedList<T extends { readonly name: string }, I>(
+  { folder, sudo = false, entries, describe }: Listing<T, I>,
   fields: FieldValues<typeof detailedListFields>,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith<ListData<I>> | undefined> {
   const { after = '', limit } = pageOf(fields);
   const page = entries
     .filter(({ name }) => name > after)
@@ -36,7 +36,7 @@ export async function detailedList<T extends { readonly name: string }>(
     const decision = coreContext(context).acl?.decide(context.request.namespace, folder + name, 'read', {}, undefined);
     return decision !== undefined && isUnconditional(decision) && (!sudo || decision.sudo || decision.root);
   };
-  const details: [string, unknown][] = [];
+  const details: [string, I][] = [];
   for (const entry of page.filter(mayRead)) details.push([entry.name, await describe(entry)]);
   return listResponse(names, Object.fromEntries(details));
 }

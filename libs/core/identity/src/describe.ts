@@ -1,13 +1,15 @@
 import type { Router } from '@coffer/core-api';
+import type { DataOf, Infer } from '@coffer/sdk';
 import type { Membership } from './group/membership.ts';
 import { shownPolicies } from './policy-spellings.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import type { Marked } from './scim/records.ts';
+import type { aliasInfoShape, aliasShape, aliasSummaryShape, entityResponse } from './responses.ts';
 
 export const timeText = (ms: number): string => new Date(ms).toISOString();
 
 /** A mount as aliases show it; nothing of one that is gone. */
-export function mountInfo(router: Router, accessor: string): Record<string, unknown> {
+export function mountInfo(router: Router, accessor: string) {
   const mount = router.byAccessor(accessor);
   return mount ? { mount_path: mount.prefix, mount_type: mount.entry.type } : {};
 }
@@ -17,7 +19,7 @@ export function describeEntity(
   router: Router,
   entity: StoredEntity,
   { direct, inherited }: Membership,
-): Record<string, unknown> {
+): DataOf<typeof entityResponse> {
   const directIds = direct.map(({ id }) => id);
   const inheritedIds = inherited.map(({ id }) => id);
   return {
@@ -40,10 +42,10 @@ export function describeEntity(
 }
 
 /** The directory that brought an entity or a group. */
-export const describeMark = ({ scim }: Marked): Record<string, unknown> =>
+export const describeMark = ({ scim }: Marked) =>
   scim ? { external_id: scim.externalId ?? '', scim_client_id: scim.clientId } : {};
 
-export function describeAlias(router: Router, entity: StoredEntity, alias: StoredAlias): Record<string, unknown> {
+export function describeAlias(router: Router, entity: StoredEntity, alias: StoredAlias): Infer<typeof aliasShape> {
   return {
     ...aliasInfo(router, entity, alias),
     creation_time: timeText(alias.createdMs),
@@ -55,7 +57,7 @@ export function describeAlias(router: Router, entity: StoredEntity, alias: Store
 }
 
 /** An alias in `key_info` of a list. */
-export function aliasInfo(router: Router, entity: StoredEntity, alias: StoredAlias): Record<string, unknown> {
+export function aliasInfo(router: Router, entity: StoredEntity, alias: StoredAlias): Infer<typeof aliasInfoShape> {
   return {
     canonical_id: entity.id,
     custom_metadata: alias.customMetadata,
@@ -71,6 +73,6 @@ export function aliasInfo(router: Router, entity: StoredEntity, alias: StoredAli
 export function aliasSummary(
   router: Router,
   { id, mountAccessor, name, displayName }: Pick<StoredAlias, 'id' | 'mountAccessor' | 'name' | 'displayName'>,
-): Record<string, unknown> {
+): Infer<typeof aliasSummaryShape> {
   return { id, mount_accessor: mountAccessor, ...mountInfo(router, mountAccessor), name: displayName ?? name };
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest, definePath, field, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, Page, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { FieldValues, Page, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { aliasInfo, describeAlias } from './describe.ts';
@@ -15,6 +15,7 @@ import { listWithInfo } from './listed.ts';
 import type { ParsedReader } from './reader.ts';
 import { rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
+import { aliasResponse, aliasesResponse, savedAliasResponse, savedEntityResponse } from './responses.ts';
 
 const aliasFields = {
   id: field.string('ID of the alias.'),
@@ -34,7 +35,7 @@ const aliasFields = {
 };
 type Sent = FieldValues<typeof aliasFields> & { readonly create_only?: boolean | undefined };
 
-const answer = (entity: StoredEntity, alias: StoredAlias): Response => ({
+const answer = (entity: StoredEntity, alias: StoredAlias): ResponseOf<typeof savedAliasResponse> => ({
   data: { canonical_id: entity.id, id: alias.id },
 });
 
@@ -114,7 +115,7 @@ async function change(
   sent: Sent,
   known: KnownAlias,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
   refuseExisting(sent.create_only, known, 'an alias with this name on this auth mount');
   const transaction = transactionOf(context);
   const service = deps.service();
@@ -156,7 +157,11 @@ const inEffect = (sent: Sent, { isLegacy }: RequestContext): Sent =>
     ? { ...sent, name: sent.external_id, external_id: undefined }
     : sent;
 
-async function save(deps: IdentityPathDeps, given: Sent, context: RequestContext): Promise<Response | undefined> {
+async function save(
+  deps: IdentityPathDeps,
+  given: Sent,
+  context: RequestContext,
+): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
   const sent = inEffect(given, context);
   const transaction = transactionOf(context);
   const service = deps.service();
@@ -188,7 +193,11 @@ async function save(deps: IdentityPathDeps, given: Sent, context: RequestContext
   return answer(entity, alias);
 }
 
-async function list(deps: IdentityPathDeps, page: Page, context: RequestContext): Promise<Response | undefined> {
+async function list(
+  deps: IdentityPathDeps,
+  page: Page,
+  context: RequestContext,
+): Promise<ResponseOf<typeof aliasesResponse> | undefined> {
   const { reader } = deps.service();
   const ids = await entityAliases.ids(reader, context.request.namespace.id, page);
   return listWithInfo(ids, async (id) => {
@@ -197,7 +206,11 @@ async function list(deps: IdentityPathDeps, page: Page, context: RequestContext)
   });
 }
 
-async function read(deps: IdentityPathDeps, id: string, context: RequestContext): Promise<Response | undefined> {
+async function read(
+  deps: IdentityPathDeps,
+  id: string,
+  context: RequestContext,
+): Promise<ResponseOf<typeof aliasResponse> | undefined> {
   const known = await findAlias(id, context);
   if (!known) return undefined;
   const { externalId = '', issuer = '' } = known.alias;
@@ -219,6 +232,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
       help: { synopsis: 'Creates or updates an alias.' },
       update: {
         summary: 'Create or update an alias',
+        response: savedAliasResponse,
         handler: (_: null, sent, context) => save(deps, sent, context),
       },
     }),
@@ -227,15 +241,28 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
       help: { synopsis: 'Lists aliases.' },
       list: {
         summary: 'List aliases by ID',
+        response: aliasesResponse,
         handler: (_: null, fields, context) => list(deps, pageOf(fields), context),
       },
     }),
     definePath(`${base}/id/:id`, {
       fields: { ...aliasFields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias.' },
-      read: { summary: 'Read an alias', handler: (_: null, { id }, context) => read(deps, id, context) },
-      update: { summary: 'Update an alias', handler: (_: null, sent, context) => save(deps, sent, context) },
-      delete: { summary: 'Delete an alias', handler: (_: null, { id }, context) => remove(id, context) },
+      read: {
+        summary: 'Read an alias',
+        response: aliasResponse,
+        handler: (_: null, { id }, context) => read(deps, id, context),
+      },
+      update: {
+        summary: 'Update an alias',
+        response: savedAliasResponse,
+        handler: (_: null, sent, context) => save(deps, sent, context),
+      },
+      delete: {
+        summary: 'Delete an alias',
+        response: returns.empty,
+        handler: (_: null, { id }, context) => remove(id, context),
+      },
     }),
   ]);
 }
@@ -255,19 +282,39 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona', {
       fields,
       help: { synopsis: 'Creates or updates an entity (legacy path).' },
-      update: { summary: 'Create or update an entity', handler: (_: null, sent, context) => write(sent, context) },
+      update: {
+        summary: 'Create or update an entity',
+        response: savedEntityResponse,
+        handler: (_: null, sent, context) => write(sent, context),
+      },
     }),
     definePath('persona/id', {
       fields: pageFields,
       help: { synopsis: 'Lists aliases (legacy path).' },
-      list: { summary: 'List aliases by ID', handler: (_: null, page, context) => list(deps, pageOf(page), context) },
+      list: {
+        summary: 'List aliases by ID',
+        response: aliasesResponse,
+        handler: (_: null, page, context) => list(deps, pageOf(page), context),
+      },
     }),
     definePath('persona/id/:id', {
       fields: { ...fields, id: field.name('ID of the alias or, for an update, of the entity.') },
       help: { synopsis: 'Reads or deletes an alias, or updates an entity (legacy path).' },
-      read: { summary: 'Read an alias', handler: (_: null, { id }, context) => read(deps, id, context) },
-      update: { summary: 'Update an entity', handler: (_: null, sent, context) => write(sent, context) },
-      delete: { summary: 'Delete an alias', handler: (_: null, { id }, context) => remove(id, context) },
+      read: {
+        summary: 'Read an alias',
+        response: aliasResponse,
+        handler: (_: null, { id }, context) => read(deps, id, context),
+      },
+      update: {
+        summary: 'Update an entity',
+        response: savedEntityResponse,
+        handler: (_: null, sent, context) => write(sent, context),
+      },
+      delete: {
+        summary: 'Delete an alias',
+        response: returns.empty,
+        handler: (_: null, { id }, context) => remove(id, context),
+      },
     }),
   ];
 }

@@ -1,5 +1,5 @@
-import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, Request, RequestContext, ResponseOf } from '@coffer/sdk';
 import { checkMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { entitiesById, entityById, entityByName, entityRegister, putEntity } from './entities.ts';
@@ -12,6 +12,7 @@ import type { StoredEntity } from './records.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
 import { searchFields, searchList } from './search.ts';
 import { searchableEntities } from './searchable.ts';
+import { entitiesResponse, entityResponse, savedEntityResponse } from './responses.ts';
 
 export const entityFields = {
   id: field.string('ID of the entity.'),
@@ -51,7 +52,7 @@ async function save(
   sent: EntityFields,
   before: StoredEntity | undefined,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedEntityResponse> | undefined> {
   refuseExisting(sent.create_only, before, 'an entity with this name or ID');
   if (before && sent.name && sent.name !== before.name) refuseOwned(before, 'the name of the entity');
   if (before && sent.external_id) refuseOwned(before, 'the external_id of the entity');
@@ -69,7 +70,7 @@ export async function saveEntity(
   deps: IdentityPathDeps,
   sent: EntityFields,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedEntityResponse> | undefined> {
   if (!sent.id) {
     const { id: namespaceId } = context.request.namespace;
     const known = sent.external_id
@@ -105,6 +106,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
       help: { synopsis: 'Lists or searches entities. The keys are their IDs.' },
       list: {
         summary: 'Ids',
+        response: entitiesResponse,
         handler: (_: null, query, context) => searchList(searchableEntities(deps), query, context),
       },
     }),
@@ -113,6 +115,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
       help: { synopsis: 'Lists entities by their names.' },
       list: {
         summary: 'Names',
+        response: returns.keys,
         handler: async (_: null, fields, context) => {
           const { reader } = deps.service();
           const ids = await entityRegister.idsByName(reader, context.request.namespace.id, pageOf(fields));
@@ -130,6 +133,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       help: { synopsis: 'Creates or updates an entity.' },
       update: {
         summary: 'Create or update an entity',
+        response: savedEntityResponse,
         handler: (_: null, sent, context) => saveEntity(deps, sent, context),
       },
     }),
@@ -140,11 +144,17 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
+        response: entityResponse,
         handler: async (_: null, { id }, context) => entityAnswer(deps, await byId(id, context), context),
       },
-      update: { summary: 'Update an entity', handler: (_: null, sent, context) => saveEntity(deps, sent, context) },
+      update: {
+        summary: 'Update an entity',
+        response: savedEntityResponse,
+        handler: (_: null, sent, context) => saveEntity(deps, sent, context),
+      },
       delete: {
         summary: 'Delete an entity',
+        response: returns.empty,
         handler: async (_: null, { id }, context) => remove(deps, await byId(id, context), context),
       },
     }),
@@ -154,11 +164,13 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
+        response: entityResponse,
         handler: async (_: null, { name }, context) => entityAnswer(deps, await byName(name, context), context),
       },
       update: {
         summary: 'Create or update an entity',
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: savedEntityResponse,
+        handler: async (_: null, sent, context) => {
           const before = await byName(sent.name, context);
           // The spelling that the entity has stays: the path may have another.
           return save(deps, before ? { ...sent, name: undefined } : sent, before, context);
@@ -166,6 +178,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       },
       delete: {
         summary: 'Delete an entity',
+        response: returns.empty,
         handler: async (_: null, { name }, context) => remove(deps, await byName(name, context), context),
       },
     }),
@@ -174,6 +187,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       help: { synopsis: 'Deletes multiple entities.' },
       update: {
         summary: 'Delete entities',
+        response: returns.empty,
         handler: async (_: null, { entity_ids: ids }, context): Promise<undefined> => {
           if (!ids || ids.length === 0) throw badRequest('missing entity ids to delete');
           for (const id of ids) await remove(deps, await byId(id, context), context);

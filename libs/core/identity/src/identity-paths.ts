@@ -1,11 +1,12 @@
 import { coreContext } from '@coffer/core-authorizer';
 import type { Router } from '@coffer/core-api';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { describeEntity } from './describe.ts';
 import { membershipOf } from './group/membership.ts';
 import type { IdentityService } from './identity-service.ts';
 import type { StoredEntity } from './records.ts';
+import type { entityResponse } from './responses.ts';
 
 /** What the paths of identity ask. */
 export interface IdentityPathDeps {
@@ -29,7 +30,7 @@ export async function entityAnswer(
   deps: IdentityPathDeps,
   entity: StoredEntity | undefined,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof entityResponse> | undefined> {
   if (!entity) return undefined;
   return { data: describeEntity(deps.router(), entity, await membershipOf(transactionOf(context), entity)) };
 }

@@ -186,6 +186,7 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     rootNamespaceOnly: true,
     update: {
       summary: 'Import an entity',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const { id = '' } = sent;
         checkId(id, context);
@@ -291,6 +292,7 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     sudo: true,
     update: {
       summary: 'Import a group',
+      response: returns.empty,
       handler: async (
         _: null,
         { id: uuid, alias, replace, creation_time: createdMs, ...fields },

@@ -1,6 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
 import { listResponse } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import type { ListData, ResponseWith } from '@coffer/sdk';
 import { mapInSlices } from './map-in-slices.ts';
 
 /**
@@ -8,15 +8,15 @@ import { mapInSlices } from './map-in-slices.ts';
  *
  * @param infoOf undefined for what is not there
  */
-export async function listWithInfo(
+export async function listWithInfo<I>(
   ids: readonly string[],
-  infoOf: (id: string) => MaybePromise<Readonly<Record<string, unknown>> | undefined>,
-): Promise<Response | undefined> {
+  infoOf: (id: string) => MaybePromise<I | undefined>,
+): Promise<ResponseWith<ListData<I>> | undefined> {
   const entries = await mapInSlices(ids, async (id) => {
     const info = await infoOf(id);
     return [id, info] as const;
   });
-  const there = entries.filter(([, info]) => info !== undefined);
+  const there = entries.flatMap(([id, info]) => (info === undefined ? [] : [[id, info] as const]));
   return listResponse(
     there.map(([id]) => id),
     Object.fromEntries(there),

@@ -1,5 +1,5 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { entityByAliasId, entityById, entityByName } from './entities.ts';
 import { describeGroup } from './group/describe-group.ts';
 import { groupByAlias, groupByAliasId, groupById, groupByName } from './group/groups.ts';
@@ -7,6 +7,7 @@ import type { StoredGroup } from './group/records.ts';
 import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import type { StoredEntity } from './records.ts';
+import { entityResponse, groupResponse } from './responses.ts';
 
 const fields = {
   id: field.string('ID to look up.'),
@@ -83,6 +84,7 @@ export function lookupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       update: {
         summary: 'Look up an entity',
         runs: 'any',
+        response: { ...entityResponse, optional: true },
         handler: async (_: null, sent, context) => entityAnswer(deps, await findEntity(deps, sent, context), context),
       },
     }),
@@ -92,7 +94,8 @@ export function lookupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       update: {
         summary: 'Look up a group',
         runs: 'any',
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: { ...groupResponse, optional: true },
+        handler: async (_: null, sent, context) => {
           const group = await findGroup(sent, context);
           return group && { data: await describeGroup(deps.router(), transactionOf(context), group) };
         },

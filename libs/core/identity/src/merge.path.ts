@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { entityById } from './entities.ts';
 import { ofNamespace, transactionOf } from './identity-paths.ts';
@@ -42,6 +42,7 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
     help: { synopsis: 'Merges entities into one.' },
     update: {
       summary: 'Merge entities',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const tx = transactionOf(context);
         if (!sent.to_entity_id) throw badRequest('missing entity id to merge to');

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { badRequest, field, foldName, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, ListData, RequestContext, ResponseWith } from '@coffer/sdk';
 import type { MaybePromise } from '@coffer/kernel';
 import { mapInSlices } from './map-in-slices.ts';
 import type { IndexReader } from './reader.ts';
@@ -30,13 +30,13 @@ export const searchFields = {
 type Query = FieldValues<typeof searchFields>;
 
 /** Entities or groups, as a search reads them. */
-export interface Searchable<T extends Registered> {
+export interface Searchable<T extends Registered, I = unknown> {
   readonly reader: IndexReader;
   readonly register: Register;
   readonly byId: (id: string) => MaybePromise<T | undefined>;
   readonly aliasNames: (record: T) => readonly string[];
   /** Its entry in `key_info`. */
-  readonly describe: (record: T, detailed: boolean) => MaybePromise<Record<string, unknown>>;
+  readonly describe: (record: T, detailed: boolean) => MaybePromise<I>;
 }
 
 /** The records with these IDs that are in the namespace; without one, all. */
@@ -87,12 +87,12 @@ async function* candidates<T extends Registered>(
  * @param within IDs to search among; by default the whole namespace
  * @throws RequestError `bad-request` for an unknown order
  */
-export async function searchList<T extends Registered>(
-  source: Searchable<T>,
+export async function searchList<T extends Registered, I>(
+  source: Searchable<T, I>,
   query: Query,
   { request }: RequestContext,
   within?: readonly string[],
-): Promise<Response | undefined> {
+): Promise<ResponseWith<ListData<I | { readonly name: string; readonly namespace_id: string }>> | undefined> {
   if (query.sort && query.sort !== 'id' && query.sort !== 'name') throw badRequest('sort: expected id or name');
   const { limit = Infinity } = pageOf(query);
   const text = foldName(query.search ?? '');

@@ -1,3 +1,4 @@
+import type { Infer } from '@coffer/sdk';
 import { aliasSummary } from './describe.ts';
 import { entityById, entityRegister } from './entities.ts';
 import { groupInfo } from './group/describe-group.ts';
@@ -6,9 +7,13 @@ import type { StoredGroup } from './group/records.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import type { StoredEntity } from './records.ts';
 import type { Searchable } from './search.ts';
+import type { entityInfoShape, groupInfoShape } from './responses.ts';
 
 /** Entities as lists search and show them. */
-export function searchableEntities({ service, router }: IdentityPathDeps): Searchable<StoredEntity> {
+export function searchableEntities({
+  service,
+  router,
+}: IdentityPathDeps): Searchable<StoredEntity, Infer<typeof entityInfoShape>> {
   const { reader } = service();
   return {
     reader,
@@ -24,7 +29,10 @@ export function searchableEntities({ service, router }: IdentityPathDeps): Searc
 }
 
 /** Groups as lists search and show them. */
-export function searchableGroups({ service, router }: IdentityPathDeps): Searchable<StoredGroup> {
+export function searchableGroups({
+  service,
+  router,
+}: IdentityPathDeps): Searchable<StoredGroup, Infer<typeof groupInfoShape>> {
   const { reader } = service();
   return {
     reader,

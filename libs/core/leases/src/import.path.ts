@@ -1,6 +1,6 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { Secret } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { LeaseService } from './lease-service.ts';
 
@@ -27,6 +27,7 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
   rootNamespaceOnly: true,
   update: {
     summary: 'Take over a lease',
+    response: returns.empty,
     handler: async (leases: LeaseService, sent, context): Promise<undefined> => {
       // The engine does what `internal` says.
       needRootToken(context, 'bring leases');
@@ -58,6 +59,7 @@ export const forgetPath: PathDeclaration<LeaseService> = definePath('leases/impo
   rootNamespaceOnly: true,
   delete: {
     summary: 'Delete a lease without revoking its credential',
+    response: returns.empty,
     handler: async (leases: LeaseService, { lease_id: id }, context): Promise<undefined> => {
       needRootToken(context, 'delete imported leases');
       await leases.forget(coreContext(context).transaction, context.request.namespace, id);

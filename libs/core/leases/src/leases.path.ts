@@ -1,8 +1,9 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
+import { countResponse, irrevocableResponse, leaseResponse } from './responses.ts';
 
 const leaseFields = {
   lease_id: field.string('ID of the lease.', { spelling: 'folder', asWritten: true }),
@@ -15,7 +16,7 @@ const leaseFields = {
 };
 
 /** Of a revocation that goes on: no body, as in Vault. */
-const QUEUED: Response = { raw: { status: 202, contentType: 'application/json', body: '' } };
+const QUEUED: ResponseWith = { raw: { status: 202, contentType: 'application/json', body: '' } };
 
 const timeText = (milliseconds: number): string | null =>
   milliseconds === 0 ? null : new Date(milliseconds).toISOString();
@@ -26,7 +27,7 @@ function idOf(fields: { readonly lease_id: string | undefined; readonly url_leas
   return withoutEndSlashes(id);
 }
 
-function describe(lease: LeaseEntry, nowMs: number): Record<string, unknown> {
+function describe(lease: LeaseEntry, nowMs: number): DataOf<typeof leaseResponse> {
   return {
     id: lease.id,
     path: lease.path,
@@ -46,7 +47,7 @@ const renew = async (
     readonly increment: number;
   },
   { request }: RequestContext,
-): Promise<Response> => {
+): Promise<ResponseWith> => {
   const renewed = await leases.renew(request.namespace, idOf(fields), fields.increment);
   return {
     lease: { id: renewed.leaseId, durationSeconds: renewed.ttlSeconds, renewable: renewed.renewable },
@@ -62,7 +63,7 @@ const revoke = async (
     readonly sync: boolean;
   },
   { request }: RequestContext,
-): Promise<Response | undefined> => {
+): Promise<ResponseWith | undefined> => {
   await leases.revoke(request.namespace, idOf(fields), { sync: fields.sync });
   return fields.sync ? undefined : QUEUED;
 };
@@ -73,7 +74,7 @@ const revokePrefix = async (
   sync: boolean,
   force: boolean,
   { request }: RequestContext,
-): Promise<Response | undefined> => {
+): Promise<ResponseWith | undefined> => {
   // What is dropped is gone with the answer, as in Vault: later attempts would not know that they may drop it.
   await leases.revokePrefix(request.namespace, prefix, { sync: sync || force, force });
   return sync || force ? undefined : QUEUED;
@@ -86,7 +87,11 @@ const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
     fields: leaseFields,
     help: { synopsis: 'Renews a lease.' },
     effect: 'ordinary',
-    update: { summary: 'Renew', handler: (leases: LeaseService, fields, context) => renew(leases, fields, context) },
+    update: {
+      summary: 'Renew',
+      response: returns.envelope,
+      handler: (leases: LeaseService, fields, context) => renew(leases, fields, context),
+    },
   });
 
 const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
@@ -94,7 +99,11 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
     fields: leaseFields,
     help: { synopsis: 'Revokes a lease.' },
     effect: 'revocation',
-    update: { summary: 'Revoke', handler: (leases: LeaseService, fields, context) => revoke(leases, fields, context) },
+    update: {
+      summary: 'Revoke',
+      response: returns.accepted,
+      handler: (leases: LeaseService, fields, context) => revoke(leases, fields, context),
+    },
   });
 
 const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseService> =>
@@ -109,6 +118,7 @@ const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseServi
     effect: 'revocation',
     update: {
       summary: 'Revoke',
+      response: returns.accepted,
       handler: (leases: LeaseService, { prefix, sync }, context) => revokePrefix(leases, prefix, sync, force, context),
     },
   });
@@ -126,7 +136,8 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     update: {
       summary: 'Look up a lease',
       runs: 'any',
-      handler: async (leases: LeaseService, fields, { request, nowMs }): Promise<Response> => {
+      response: leaseResponse,
+      handler: async (leases: LeaseService, fields, { request, nowMs }) => {
         const lease = await leases.lookUp(request.namespace, idOf(fields));
         if (!lease) throw badRequest('invalid lease');
         return { data: describe(lease, nowMs) };
@@ -134,6 +145,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     },
     list: {
       summary: 'Leases',
+      response: returns.keys,
       handler: async (leases: LeaseService, _fields, { request }) =>
         listResponse(await leases.list(request.namespace, '')),
     },
@@ -144,6 +156,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     sudo: true,
     list: {
       summary: 'Leases',
+      response: returns.keys,
       handler: async (leases: LeaseService, { prefix }, { request }) =>
         listResponse(await leases.list(request.namespace, prefix)),
     },
@@ -156,6 +169,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     help: { synopsis: 'Counts leases of a type.' },
     read: {
       summary: 'Count leases',
+      response: countResponse,
       handler: async (leases: LeaseService, { type, include_child_namespaces: isDeep }, { request }) => {
         if (type !== 'irrevocable') return undefined;
         const found = await leases.irrevocable(Number.POSITIVE_INFINITY, request.namespace, isDeep);
@@ -175,6 +189,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     sudo: true,
     read: {
       summary: 'Which',
+      response: irrevocableResponse,
       handler: async (leases: LeaseService, { type, limit, include_child_namespaces: isDeep }, { request }) => {
         if (type !== 'irrevocable') return undefined;
         const found = await leases.irrevocable(listLimit(limit), request.namespace, isDeep);
@@ -197,7 +212,8 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Tidy',
-      handler: (leases: LeaseService, _fields, { request }): Response => {
+      response: returns.accepted,
+      handler: (leases: LeaseService, _fields, { request }) => {
         leases.tidySoon(request.namespace);
         return {
           status: 202,

@@ -1,4 +1,4 @@
-import { definePath, field } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { LockoutService } from './lockout-service.ts';
 
@@ -42,6 +42,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Unlock a user',
+      response: returns.empty,
       handler: async (
         lockout: LockoutService,
         { mount_accessor: accessor, alias_identifier: user },

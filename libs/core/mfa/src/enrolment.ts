@@ -1,8 +1,9 @@
 import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
-import type { EntityView, RequestContext, Response } from '@coffer/sdk';
+import type { EntityView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { BARCODE_TEXT_MAX, decodeBase32, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
 import type { EnrolledKey, TotpMethod } from './records.ts';
+import type { enrollmentResponse } from './responses.ts';
 
 /** More of a name would make the picture of the key hard to read, in UTF-16 units. */
 const ACCOUNT_LENGTH_MAX = 64;
@@ -22,7 +23,7 @@ export async function keyForUser(
   key: EnrolledKey,
   entity: EntityView,
   { offLoop }: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof enrollmentResponse>> {
   const url = urlOf(method, key, accountOf(entity));
   const barcode = method.barcodePixels > 0 ? await offLoop(drawingBarcode, url, method.barcodePixels) : '';
   return { data: { barcode, url } };

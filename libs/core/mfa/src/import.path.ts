@@ -1,6 +1,6 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { decodeBase32 } from '@coffer/totp';
 import type { MfaService } from './mfa-service.ts';
@@ -92,6 +92,7 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
     rootNamespaceOnly: true,
     update: {
       summary: 'Import a TOTP key',
+      response: returns.empty,
       handler: async (service: MfaService, sent, context): Promise<undefined> => {
         needRootToken(context, DEED);
         const [{ transaction }, { namespace }] = [coreContext(context), context.request];

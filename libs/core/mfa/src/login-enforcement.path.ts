@@ -1,10 +1,11 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
-import { IDS_MAX, badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { FieldValues, NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import type { FieldValues, Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { allMethods, isTotp, methodsOf, readConfig, writeConfig } from './records.ts';
 import type { LoginRule, MfaConfig } from './records.ts';
+import { enforcementShape } from './responses.ts';
 
 const ruleFields = {
   name: field.name('Name of the login enforcement.', { word: true }),
@@ -19,7 +20,7 @@ const ruleFields = {
 };
 type Sent = FieldValues<typeof ruleFields>;
 
-function describe(rule: LoginRule, { id, path }: NamespaceRef): Record<string, unknown> {
+function describe(rule: LoginRule, { id, path }: NamespaceRef): Infer<typeof enforcementShape> {
   return {
     auth_method_accessors: rule.accessors,
     auth_method_types: rule.mountTypes,
@@ -103,7 +104,8 @@ export const loginEnforcementPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Lists login enforcements, which define the logins that require MFA.' },
     list: {
       summary: 'List login enforcements',
-      handler: async (_: MfaService, _fields, context): Promise<Response | undefined> => {
+      response: returns.keyInfo(enforcementShape),
+      handler: async (_: MfaService, _fields, context) => {
         const { namespace } = context.request;
         const { rules } = await readConfig(coreContext(context).transaction, namespace);
         const info = rules.map((rule) => [rule.name, describe(rule, namespace)] as const);
@@ -119,16 +121,18 @@ export const loginEnforcementPaths: readonly PathDeclaration<MfaService>[] = [
     },
     read: {
       summary: 'Read a login enforcement',
-      handler: async (_: MfaService, { name }, context): Promise<Response | undefined> => {
+      response: returns.data(enforcementShape),
+      handler: async (_: MfaService, { name }, context) => {
         const { namespace } = context.request;
         const { rules } = await readConfig(coreContext(context).transaction, namespace);
         const rule = rules.find((known) => known.name === name);
         return rule && { data: describe(rule, namespace) };
       },
     },
-    update: { summary: 'Create or update a login enforcement', handler: save },
+    update: { summary: 'Create or update a login enforcement', response: returns.empty, handler: save },
     delete: {
       summary: 'Delete a login enforcement',
+      response: returns.empty,
       handler: async (_: MfaService, { name }, context): Promise<undefined> => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;

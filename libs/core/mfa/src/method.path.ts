@@ -1,5 +1,5 @@
-import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
@@ -8,9 +8,13 @@ import { PROVIDERS } from './providers/providers.ts';
 import { allMethods, typeOf } from './records.ts';
 import type { Method } from './records.ts';
 import { totpFields, totpMethodOf } from './totp-method.ts';
+import { methodResponse, methodsResponse, savedMethodResponse } from './responses.ts';
 
 /** @param type undefined for all */
-async function list(type: string | undefined, context: RequestContext): Promise<Response | undefined> {
+async function list(
+  type: string | undefined,
+  context: RequestContext,
+): Promise<ResponseOf<typeof methodsResponse> | undefined> {
   const methods = allMethods(await configOf(context)).filter((method) => (type ?? typeOf(method)) === typeOf(method));
   const info = methods.map((method) => [method.id, described(method, context)] as const);
   return listResponse(
@@ -19,7 +23,11 @@ async function list(type: string | undefined, context: RequestContext): Promise<
   );
 }
 
-async function read(type: string | undefined, id: string, context: RequestContext): Promise<Response | undefined> {
+async function read(
+  type: string | undefined,
+  id: string,
+  context: RequestContext,
+): Promise<ResponseOf<typeof methodResponse> | undefined> {
   const method = allMethods(await configOf(context)).find((known) => known.id === id);
   if (type !== undefined) requireType(method, type);
   return method && { data: described(method, context) };
@@ -44,7 +52,7 @@ async function save<F extends Named>(
   id: string | undefined,
   sent: FieldValues<Named>,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedMethodResponse> | undefined> {
   const config = await configOf(context);
   const all = allMethods(config);
   const name = sent.method_name ?? '';
@@ -72,9 +80,14 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}`, {
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
-      list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(type, context) },
+      list: {
+        summary: 'Methods',
+        response: methodsResponse,
+        handler: (_: MfaService, _fields, context) => list(type, context),
+      },
       update: {
         summary: `Create ${one} method`,
+        response: savedMethodResponse,
         handler: (service: MfaService, sent, context) => save(service, kind, undefined, sent, context),
       },
     }),
@@ -83,14 +96,17 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
       help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
       read: {
         summary: `Read ${one} method`,
+        response: methodResponse,
         handler: (_: MfaService, { method_id: id }, context) => read(type, id, context),
       },
       update: {
         summary: `Update ${one} method`,
+        response: savedMethodResponse,
         handler: (service: MfaService, { method_id: id, ...sent }, context) => save(service, kind, id, sent, context),
       },
       delete: {
         summary: `Delete ${one} method`,
+        response: returns.empty,
         handler: (service: MfaService, { method_id: id }, context) => removeMethod(service, type, id, context),
       },
     }),
@@ -102,13 +118,18 @@ export const methodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method', {
     fields: {},
     help: { synopsis: 'Lists MFA methods of all types.' },
-    list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(undefined, context) },
+    list: {
+      summary: 'Methods',
+      response: methodsResponse,
+      handler: (_: MfaService, _fields, context) => list(undefined, context),
+    },
   }),
   definePath('mfa/method/:method_id', {
     fields: { method_id: idField },
     help: { synopsis: 'Reads an MFA method of any type.' },
     read: {
       summary: 'Read an MFA method',
+      response: methodResponse,
       handler: (_: MfaService, { method_id: id }, context) => read(undefined, id, context),
     },
   }),

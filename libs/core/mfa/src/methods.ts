@@ -1,16 +1,17 @@
 import { coreContext } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import type { DataOf, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { describeProviderMethod } from './provider-method.ts';
 import { allMethods, isTotp, readConfig, typeOf, withMethods, writeConfig } from './records.ts';
 import type { Method, MfaConfig } from './records.ts';
 import { describeMethod } from './totp-method.ts';
+import type { methodResponse } from './responses.ts';
 
 export const configOf = async (context: RequestContext): Promise<MfaConfig> =>
   readConfig(coreContext(context).transaction, context.request.namespace);
 
-export const described = (method: Method, { request: { namespace } }: RequestContext): Record<string, unknown> =>
+export const described = (method: Method, { request: { namespace } }: RequestContext): DataOf<typeof methodResponse> =>
   isTotp(method) ? describeMethod(method, namespace) : describeProviderMethod(method, namespace);
 
 /** A policy for the paths of one type gives no access to methods of another. @throws RequestError `bad-request` */

@@ -1,5 +1,5 @@
 import { coreContext, isUnconditional } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
@@ -12,6 +12,7 @@ import type { Method, TotpMethod } from './records.ts';
 import { HEADER_NAME, nearestMethod } from './step-up.ts';
 import { entityField, generate, methodOf } from './totp-key.path.ts';
 import { totpSettingFields, totpMethodOf } from './totp-method.ts';
+import { enrollmentResponse, methodResponse, namedMethodsResponse } from './responses.ts';
 
 const nameField = field.name('Name of the MFA method, as in mfa_methods of a policy.');
 
@@ -68,6 +69,7 @@ function methodPath<F extends Fields>(
     },
     read: {
       summary: `Read a named ${title} method`,
+      response: methodResponse,
       handler: async (_: MfaService, { name }, context) => {
         const method = await find(type, name, context);
         return method && { data: described(method, context) };
@@ -75,6 +77,7 @@ function methodPath<F extends Fields>(
     },
     update: {
       summary: `Write a named ${title} method`,
+      response: returns.empty,
       handler: async (service: MfaService, sent, context): Promise<undefined> => {
         const { name } = sent;
         if (!HEADER_NAME.test(name)) throw badRequest('name: expected ASCII letters, digits, "_", ".", "@" or "-"');
@@ -86,6 +89,7 @@ function methodPath<F extends Fields>(
     },
     delete: {
       summary: `Delete a named ${title} method`,
+      response: returns.empty,
       handler: async (service: MfaService, { name }, context): Promise<undefined> => {
         const method = await find(type, name, context);
         if (method) await removeMethod(service, type, method.id, context);
@@ -129,6 +133,7 @@ async function totpMethod(
 const generateOwn = {
   summary: 'Generate a TOTP secret for the caller',
   runs: 'active',
+  response: enrollmentResponse,
   handler: async (service: MfaService, { name }: { readonly name: string }, context: RequestContext) => {
     const { id } = await totpMethod(service, name, 'generate', context);
     return generate(service, id, coreContext(context).token?.entityId, context);
@@ -142,6 +147,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Lists the names of MFA methods.' },
     list: {
       summary: 'List named MFA methods',
+      response: namedMethodsResponse,
       handler: async (_: MfaService, _fields, context) => {
         const methods = allMethods(await configOf(context))
           .filter((method) => method.name !== '' && denialOf(method, 'read', context) === undefined)
@@ -170,6 +176,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret for an entity',
+      response: enrollmentResponse,
       handler: async (service: MfaService, { name, entity_id: entityId }, context) =>
         generate(service, (await totpMethod(service, name, 'admin-generate', context)).id, entityId, context),
     },
@@ -179,6 +186,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
     update: {
       summary: 'Delete the TOTP secret of an entity',
+      response: returns.empty,
       handler: async (service: MfaService, { name, entity_id: entityId }, context): Promise<undefined> => {
         const method = await totpMethod(service, name, 'admin-destroy', context);
         if (!entityId) throw badRequest('missing entity_id');

@@ -1,10 +1,11 @@
 import { field } from '@coffer/sdk';
-import type { FieldValues, Fields, NamespaceRef } from '@coffer/sdk';
+import type { DataOf, FieldValues, Fields, NamespaceRef } from '@coffer/sdk';
 import type { Provider } from './providers/provider.ts';
 import { providerOf } from './providers/providers.ts';
 import { isUsableFormat, usernameFormatOf } from './providers/username.ts';
 import type { ProviderMethod } from './records.ts';
 import { totpFields } from './totp-method.ts';
+import type { methodResponse } from './responses.ts';
 
 const commonFields = {
   method_name: totpFields.method_name,
@@ -51,7 +52,7 @@ export function providerMethodOf(
   return method;
 }
 
-export function describeProviderMethod(method: ProviderMethod, namespace: NamespaceRef): Record<string, unknown> {
+export function describeProviderMethod(method: ProviderMethod, namespace: NamespaceRef): DataOf<typeof methodResponse> {
   const { id, name, type, settings, usernameFormat } = method;
   const own = providerOf(method).describe(settings, usernameFormat);
   const mount = method.mountAccessor ? { mount_accessor: method.mountAccessor } : {};

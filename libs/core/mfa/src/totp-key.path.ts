@@ -1,10 +1,11 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
 import { allMethods, isTotp } from './records.ts';
 import type { TotpMethod } from './records.ts';
+import { enrollmentResponse } from './responses.ts';
 
 const methodField = field.string('ID of the MFA method.', { required: true });
 export const entityField = field.string('ID of the entity.', { required: true });
@@ -28,7 +29,7 @@ export async function generate(
   methodId: string | undefined,
   entityId: string | undefined,
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof enrollmentResponse>> {
   const method = await methodOf(service, methodId, context);
   if (!entityId) throw badRequest('missing entityID');
   // The key outlives the agent's token, and is the person's second factor at every login.
@@ -49,6 +50,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret for the caller',
+      response: enrollmentResponse,
       handler: (service: MfaService, { method_id: methodId }, context) =>
         generate(service, methodId, coreContext(context).token?.entityId, context),
     },
@@ -60,6 +62,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret for an entity',
+      response: enrollmentResponse,
       handler: (service: MfaService, { method_id: methodId, entity_id: entityId }, context) =>
         generate(service, methodId, entityId, context),
     },
@@ -69,6 +72,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
     update: {
       summary: 'Delete the TOTP secret of an entity',
+      response: returns.empty,
       handler: async (
         service: MfaService,
         { method_id: methodId, entity_id: entityId },
@@ -94,7 +98,8 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret during login',
-      handler: async (service: MfaService, sent, context): Promise<Response> => {
+      response: enrollmentResponse,
+      handler: async (service: MfaService, sent, context) => {
         const { mfa_request_id: requestId, mfa_method_id: methodId } = sent;
         if (!requestId) throw badRequest('missing request ID');
         if (!methodId) throw badRequest('missing method ID');

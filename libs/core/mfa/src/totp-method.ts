@@ -69,7 +69,7 @@ export function totpMethodOf(sent: FieldValues<typeof totpSettingFields>, id: st
   return method;
 }
 
-export function describeMethod(method: TotpMethod, namespace: NamespaceRef): Record<string, unknown> {
+export function describeMethod(method: TotpMethod, namespace: NamespaceRef) {
   return {
     algorithm: method.algorithm,
     digits: method.digits,

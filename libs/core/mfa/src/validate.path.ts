@@ -1,5 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { codesOfPayload } from './shown-codes.ts';
 
@@ -20,11 +20,8 @@ export const validatePath: PathDeclaration<MfaService> = definePath('mfa/validat
   effect: 'ordinary',
   update: {
     summary: 'Validate MFA for a login',
-    handler: async (
-      service: MfaService,
-      { mfa_request_id: waitingId, mfa_payload: payload },
-      context,
-    ): Promise<Response> => {
+    response: returns.auth,
+    handler: async (service: MfaService, { mfa_request_id: waitingId, mfa_payload: payload }, context) => {
       if (!waitingId) throw badRequest('missing request ID');
       const { request, nowMs: sentMs } = context;
       return service.finish(context, { codes: codesOfPayload(payload ?? {}), request, sentMs, waitingId });

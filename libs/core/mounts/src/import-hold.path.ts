@@ -1,11 +1,35 @@
 import { needRootToken } from '@coffer/core-authorizer';
 import { checkSourceId } from '@coffer/core-records';
-import { definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { definePath, field, returns, schema } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
 import type { HeldMount } from './import-hold.ts';
 import type { MountService } from './mount-service.ts';
 
-const shown = ({ path, type, accessor, source }: HeldMount): object => ({ path, type, accessor, source });
+const mountShape = {
+  path: schema.string('Path of the mount.'),
+  type: schema.string('Its type.'),
+  accessor: schema.string('Its accessor.'),
+  source: schema.string("ID of the import's source."),
+};
+
+const holdResponse = returns.data({
+  held: schema.bool('Whether any mount is on hold.'),
+  mounts: schema.array('The mounts on hold.', mountShape),
+  cut_overs: schema.keyValues('Time of each cut-over, by source.'),
+  unfinished: schema.strings('Sources whose last import is running, failed or was interrupted.').optional(),
+  rejected: schema.record('Components with rejected objects, by source.', schema.strings()).optional(),
+});
+
+const cutOverResponse = returns.data({
+  mounts: schema.array('The mounts that were released.', mountShape),
+});
+
+const shown = ({ path, type, accessor, source }: HeldMount): Infer<typeof mountShape> => ({
+  path,
+  type,
+  accessor,
+  source,
+});
 
 /** `sys/import-hold` and `sys/import-cut-over`. */
 export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
@@ -15,7 +39,8 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     rootNamespaceOnly: true,
     read: {
       summary: 'Read the status of the import hold',
-      handler: async ({ hold }: MountService): Promise<Response> => {
+      response: holdResponse,
+      handler: async ({ hold }: MountService) => {
         const mounts = await hold.mounts();
         const times = [...(await hold.cutOvers())].map(([id, ms]) => [id, new Date(ms).toISOString()] as const);
         const [unfinished, rejected] = [await hold.unfinished(), await hold.rejected()];
@@ -46,7 +71,8 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     update: {
       summary: 'Cut over',
       runs: 'active',
-      handler: async ({ hold }: MountService, { source, force }, context): Promise<Response> => {
+      response: cutOverResponse,
+      handler: async ({ hold }: MountService, { source, force }, context) => {
         needRootToken(context, 'cut over');
         const released = await hold.cutOver(source === undefined ? undefined : checkSourceId('source', source), force);
         return { data: { mounts: released.map(shown) } };

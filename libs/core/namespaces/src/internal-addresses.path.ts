@@ -1,5 +1,5 @@
 import { MountView, OPENED_ADDRESSES_PREFIX, openedAddresses } from '@coffer/core-records';
-import { badRequest, definePath, field, parseCidr } from '@coffer/sdk';
+import { badRequest, definePath, field, parseCidr, returns } from '@coffer/sdk';
 import type { Response, StorageView } from '@coffer/sdk';
 
 const placeBeside = (view: StorageView): MountView => new MountView(MountView.storeOf(view), OPENED_ADDRESSES_PREFIX);
@@ -26,6 +26,7 @@ export const internalAddressesPath = definePath('config/internal-addresses', {
   },
   update: {
     summary: 'Update the allowed CIDR blocks',
+    response: returns.empty,
     handler: (_: unknown, { allowed_in_namespaces: blocks }, { view }): undefined => {
       const wrong = blocks?.find((text) => !parseCidr(text));
       if (wrong !== undefined)

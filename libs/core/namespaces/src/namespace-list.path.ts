@@ -1,10 +1,12 @@
 import { coreContext, narrowingAcl } from '@coffer/core-authorizer';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { NamespaceService } from './namespace-service.ts';
 import { describeNamespace } from './records.ts';
 import type { StoredNamespace } from './records.ts';
+import { namespacesResponse } from './responses.ts';
+import type { listedShape } from './responses.ts';
 
 const listFields = {
   ...pageFields,
@@ -28,8 +30,8 @@ async function listed(
   above: NamespaceRef,
   found: readonly StoredNamespace[],
   { detailed }: Fields,
-): Promise<Response | undefined> {
-  const details: [string, unknown][] = [];
+): Promise<ResponseOf<typeof namespacesResponse> | undefined> {
+  const details: [string, Infer<typeof listedShape>][] = [];
   for (const each of found) {
     const more = detailed && { has_children: (await namespaces.list(each, { limit: 1 })).length > 0 };
     details.push([each.path.slice(above.path.length), { ...describeNamespace(each), ...more }]);
@@ -46,6 +48,7 @@ export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('
   help: { synopsis: 'Lists child namespaces.' },
   list: {
     summary: 'List direct child namespaces',
+    response: namespacesResponse,
     handler: async (namespaces: NamespaceService, fields, { request: { namespace } }) => {
       const { limit, ...start } = pageOf(fields);
       const children = await namespaces.list(namespace, fields.search ? start : pageOf(fields));
@@ -55,6 +58,7 @@ export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('
   },
   scan: {
     summary: 'List all descendant namespaces',
+    response: namespacesResponse,
     handler: async (namespaces: NamespaceService, fields, context) => {
       const { acl: whole, token, policyNamespace } = coreContext(context);
       const { namespace } = context.request;

@@ -1,11 +1,12 @@
 import { coreContext, sudoDecision } from '@coffer/core-authorizer';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { namespaceListPath } from './namespace-list.path.ts';
 import { nameIn } from './namespace-name.ts';
 import type { NamespaceService } from './namespace-service.ts';
 import { describeNamespace } from './records.ts';
 import type { StoredNamespace } from './records.ts';
+import { deletionResponse, lockResponse, namespaceResponse } from './responses.ts';
 
 const path = field.name('Name of the namespace.', { spelling: 'folder' });
 const customMetadata = field.map('Custom metadata, as key=value pairs.');
@@ -33,7 +34,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   },
   read: {
     summary: 'Read a namespace',
-    handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response | undefined> => {
+    response: namespaceResponse,
+    handler: async (namespaces: NamespaceService, fields, { request }) => {
       const found = await namespaces.get(request.namespace, nameIn(fields.path));
       return found && { data: describeNamespace(found) };
     },
@@ -41,7 +43,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   update: {
     summary: 'Create a namespace, or replace its metadata',
     effect: 'ordinary',
-    handler: async (namespaces: NamespaceService, fields, context): Promise<Response> => {
+    response: namespaceResponse,
+    handler: async (namespaces: NamespaceService, fields, context) => {
       const { request, token, policyNamespace } = coreContext(context);
       const metadata = strings(fields.custom_metadata ?? {});
       const creator = policyNamespace ?? token?.namespace;
@@ -52,7 +55,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   patch: {
     summary: 'Patch the metadata of a namespace',
     effect: 'ordinary',
-    handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
+    response: namespaceResponse,
+    handler: async (namespaces: NamespaceService, fields, { request }) => {
       const { custom_metadata: patch } = request.data;
       const after = await namespaces.change(request.namespace, nameIn(fields.path), (before) => ({
         ...before,
@@ -64,7 +68,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   },
   delete: {
     summary: 'Delete a namespace',
-    handler: async (namespaces: NamespaceService, fields, { request, nowMs }): Promise<Response> => {
+    response: deletionResponse,
+    handler: async (namespaces: NamespaceService, fields, { request, nowMs }) => {
       const status = await namespaces.end(request.namespace, nameIn(fields.path), nowMs);
       return status ? { data: { status } } : { warnings: ['requested namespace does not exist'] };
     },
@@ -100,7 +105,8 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       whileLocked: false,
       update: {
         summary: 'Lock a namespace',
-        handler: async (namespaces: NamespaceService, sent, context): Promise<Response> => ({
+        response: lockResponse,
+        handler: async (namespaces: NamespaceService, sent, context) => ({
           data: { unlock_key: await namespaces.lock(wholePath(context, below(sent))) },
         }),
       },
@@ -117,7 +123,8 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       effect: 'ordinary',
       update: {
         summary: 'Unlock a namespace',
-        handler: async (namespaces: NamespaceService, sent, context): Promise<Response | undefined> => {
+        response: returns.empty,
+        handler: async (namespaces: NamespaceService, sent, context) => {
           const key = sent.unlock_key;
           const path = wholePath(context, below(sent));
           if (!key) refuseWithoutKey(context, path);

@@ -2,7 +2,8 @@ import { NAMESPACE_RECORDS, encodeJson, parseFrozen, placeOf } from '@coffer/cor
 import { DueIndex } from '@coffer/core-scheduler';
 import type { QuotaNamespace } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { DataOf, NamespaceRef } from '@coffer/sdk';
+import type { namespaceResponse } from './responses.ts';
 
 /** A namespace, as it is stored among those of its parent. */
 export interface StoredNamespace extends QuotaNamespace {
@@ -69,7 +70,7 @@ export function describeNamespace({
   customMetadata: metadata,
   lock,
   ending,
-}: StoredNamespace): Readonly<Record<string, unknown>> {
+}: StoredNamespace): DataOf<typeof namespaceResponse> {
   return {
     custom_metadata: metadata,
     id,

@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, listResponse, policyText } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, policyText, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { PasswordPolicyService } from './password-policy-service.ts';
 
@@ -17,6 +17,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
     help: { synopsis: 'Lists the password policies.' },
     list: {
       summary: 'List password policies',
+      response: returns.keys,
       handler: async (policies: PasswordPolicyService, _fields, { request }) =>
         listResponse(await policies.list(request.namespace)),
     },
@@ -56,6 +57,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
     },
     update: {
       summary: 'Write a password policy',
+      response: returns.empty,
       handler: (policies: PasswordPolicyService, { name: own, policy, entropy_source: source }, context): undefined => {
         if (!policy) throw badRequest('missing policy');
         if (!ENTROPY_SOURCES.includes(source))
@@ -70,6 +72,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
     },
     delete: {
       summary: 'Delete a password policy',
+      response: returns.empty,
       handler: (policies: PasswordPolicyService, fields, context): undefined => {
         policies.delete(coreContext(context).transaction, context.request.namespace, fields.name);
       },

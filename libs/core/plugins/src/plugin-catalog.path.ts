@@ -1,6 +1,6 @@
 import { isBuiltInVersion, runningVersion } from '@coffer/core-engine-host';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field, returns } from '@coffer/sdk';
+import type { DataOf, FieldValues, Infer, RequestContext, Response, ResponseWith } from '@coffer/sdk';
 import { deregistrationWarnings, withdrawalWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
 import { putRegistration, readEntries, readEntry, writeEntry } from './catalog.ts';
@@ -8,6 +8,8 @@ import type { PluginKind } from './catalog.ts';
 import type { PluginService } from './plugin-service.ts';
 import { canonicalVersion } from './plugin-version.ts';
 import { checkRegistration, registrationFields } from './registration.ts';
+import { catalogResponse, pluginResponse } from './responses.ts';
+import type { listedShape } from './responses.ts';
 
 export const pluginFields = {
   type: field.name('"secret", "auth" or "database".'),
@@ -25,14 +27,7 @@ export function requireRootNamespace({ request }: RequestContext): void {
   if (request.namespace.id !== ROOT_NAMESPACE.id) throw badRequest('operation only available in root namespace');
 }
 
-interface Listed {
-  readonly name: string;
-  readonly type: PluginKind;
-  readonly version: string;
-  readonly builtin: boolean;
-  readonly sha256?: string;
-  readonly deprecation_status?: string;
-}
+type Listed = Infer<typeof listedShape>;
 
 /** What the caller's namespace may use, by name. A plugin without a version hides the built-in one of its name. */
 async function listed(service: PluginService, type: PluginKind, context: RequestContext): Promise<readonly Listed[]> {
@@ -59,7 +54,7 @@ async function register(
   name: string,
   fields: FieldValues<typeof registrationFields>,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   requireRootNamespace(context);
   const { kind, registration } = await checkRegistration(service, wantedKind, name, fields);
   const view = catalogView(context);
@@ -80,7 +75,7 @@ async function deregister(
   kinds: readonly PluginKind[],
   { name, version }: { readonly name: string; readonly version: string },
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   requireRootNamespace(context);
   const view = catalogView(context);
   const warnings: string[] = [];
@@ -100,10 +95,13 @@ const catalogPath = definePath('plugins/catalog', {
   help: { synopsis: 'The secrets engines, auth methods and database plugins that can be used.' },
   read: {
     summary: 'List all plugins',
-    handler: async (service: PluginService, _fields, context): Promise<Response> => {
+    response: catalogResponse,
+    handler: async (service: PluginService, _fields, context) => {
       const all = await Promise.all(PLUGIN_KINDS.map((kind) => listed(service, kind, context)));
       const names = PLUGIN_KINDS.map((kind, index) => [kind, namesOf(all[index] ?? [])] as const);
-      return { data: { ...Object.fromEntries(names), detailed: all.flat() } };
+      return {
+        data: { ...(Object.fromEntries(names) as Record<PluginKind, readonly string[]>), detailed: all.flat() },
+      };
     },
   },
 });
@@ -122,16 +120,19 @@ const typePath = definePath('plugins/catalog/:type', {
   },
   update: {
     summary: 'Register a plugin of this name, with the type that it reports',
+    response: returns.empty,
     handler: (service: PluginService, fields, context) => register(service, undefined, fields.type, fields, context),
   },
   delete: {
     summary: 'Deregister the plugins of this name, of any type',
+    response: returns.empty,
     handler: (service: PluginService, { type: name, version }, context) =>
       deregister(service, PLUGIN_KINDS, { name, version }, context),
   },
   list: {
     summary: 'List plugins of a type',
-    handler: async (service: PluginService, { type }, context): Promise<Response> => {
+    response: returns.keys,
+    handler: async (service: PluginService, { type }, context) => {
       if (!isPluginKind(type)) throw new RequestError('unsupported-operation');
       return { alsoAtTopLevel: true, data: { keys: namesOf(await listed(service, type, context)) } };
     },
@@ -144,7 +145,7 @@ async function describe(
   name: string,
   version: string,
   context: RequestContext,
-): Promise<Response['data']> {
+): Promise<DataOf<typeof pluginResponse> | undefined> {
   const { namespace } = context.request;
   const found = findVersion(await readEntry(catalogView(context), kind, name), version);
   if (found && isAllowedIn(found, namespace)) {
@@ -174,18 +175,21 @@ const pluginPath = definePath('plugins/catalog/:type/:name+', {
   sudo: true,
   read: {
     summary: 'Read a plugin',
-    handler: async (service: PluginService, { type, name, version }, context): Promise<Response | undefined> => {
+    response: pluginResponse,
+    handler: async (service: PluginService, { type, name, version }, context) => {
       const data = isPluginKind(type) && (await describe(service, type, name, canonicalVersion(version), context));
       return data ? { data } : undefined;
     },
   },
   update: {
     summary: 'Register a plugin',
+    response: returns.empty,
     handler: (service: PluginService, fields, context) =>
       register(service, fields.type === 'unknown' ? undefined : kindOf(fields.type), fields.name, fields, context),
   },
   delete: {
     summary: 'Deregister a plugin; its mounts run until they are restarted',
+    response: returns.empty,
     handler: (service: PluginService, fields, context) =>
       isPluginKind(fields.type) ? deregister(service, [fields.type], fields, context) : undefined,
   },

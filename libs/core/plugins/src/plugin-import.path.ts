@@ -1,6 +1,6 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { MountView, isHeld } from '@coffer/core-records';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PluginService } from './plugin-service.ts';
 
 /** `sys/plugins/import`. No process runs for a mount on hold, so no cache or lock of a plugin is bypassed. */
@@ -18,6 +18,7 @@ export const importPath = definePath('plugins/import', {
   sudo: true,
   update: {
     summary: 'Import a storage entry',
+    response: returns.empty,
     handler: async ({ deps }: PluginService, sent, context): Promise<undefined> => {
       needRootToken(context, "import a plugin's data");
       const { transaction, request } = coreContext(context);

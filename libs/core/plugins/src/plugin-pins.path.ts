@@ -1,12 +1,13 @@
 import { isBuiltInVersion } from '@coffer/core-engine-host';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import { unpinWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
 import type { CatalogEntry } from './catalog.ts';
 import { kindOf, pluginFields, requireRootNamespace } from './plugin-catalog.path.ts';
 import type { PluginService } from './plugin-service.ts';
 import { canonicalVersion } from './plugin-version.ts';
+import { pinShape, pinsResponse } from './responses.ts';
 
 /** Undefined also where the caller's namespace may not use that version. */
 function visiblePin(entry: CatalogEntry, { request }: RequestContext): string | undefined {
@@ -19,12 +20,17 @@ const pinsPath = definePath('plugins/pins', {
   help: { synopsis: 'Lists pinned plugin versions.' },
   read: {
     summary: 'List pinned versions',
-    handler: async (_: PluginService, _fields, context): Promise<Response> => {
+    response: pinsResponse,
+    handler: async (_: PluginService, _fields, context) => {
       const pins = [];
       for (const type of PLUGIN_KINDS)
         for (const [name, entry] of await readEntries(catalogView(context), type))
           pins.push({ name, type, version: visiblePin(entry, context) });
-      return { data: { pinned_versions: pins.filter(({ version }) => version !== undefined) } };
+      return {
+        data: {
+          pinned_versions: pins.flatMap(({ version, ...pin }) => (version === undefined ? [] : { ...pin, version })),
+        },
+      };
     },
   },
 });
@@ -38,15 +44,17 @@ const pinPath = definePath('plugins/pins/:type/:name', {
   },
   read: {
     summary: 'Read the pinned version',
-    handler: async (_: PluginService, { type, name }, context): Promise<Response> => {
+    response: returns.data(pinShape),
+    handler: async (_: PluginService, { type, name }, context) => {
       const version = visiblePin(await readEntry(catalogView(context), kindOf(type), name), context);
       if (version === undefined) throw new RequestError('not-found', 'no pinned version for this plugin');
-      return { data: { name, type, version } };
+      return { data: { name, type: kindOf(type), version } };
     },
   },
   update: {
     summary: 'Pin a version',
-    handler: async (_: PluginService, { type, name, version: sent }, context): Promise<Response> => {
+    response: returns.empty,
+    handler: async (_: PluginService, { type, name, version: sent }, context) => {
       const kind = kindOf(type);
       requireRootNamespace(context);
       if (sent === '') throw badRequest('missing plugin version');
@@ -62,7 +70,8 @@ const pinPath = definePath('plugins/pins/:type/:name', {
   },
   delete: {
     summary: 'Remove the pin, if there is one',
-    handler: async (service: PluginService, { type, name }, context): Promise<Response> => {
+    response: returns.empty,
+    handler: async (service: PluginService, { type, name }, context) => {
       const kind = kindOf(type);
       requireRootNamespace(context);
       const view = catalogView(context);

@@ -2,10 +2,11 @@ import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, RequestContext, Response } from '@coffer/sdk';
+import type { NamespaceRef, RequestContext, ResponseOf } from '@coffer/sdk';
 import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
 import type { PluginService } from './plugin-service.ts';
+import { reloadResponse } from './responses.ts';
 
 /** Clients that do not know the type of a plugin send this one. */
 const ANY_TYPE = 'unknown';
@@ -40,7 +41,7 @@ async function reloadMounts(
   entries: readonly MountEntry[],
   scope: string,
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof reloadResponse>> {
   await Promise.all(entries.map((entry) => deps.mounts().reload(entry)));
   // External plugins run on the active node alone.
   if (scope !== '' && !(entries.length > 0 && entries.every(({ external }) => external)))
@@ -53,7 +54,7 @@ async function reloadPlugin(
   service: PluginService,
   { type, name, scope }: { readonly type: string; readonly name: string; readonly scope: string },
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof reloadResponse>> {
   const { namespace } = context.request;
   const mounts = service.deps.mounts();
   const isRoot = namespace.id === ROOT_NAMESPACE.id;
@@ -87,7 +88,8 @@ const backendPath = definePath('plugins/reload/backend', {
   effect: 'ordinary',
   update: {
     summary: 'Reload a plugin or some mounts',
-    handler: async (service: PluginService, { plugin, mounts, scope }, context): Promise<Response> => {
+    response: reloadResponse,
+    handler: async (service: PluginService, { plugin, mounts, scope }, context) => {
       if (plugin !== '' && mounts.length > 0) throw badRequest('plugin and mounts cannot be set at the same time');
       if (plugin === '' && mounts.length === 0) throw badRequest('plugin or mounts must be provided');
       const all = reloadable(service.deps.mounts(), context.request.namespace);
@@ -110,7 +112,8 @@ const pluginPath = definePath('plugins/reload/:type/:name', {
   effect: 'ordinary',
   update: {
     summary: 'Reload a plugin',
-    handler: (service: PluginService, fields, context): Promise<Response> => {
+    response: reloadResponse,
+    handler: (service: PluginService, fields, context) => {
       if (fields.type !== ANY_TYPE) kindOf(fields.type);
       if (fields.scope !== '' && fields.scope !== 'global') throw badRequest('scope must be "global" or empty');
       return reloadPlugin(service, fields, context);

@@ -1,10 +1,11 @@
 import { Secret, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
 import type { Acl, PolicyStore, TokenStore } from '@coffer/core-api';
 import { askedPaths } from './asked-paths.ts';
+import { capabilitiesResponse } from './responses.ts';
 
 /** By what a token is judged that is not the caller's. */
 export interface Judges {
@@ -29,7 +30,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
     update: {
       summary: 'Check the capabilities of the calling token',
       runs: 'any',
-      handler: (_: Judges, fields, context): Promise<Response> => {
+      response: capabilitiesResponse,
+      handler: (_: Judges, fields, context) => {
         const { acl } = coreContext(context);
         if (!acl) throw new RequestError('permission-denied');
         return judge(acl, pathsOf(fields), context, prefixOf(fields.namespace, context.request.namespace));
@@ -42,7 +44,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
     update: {
       summary: 'Check the capabilities of a token',
       runs: 'any',
-      handler: async ({ tokens, policies }: Judges, fields, context): Promise<Response> => {
+      response: capabilitiesResponse,
+      handler: async ({ tokens, policies }: Judges, fields, context) => {
         if (!fields.token) throw badRequest('no token found');
         const paths = pathsOf(fields);
         const entry = await tokens.lookup(new Secret(fields.token));
@@ -57,7 +60,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
     update: {
       summary: 'Check the capabilities of a token by accessor',
       runs: 'any',
-      handler: async ({ tokens, policies }: Judges, fields, context): Promise<Response> => {
+      response: capabilitiesResponse,
+      handler: async ({ tokens, policies }: Judges, fields, context) => {
         if (!fields.accessor) throw badRequest('missing accessor');
         const paths = pathsOf(fields);
         const entry = await tokens.byAccessor(fields.accessor);
@@ -86,9 +90,14 @@ function prefixOf(sent: string | undefined, own: NamespaceRef): string {
   return path.startsWith(own.path) ? path.slice(own.path.length) : path;
 }
 
-async function judge(acl: Acl, paths: readonly string[], context: RequestContext, prefix = ''): Promise<Response> {
+async function judge(
+  acl: Acl,
+  paths: readonly string[],
+  context: RequestContext,
+  prefix = '',
+): Promise<ResponseOf<typeof capabilitiesResponse>> {
   const { namespace } = context.request;
-  const pairs: [string, unknown][] = [];
+  const pairs: [string, readonly string[]][] = [];
   for (const path of paths) {
     pairs.push([path, acl.capabilities(namespace, prefix === '' ? path : prefix + path.replace(/^\//, ''))]);
     // Each path may have to be compared with thousands of rules.

@@ -316,13 +316,9 @@ export class CompiledAcl implements Acl {
     return segments.some((rule) => grants(rule.permission) && mayLieBelow(rule, full));
   }
 
-  describe(): {
-    readonly root: boolean;
-    readonly exactPaths: Readonly<Record<string, unknown>>;
-    readonly globPaths: Readonly<Record<string, unknown>>;
-  } {
+  describe(): ReturnType<Acl['describe']> {
     this.#refresh();
-    const shown = (permissions: Iterable<readonly [string, Permission]>): Record<string, unknown> =>
+    const shown = (permissions: Iterable<readonly [string, Permission]>) =>
       Object.fromEntries([...permissions].map(([path, permission]) => [path, described(permission)]));
     const { prefixes, segments, reaches } = this.#written.contents();
     const byPattern = [...segments, ...reaches].map(({ permission }) => [permission.path, permission] as const);
@@ -412,7 +408,7 @@ function isOneWrite(
 }
 
 /** As `sys/internal/ui/resultant-acl` shows it. TTLs in seconds. */
-function described(permission: Permission): Record<string, unknown> {
+function described(permission: Permission): { readonly capabilities: readonly string[] } {
   const { capabilities, requiredParameters, minWrappingTtlSeconds: min, maxWrappingTtlSeconds: max } = permission;
   const granted = SHOWN_ORDER.filter((capability) => capabilities.has(capability));
   const table = (name: string, parameters: ReadonlyMap<string, readonly unknown[]> | undefined): object =>

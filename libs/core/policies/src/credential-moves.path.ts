@@ -1,6 +1,6 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { setSudoMovesCredentials, sudoMovesCredentials } from '@coffer/core-records';
-import { definePath, field } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 
 /** `sys/config/credential-moves`. */
@@ -22,6 +22,7 @@ export const credentialMovesPath = definePath('config/credential-moves', {
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: async (_: unknown, { allow_sudo: allowSudo }, context): Promise<undefined> => {
       const { transaction } = coreContext(context);
       if (allowSudo === undefined || allowSudo === (await sudoMovesCredentials(transaction))) return;

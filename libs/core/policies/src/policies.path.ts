@@ -1,11 +1,12 @@
 import { withEndSlash } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, foldName, listResponse, policyText } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, foldName, listResponse, policyText, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
 import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
+import { policyResponse } from './responses.ts';
 
 /** Kept as it was sent, apart from base64. */
 const text = { spelling: 'policy-text', asWritten: true } as const;
@@ -23,7 +24,7 @@ const policyFields = {
   detailed: field.bool('Not needed: a read always returns the version and the settings.', { inQuery: true }),
 };
 
-function describe(policy: StoredPolicy, textName: 'policy' | 'rules'): Record<string, unknown> {
+function describe<N extends 'policy' | 'rules'>(policy: StoredPolicy, textName: N) {
   return {
     allow_slashes_in_identity_templates: policy.allowSlashes ?? false,
     allow_wildcards_in_identity_templates: policy.allowWildcards ?? false,
@@ -31,7 +32,7 @@ function describe(policy: StoredPolicy, textName: 'policy' | 'rules'): Record<st
     ...(policy.expiresMs === 0 ? {} : { expiration: new Date(policy.expiresMs).toISOString() }),
     ...(policy.modifiedMs === 0 ? {} : { modified: new Date(policy.modifiedMs).toISOString() }),
     name: policy.name,
-    [textName]: policy.text,
+    ...({ [textName]: policy.text } as Record<N, string>),
     version: policy.version,
   };
 }
@@ -46,12 +47,12 @@ const ROOT: StoredPolicy = {
   modifiedMs: 0,
 };
 
-const read = async (
+const read = async <N extends 'policy' | 'rules'>(
   policies: PolicyService,
   context: RequestContext,
   name: string,
-  textName: 'policy' | 'rules',
-): Promise<Response | undefined> => {
+  textName: N,
+) => {
   const { namespace } = context.request;
   const policy = foldName(name) === 'root' && namespace.id === 'root' ? ROOT : await policies.get(namespace, name);
   return policy && { data: describe(policy, textName) };
@@ -78,7 +79,11 @@ const write = async (
 const FINDINGS_LENGTH_MAX = 4000;
 
 /** What is hardly meant, in a header: clients count on an answer without a body. */
-async function findingsIn(policies: PolicyService, context: RequestContext, text = ''): Promise<Response | undefined> {
+async function findingsIn(
+  policies: PolicyService,
+  context: RequestContext,
+  text = '',
+): Promise<ResponseWith | undefined> {
   const { acl } = coreContext(context);
   const found = acl ? await policies.lint(context.request.namespace, policyText(text), acl) : [];
   if (found.length === 0) return undefined;
@@ -153,6 +158,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     help: { synopsis: 'Lists the ACL policies.' },
     list: {
       summary: 'List policies',
+      response: returns.keys,
       handler: async (policies: PolicyService, _fields, { request }) => ({
         data: { keys: await policies.list(request.namespace) },
       }),
@@ -180,22 +186,26 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     auditPublicFields: ['name', 'policy'],
     read: {
       summary: 'Read a policy',
+      response: policyResponse,
       handler: (policies: PolicyService, { name }, context) => read(policies, context, name, 'policy'),
     },
     list: {
       summary: 'List policies under a name prefix',
+      response: returns.keys,
       handler: async (policies: PolicyService, { name }, context) => listResponse(await below(policies, context, name)),
     },
     update: {
       summary: 'Write a policy',
-      handler: async (policies: PolicyService, fields, context): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async (policies: PolicyService, fields, context) => {
         await write(policies, context, fields.name, { text: fields.policy, ...limits(fields, context.nowMs) });
         return findingsIn(policies, context, fields.policy);
       },
     },
     patch: {
       summary: 'Patch a policy',
-      handler: async (policies: PolicyService, fields, context): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async (policies: PolicyService, fields, context) => {
         const before = await policies.get(context.request.namespace, fields.name);
         if (!before) throw badRequest('policy not found');
         const kept = {
@@ -216,6 +226,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     delete: {
       summary: 'Delete a policy',
+      response: returns.empty,
       handler: (policies: PolicyService, { name }, context) => remove(policies, context, name),
     },
   }),
@@ -244,6 +255,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     update: {
       summary: 'Write a policy',
+      response: returns.empty,
       handler: async (policies: PolicyService, fields, context): Promise<undefined> => {
         if (fields.rules !== undefined && fields.policy === undefined)
           context.warn("'rules' is deprecated, please use 'policy' instead");
@@ -255,6 +267,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     delete: {
       summary: 'Delete a policy',
+      response: returns.empty,
       handler: (policies: PolicyService, { name }, context) => remove(policies, context, name),
     },
   }),

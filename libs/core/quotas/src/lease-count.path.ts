@@ -1,15 +1,16 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { Infer, PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LeaseLimit } from './lease-limit.ts';
 import { childCoverage } from './quota-place.ts';
 import type { QuotaPlace } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
+import { leaseCountShape } from './responses.ts';
 
 /** Answers once the leases that there are already are counted. */
-const onceCounted = (quotas: QuotaService): Response => ({
+const onceCounted = (quotas: QuotaService): ResponseWith => ({
   afterCommit: async () => {
     await quotas.leaseQuotas.counted();
     return undefined;
@@ -29,7 +30,7 @@ const describe = async (
   quotas: QuotaService,
   transaction: Transaction,
   limit: LeaseLimit,
-): Promise<Record<string, unknown>> => ({
+): Promise<Infer<typeof leaseCountShape>> => ({
   counter: await quotas.leaseQuotas.sum(transaction, limit),
   inheritable: limit.inheritable,
   max_leases: limit.maxLeases,
@@ -46,7 +47,8 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     help: { synopsis: 'Lists the lease count quotas of all namespaces.' },
     list: {
       summary: 'List lease count quotas',
-      handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
+      response: returns.keyInfo(leaseCountShape),
+      handler: async (quotas: QuotaService, fields, context) => {
         const { transaction } = coreContext(context);
         const entries = await quotas.leaseLimits.list(transaction);
         return detailedList(
@@ -72,7 +74,8 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     read: {
       summary: 'Read a quota and its current lease count',
-      handler: async (quotas: QuotaService, { name }, context): Promise<Response | undefined> => {
+      response: returns.data(leaseCountShape),
+      handler: async (quotas: QuotaService, { name }, context) => {
         const { transaction } = coreContext(context);
         const limit = await quotas.leaseLimits.get(transaction, name);
         return limit && { data: await describe(quotas, transaction, limit) };
@@ -80,7 +83,8 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     update: {
       summary: 'Write a quota',
-      handler: async (quotas: QuotaService, fields, context): Promise<Response> => {
+      response: returns.empty,
+      handler: async (quotas: QuotaService, fields, context) => {
         const { max_leases: maxLeases } = fields;
         if (maxLeases <= 0) throw badRequest("'max_leases' is invalid: it must be 1 or more");
         const place = await quotas.places.find(context.request.namespace, fields);
@@ -94,7 +98,8 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     delete: {
       summary: 'Delete a quota',
-      handler: async (quotas: QuotaService, { name }, context): Promise<Response> => {
+      response: returns.empty,
+      handler: async (quotas: QuotaService, { name }, context) => {
         await quotas.leaseQuotas.delete(coreContext(context).transaction, name);
         return onceCounted(quotas);
       },

@@ -1,7 +1,8 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { definePath, field, unsetList } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { definePath, field, returns, unsetList } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import type { QuotaService } from './quota-service.ts';
+import { configResponse } from './responses.ts';
 
 /** `sys/quotas/config`. A write replaces all settings, as in Vault: what is left out is off or empty afterwards. */
 export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas/config', {
@@ -28,7 +29,8 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
   help: { synopsis: 'Configures all rate limit quotas.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (quotas: QuotaService, _fields, context): Promise<Response> => {
+    response: configResponse,
+    handler: async (quotas: QuotaService, _fields, context) => {
       const config = await quotas.config(coreContext(context).transaction);
       const absolute = config.absolute_rate_limit_exempt_paths ?? unsetList(context.isLegacy);
       return { data: { ...config, absolute_rate_limit_exempt_paths: absolute } };
@@ -36,6 +38,7 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
   },
   update: {
     summary: 'Update the configuration',
+    response: returns.empty,
     handler: (quotas: QuotaService, fields, context): undefined => {
       quotas.writeConfig(coreContext(context).transaction, fields);
     },

@@ -1,11 +1,12 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { childCoverage } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
 import { GROUPINGS, countsEntities } from './rate-limit.ts';
 import type { Grouping, RateLimit } from './rate-limit.ts';
+import { rateLimitShape } from './responses.ts';
 
 const isGrouping = (text: string): text is Grouping => (GROUPINGS as readonly string[]).includes(text);
 
@@ -20,7 +21,7 @@ function groupingOf(sent: string, secondaryRate: number): { groupBy: Grouping; s
   return { groupBy, secondaryRate };
 }
 
-const describe = (quotas: QuotaService, limit: RateLimit): Record<string, unknown> => ({
+const describe = (quotas: QuotaService, limit: RateLimit): Infer<typeof rateLimitShape> => ({
   block_interval: limit.blockSeconds,
   group_by: limit.groupBy ?? 'ip',
   inheritable: limit.inheritable,
@@ -40,7 +41,8 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
     help: { synopsis: 'Lists the rate limit quotas of all namespaces.' },
     list: {
       summary: 'List rate limit quotas',
-      handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
+      response: returns.keyInfo(rateLimitShape),
+      handler: async (quotas: QuotaService, fields, context) => {
         const { transaction } = coreContext(context);
         const entries = await quotas.rateLimits.list(transaction);
         return detailedList(
@@ -73,13 +75,15 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
     help: { synopsis: 'Reads, writes or deletes a rate limit quota.' },
     read: {
       summary: 'Read a quota',
-      handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
+      response: returns.data(rateLimitShape),
+      handler: async (quotas: QuotaService, fields, context) => {
         const limit = await quotas.rateLimits.get(coreContext(context).transaction, fields.name);
         return limit && { data: describe(quotas, limit) };
       },
     },
     update: {
       summary: 'Write a quota',
+      response: returns.empty,
       handler: async (quotas: QuotaService, fields, context): Promise<undefined> => {
         const { rate } = fields;
         if (rate === undefined || !(rate > 0) || !Number.isFinite(rate)) throw badRequest("'rate' is invalid");
@@ -102,6 +106,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     delete: {
       summary: 'Delete a quota',
+      response: returns.empty,
       handler: async (quotas: QuotaService, fields, context): Promise<undefined> => {
         await quotas.rateLimits.delete(coreContext(context).transaction, fields.name);
       },

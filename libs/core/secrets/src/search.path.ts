@@ -1,9 +1,10 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
 import { search } from './search.ts';
 import type { SecretsService } from './secrets-service.ts';
+import { searchResponse } from './responses.ts';
 
 const LIMIT_MAX = 10_000;
 
@@ -24,7 +25,8 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
   optionalToken: true,
   read: {
     summary: 'Find secrets',
-    handler: async (service: SecretsService, fields, context): Promise<Response> => {
+    response: searchResponse,
+    handler: async (service: SecretsService, fields, context) => {
       const { token } = coreContext(context);
       if (!token || !isWithin(context.request.namespace, token.namespace)) throw new RequestError('permission-denied');
       const { text, custom_metadata: customMetadata = {}, path, after, limit } = fields;
@@ -33,11 +35,11 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
       const wanted = { text, customMetadata, folder, after, limit };
       const found = await search(service, coreContext(context), wanted);
       const known = found.filter((secret) => secret.customMetadata !== null);
-      const info = known.map((secret) => [secret.path, { custom_metadata: secret.customMetadata }]);
+      const info = known.map((secret) => [secret.path, { custom_metadata: secret.customMetadata }] as const);
       return {
         data: {
           keys: found.map((secret) => secret.path),
-          ...(info.length > 0 ? { key_info: Object.fromEntries(info) as unknown } : {}),
+          ...(info.length > 0 ? { key_info: Object.fromEntries(info) } : {}),
         },
       };
     },

@@ -1,10 +1,11 @@
 import { definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { placeOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { transfer } from './transfer.ts';
+import { transferResponse } from './responses.ts';
 
 const RIGHTS =
   'Requires permission to read all versions of the source and write the destination; a move also requires ' +
@@ -28,7 +29,8 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
     effect: kind === 'move' ? 'withdrawal' : 'ordinary',
     update: {
       summary,
-      handler: async (service: SecretsService, fields, context): Promise<Response> => {
+      response: transferResponse,
+      handler: async (service: SecretsService, fields, context) => {
         const core = coreContext(context);
         const places = async (): Promise<readonly [SecretPlace, SecretPlace]> => [
           await placeOf(service, core, 'from', fields.from),

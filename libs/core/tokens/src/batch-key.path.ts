@@ -1,11 +1,12 @@
 import { coreContext } from '@coffer/core-authorizer';
 import { definePath } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenService } from './token-service.ts';
+import { batchKeysResponse } from './responses.ts';
 
 const timeOf = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
 
-async function status(tokens: TokenService, context: RequestContext): Promise<Response> {
+async function status(tokens: TokenService, context: RequestContext): Promise<ResponseOf<typeof batchKeysResponse>> {
   const stored = await tokens.batchKeys.read(coreContext(context).transaction);
   const keys = stored.map(({ version, createdMs, rotatedMs }) => ({
     version,
@@ -27,11 +28,13 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     rootNamespaceOnly: true,
     read: {
       summary: 'Read the versions of the batch token key',
+      response: batchKeysResponse,
       handler: (tokens: TokenService, _fields, context) => status(tokens, context),
     },
     update: {
       summary: 'Rotate the batch token key',
-      handler: async (tokens: TokenService, _fields, context): Promise<Response> => {
+      response: batchKeysResponse,
+      handler: async (tokens: TokenService, _fields, context) => {
         await tokens.batchKeys.rotate(coreContext(context).transaction);
         return status(tokens, context);
       },
@@ -49,7 +52,8 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     actsAs: () => [['update', 'leases/revoke-prefix/auth/']],
     update: {
       summary: 'Retire older batch token keys',
-      handler: async (tokens: TokenService, _fields, context): Promise<Response> => {
+      response: batchKeysResponse,
+      handler: async (tokens: TokenService, _fields, context) => {
         const revokeLeases = await tokens.batchRevocations.retireKeys(coreContext(context).transaction);
         const response = await status(tokens, context);
         if (revokeLeases) return { afterCommit: () => revokeLeases().then(() => response) };

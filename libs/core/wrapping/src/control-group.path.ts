@@ -3,13 +3,14 @@ import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
 import { approverOf, isDelegated, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
+import { approvalResponse, configResponse, requestShape } from './responses.ts';
 
 /** What the paths of control groups ask. */
 export interface ControlGroups extends ApprovalDeps {
@@ -34,7 +35,8 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Approve a request',
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+      response: approvalResponse,
+      handler: async (deps: ControlGroups, { accessor }, context) => {
         const { wrapping, tokens, identity } = deps;
         const { transaction, token, request, caller } = coreContext(context);
         const { key, wrapped } = await wrapping.heldBy(transaction, await holderOf(tokens, accessor, context));
@@ -71,7 +73,8 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Read the status of a control group request',
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+      response: returns.data(requestShape),
+      handler: async (deps: ControlGroups, { accessor }, context) => {
         const { wrapping, tokens } = deps;
         const holder = await holderOf(tokens, accessor, context);
         const { held } = (await wrapping.heldBy(coreContext(context).transaction, holder)).wrapped;
@@ -102,7 +105,8 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     sudo: true,
     read: {
       summary: 'Read the configuration',
-      handler: async (_: ControlGroups, _fields, context): Promise<Response | undefined> => {
+      response: configResponse,
+      handler: async (_: ControlGroups, _fields, context) => {
         const limit = await coreContext(context).transaction.getParsed(
           holdingLimitKey(context.request.namespace),
           parseHoldingLimit,
@@ -112,6 +116,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     update: {
       summary: 'Update the configuration',
+      response: returns.empty,
       handler: (_: ControlGroups, { max_ttl: maxTtl = '' }, context): undefined => {
         const maxTtlSeconds = parseDurationSeconds(maxTtl);
         if (!maxTtlSeconds || maxTtlSeconds < 0) throw badRequest('max_ttl: expected a duration above 0');
@@ -123,6 +128,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     delete: {
       summary: 'Reset the configuration to the default',
+      response: returns.empty,
       handler: (_: ControlGroups, _fields, context): undefined => {
         coreContext(context).transaction.delete(holdingLimitKey(context.request.namespace));
       },

@@ -1,14 +1,15 @@
 import { coreContext, countsFor, hasSudo, isApproved } from '@coffer/core-authorizer';
 import { isNowhere } from '@coffer/core-router';
 import type { NamespaceTree, TokenEntry, TokenStore } from '@coffer/core-api';
-import { RequestError, definePath, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { EntityView, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import { RequestError, definePath, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { EntityView, Infer, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { describePeople } from './describe-people.ts';
 import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import { heldRequestsIn } from './wrapping-service.ts';
 import type { WrappedRequest } from './wrapping-service.ts';
+import { pendingShape } from './responses.ts';
 
 /** What the list of pending requests needs. */
 export interface PendingRequestDeps extends ApprovalDeps {
@@ -60,7 +61,7 @@ async function roleOf(
 }
 
 /** Never the data of the request, which may hold secrets. */
-async function describe(deps: ApprovalDeps, { held, createdMs, ttlSeconds }: WrappedRequest): Promise<object> {
+async function describe(deps: ApprovalDeps, { held, createdMs, ttlSeconds }: WrappedRequest) {
   const approvals = await validApprovals(deps, held);
   return {
     approved: isApproved(held.controlGroup, approvals),
@@ -89,7 +90,8 @@ export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePa
   },
   list: {
     summary: 'List pending requests',
-    handler: async (deps: PendingRequestDeps, fields, context): Promise<Response | undefined> => {
+    response: returns.keyInfo(pendingShape),
+    handler: async (deps: PendingRequestDeps, fields, context) => {
       const { token, request } = coreContext(context);
       const caller = token?.entityId ? await deps.identity.entity(token.entityId) : undefined;
       const seesAll = hasSudo(context);
@@ -101,7 +103,7 @@ export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePa
         if (seesAll || role !== 'none') visible.push({ accessor: holder.accessor, wrapped, role });
       }
       const page = visible.sort((a, b) => (a.accessor < b.accessor ? -1 : 1)).slice(0, limit);
-      const details: [string, object][] = [];
+      const details: [string, Infer<typeof pendingShape>][] = [];
       for (const { accessor, wrapped, role } of page)
         details.push([accessor, { ...(await describe(deps, wrapped)), caller_role: role }]);
       return listResponse(

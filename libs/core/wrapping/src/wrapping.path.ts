@@ -1,9 +1,10 @@
 import { Secret, assert, equalInConstantTime } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { refuseEmptyToken } from './wrapping-service.ts';
 import type { WrappingService } from './wrapping-service.ts';
+import { lookupResponse, wrappedResponse } from './responses.ts';
 
 const tokenField = {
   token: field.string('The wrapping token. Default: the calling token.', { default: '', secret: true }),
@@ -13,7 +14,7 @@ async function lookup(
   wrapping: WrappingService,
   { token }: { readonly token: string },
   context: RequestContext,
-): Promise<Response> {
+): Promise<ResponseOf<typeof lookupResponse>> {
   refuseEmptyToken(context.request);
   const wanted = token === '' ? context.request.token : new Secret(token);
   if (!wanted) throw badRequest('missing "token" value in input');
@@ -38,7 +39,8 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Wrap data',
-      handler: (_: WrappingService, _fields, { request }): Response => {
+      response: wrappedResponse,
+      handler: (_: WrappingService, _fields, { request }) => {
         if (request.wrapTtlSeconds === undefined || request.wrapTtlSeconds <= 0)
           throw badRequest('endpoint requires response wrapping to be used');
         return { data: request.data };
@@ -53,7 +55,8 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     effect: 'irreversible',
     update: {
       summary: 'Unwrap',
-      handler: async (wrapping: WrappingService, { token }, context): Promise<Response> => {
+      response: wrappedResponse,
+      handler: async (wrapping: WrappingService, { token }, context) => {
         const { transaction, release } = coreContext(context);
         const taken = await wrapping.unwrap(transaction, await wrapping.mayTake(transaction, token, context.request));
         if (!('controlGroup' in taken)) return taken;
@@ -71,7 +74,8 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     effect: 'irreversible',
     update: {
       summary: 'Rewrap',
-      handler: async (wrapping: WrappingService, { token }, context): Promise<Response> => {
+      response: returns.envelope,
+      handler: async (wrapping: WrappingService, { token }, context) => {
         const { transaction } = coreContext(context);
         const wanted = await wrapping.mayTake(transaction, token, context.request);
         const own = context.request.token;
@@ -86,7 +90,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     fields: tokenField,
     help: { synopsis: 'Returns the creation time, path and TTL of a wrapping token, without using it up.' },
     unauthenticated: true,
-    read: { summary: 'Look up the calling wrapping token', handler: lookup },
-    update: { summary: 'Look up a wrapping token', runs: 'any', handler: lookup },
+    read: { summary: 'Look up the calling wrapping token', response: lookupResponse, handler: lookup },
+    update: { summary: 'Look up a wrapping token', runs: 'any', response: lookupResponse, handler: lookup },
   }),
 ];

@@ -1,7 +1,16 @@
 import { endpointOf } from '@coffer/cluster';
 import type { Site } from '@coffer/replication';
-import { badRequest, definePath } from '@coffer/sdk';
-import type { FieldValues, Fields, FollowUp, PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, returns } from '@coffer/sdk';
+import type {
+  FieldValues,
+  Fields,
+  FollowUp,
+  PathDeclaration,
+  PathTraits,
+  RequestContext,
+  ResponseDeclaration,
+  ResponseWith,
+} from '@coffer/sdk';
 import { REPLICATION_FORMAT } from '../version.ts';
 import type { NodeReplication } from './node-replication.ts';
 
@@ -37,26 +46,30 @@ export interface Operating {
   readonly context: RequestContext;
 }
 
-export interface OperationSpec<F extends Fields> extends PathTraits {
+type Result<D> = Promise<(Omit<FollowUp, 'data'> & { readonly data?: D }) | void>;
+
+export interface OperationSpec<F extends Fields, D = never> extends PathTraits {
   readonly synopsis: string;
   readonly fields: F;
-  readonly run: (fields: FieldValues<F>, operating: Operating) => Promise<FollowUp | void>;
+  readonly run: (fields: FieldValues<F>, operating: Operating) => Result<NoInfer<D>>;
+  /** By default, no data. */
+  readonly response?: ResponseDeclaration<D>;
 }
 
 /** After the request's transaction, which may run twice. */
-export const operate = (
+export const operate = <D = never>(
   replication: NodeReplication | undefined,
-  run: (site: Site, replication: NodeReplication) => Promise<FollowUp | void>,
-): Response => ({
+  run: (site: Site, replication: NodeReplication) => Result<D>,
+): ResponseWith<D> => ({
   afterCommit: async () =>
     (await supported(replication).operate((site) => run(site, supported(replication)))) ?? undefined,
 });
 
 /** A path below `sys/replication/` that changes a site. */
-export function operationPath<const F extends Fields>(
+export function operationPath<const F extends Fields, D = never>(
   available: NodeReplication | undefined,
   name: string,
-  { synopsis, fields, run, ...traits }: OperationSpec<F>,
+  { synopsis, fields, run, response = returns.empty, ...traits }: OperationSpec<F, D>,
 ): PathDeclaration<unknown> {
   return definePath(`replication/${name}`, {
     fields,
@@ -67,8 +80,9 @@ export function operationPath<const F extends Fields>(
     ...traits,
     update: {
       summary: synopsis.replace(/\.$/, ''),
-      handler: (_: unknown, values, context): Response =>
-        operate(available, (site, replication) => run(values, { replication, site, context })),
+      response,
+      handler: (_: unknown, values, context) =>
+        operate<D>(available, (site, replication) => run(values, { replication, site, context })),
     },
   });
 }

@@ -70,6 +70,7 @@ const ownOperations = (available: Available): readonly Path[] => [
     },
   }),
   operationPath(available, 'performance/primary/secondary-token', {
+    response: returns.envelope,
     synopsis: 'Generates the token that activates a performance secondary, once.',
     sudo: true,
     secretAnswer: true,

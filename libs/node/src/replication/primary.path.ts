@@ -1,6 +1,6 @@
 import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
 import type { PerformanceConfig, ReplicationConfig } from '@coffer/replication';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { FieldValues, FollowUp, PathDeclaration, Response } from '@coffer/sdk';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
@@ -8,6 +8,7 @@ import { clusterAddress, operate, operationPath, requireUpgradedNodes, supported
 import type { Operating } from './operation-path.ts';
 import { lastWal } from './site-report.ts';
 import { servingNow, stillServing } from './stale-warnings.ts';
+import { demotionResponse } from './responses.ts';
 
 type Available = NodeReplication | undefined;
 
@@ -58,6 +59,7 @@ export async function issueToken({ id, ttl, secondary_public_key: publicKey }: F
 
 const tokenPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/primary/secondary-token', {
+    response: returns.envelope,
     synopsis: 'Generates the token that activates a secondary, once.',
     sudo: true,
     secretAnswer: true,
@@ -68,6 +70,7 @@ const tokenPath = (available: Available): PathDeclaration<unknown> =>
 
 const demotePath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/primary/demote', {
+    response: demotionResponse,
     synopsis: 'Stops all writes, hands the last one to the secondaries, and makes this cluster a secondary.',
     fields: { timeout: field.duration('How long to wait for a secondary.', { default: 30 }) },
     async run({ timeout }, { site, replication }) {

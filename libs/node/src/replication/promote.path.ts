@@ -6,6 +6,7 @@ import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operationPath } from './operation-path.ts';
 import { notReadyReasons } from './site-report.ts';
+import { promotionResponse } from './responses.ts';
 
 const STRICT_OFF = 'strict is now false: set it again once this cluster has a secondary';
 const STRICT_ON =
@@ -23,6 +24,7 @@ function lossWarning({ wal, dataLoss, ageMs }: Promotion, time: string, wasPrima
 /** `sys/replication/dr/secondary/promote`. */
 export const promotePath = (available: NodeReplication | undefined): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/promote', {
+    response: promotionResponse,
     synopsis: 'Makes this secondary the primary.',
     fields: {
       ...operationTokenField,

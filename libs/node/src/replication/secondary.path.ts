@@ -16,6 +16,7 @@ import { clusterAddress, operationPath, requireUpgradedNodes, supported } from '
 import { deleteOperationToken } from './operation-tokens.ts';
 import { promotePath } from './promote.path.ts';
 import { primaryReport } from './site-report.ts';
+import { checkResponse, publicKeyResponse } from './responses.ts';
 
 type Available = NodeReplication | undefined;
 
@@ -105,6 +106,7 @@ const updatePrimaryPath = (available: Available): PathDeclaration<unknown> =>
 
 const publicKeyPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/generate-public-key', {
+    response: publicKeyResponse,
     synopsis: 'Returns the key for which the primary can encrypt an activation token.',
     fields: operationTokenField,
     async run(_, { site: { context }, replication }) {
@@ -120,6 +122,7 @@ const publicKeyPath = (available: Available): PathDeclaration<unknown> =>
 
 const checkPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/merkle-check', {
+    response: checkResponse,
     synopsis: 'Compares a hash of the copy with one of the primary, at the same position.',
     fields: operationTokenField,
     async run(_, { site, replication }) {

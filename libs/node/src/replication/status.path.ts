@@ -1,7 +1,7 @@
 import { LOST_WRITES_KEY, currentTimeline, enabledSite, performanceOf } from '@coffer/replication';
 import type { SiteRecord } from '@coffer/replication';
 import { definePath } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { Infer, PathDeclaration, ResponseDeclaration } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { NodeReplication } from './node-replication.ts';
 import {
@@ -16,8 +16,10 @@ import {
   spoolOf,
 } from './site-report.ts';
 import type { PeerReport } from './site-report.ts';
+import { allStatusResponse, statusResponse } from './responses.ts';
+import type { peerShape, statusShape } from './responses.ts';
 
-type Data = Readonly<Record<string, unknown>>;
+type Data = Infer<typeof statusShape>;
 
 /** A performance secondary can be promoted, so the DR status has all sites. */
 type Kind = 'dr' | 'performance';
@@ -34,7 +36,7 @@ const seconds = (ms: number): number => Math.round(ms) / 1000;
 /** Vault sends these numbers as strings. */
 const text = (ms: number): string => String(Math.round(ms));
 
-const peerData = (peer: PeerReport): Data => ({
+const peerData = (peer: PeerReport): Infer<typeof peerShape> => ({
   node_id: peer.id,
   api_address: peer.apiAddress,
   cluster_address: peer.clusterAddresses[0] ?? '',
@@ -45,7 +47,7 @@ const peerData = (peer: PeerReport): Data => ({
   replication_primary_canary_age_ms: text(peer.lagMs),
 });
 
-function primaryData(replication: NodeReplication, kind: Kind): Data {
+function primaryData(replication: NodeReplication, kind: Kind) {
   const secondaries = secondaryReports(replication).filter(({ performance }) => kind === 'dr' || performance);
   const spool = spoolOf(replication);
   const verified = [...(replication.leader?.shipper.verifications.values() ?? [])].sort((a, b) => b.wal - a.wal);
@@ -68,7 +70,7 @@ function primaryData(replication: NodeReplication, kind: Kind): Data {
   };
 }
 
-function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
+function secondaryData(replication: NodeReplication, site: SiteRecord) {
   const replica = replication.leader?.replica;
   const primary = primaryReport(replication);
   const reasons = notReadyReasons(replication, site);
@@ -97,7 +99,7 @@ function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
   };
 }
 
-function servingData({ records, serving }: NodeReplication): Data | undefined {
+function servingData({ records, serving }: NodeReplication) {
   const config = performanceOf(records);
   if (!config) return undefined;
   const [reason, { ageMs }] = [serving.notServingReason(), serving.staleness];
@@ -133,7 +135,12 @@ async function statusOf(replication: NodeReplication | undefined, kind: Kind): P
   };
 }
 
-const statusPath = (name: string, synopsis: string, data: () => Data | Promise<Data>): PathDeclaration<unknown> =>
+const statusPath = <D>(
+  name: string,
+  synopsis: string,
+  response: ResponseDeclaration<D>,
+  data: () => NoInfer<D> | Promise<NoInfer<D>>,
+): PathDeclaration<unknown> =>
   definePath(`replication/${name}`, {
     fields: {},
     help: { synopsis },
@@ -143,7 +150,8 @@ const statusPath = (name: string, synopsis: string, data: () => Data | Promise<D
     read: {
       summary: synopsis.replace(/\.$/, ''),
       runs: 'local',
-      handler: async (): Promise<Response> => ({ data: await data() }),
+      response,
+      handler: async () => ({ data: await data() }),
     },
   });
 
@@ -151,11 +159,11 @@ const statusPath = (name: string, synopsis: string, data: () => Data | Promise<D
 export const replicationStatusPaths = (
   replication: NodeReplication | undefined,
 ): readonly PathDeclaration<unknown>[] => [
-  statusPath('status', 'Returns the status of all kinds of replication.', async () => {
+  statusPath('status', 'Returns the status of all kinds of replication.', allStatusResponse, async () => {
     const dr = await statusOf(replication, 'dr');
     // As Vault Community answers.
     return dr === DISABLED ? dr : { dr, performance: await statusOf(replication, 'performance') };
   }),
-  statusPath('dr/status', 'Returns the status of disaster recovery replication.', () => statusOf(replication, 'dr')),
-  statusPath('performance/status', 'Returns the status of performance replication.', () => statusOf(replication, 'performance')),
+  statusPath('dr/status', 'Returns the status of disaster recovery replication.', statusResponse, () => statusOf(replication, 'dr')),
+  statusPath('performance/status', 'Returns the status of performance replication.', statusResponse, () => statusOf(replication, 'performance')),
 ];

@@ -3,6 +3,7 @@ import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { ActivityService } from '../activity-service.ts';
 import { EXPORT_FORMS } from './export-text.ts';
 import { endOf, startOf, timeText } from './months.ts';
+import { activityResponse, monthlyResponse } from './responses.ts';
 
 const period = {
   start_time: field.time(
@@ -22,11 +23,12 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
     read: {
       summary: 'Read client counts for a period',
       runs: 'active',
+      response: activityResponse,
       handler: async (
         service: ActivityService,
         { start_time: startMs, end_time: endMs, limit_namespaces: limit },
         { request },
-      ): Promise<Response> => {
+      ) => {
         const { clients } = service;
         const asked = await clients.period(startMs, endMs);
         await service.settle();
@@ -49,7 +51,8 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
     read: {
       summary: 'Read client counts for the current month',
       runs: 'active',
-      handler: async (service: ActivityService, _fields, { request, nowMs }): Promise<Response> => {
+      response: monthlyResponse,
+      handler: async (service: ActivityService, _fields, { request, nowMs }) => {
         await service.settle();
         const asked = await service.clients.period(nowMs, nowMs);
         const { all, months } = await service.clients.report(request.namespace, asked);

@@ -1,5 +1,7 @@
+import type { Infer } from '@coffer/sdk';
 import type { NamedPlace } from './client-places.ts';
 import type { ClientRecord } from './client-records.ts';
+import type { countsShape, namespaceShape } from './responses.ts';
 
 /** Clients by their kinds. */
 class Counts {
@@ -16,7 +18,7 @@ class Counts {
   }
 
   /** By the names of all versions of Vault. No secrets are synced here, and ACME accounts are not counted. */
-  toJSON(): Readonly<Record<string, number>> {
+  toJSON(): Infer<typeof countsShape> {
     return {
       distinct_entities: this.entities,
       entity_clients: this.entities,
@@ -85,6 +87,6 @@ export class Breakdown {
 
 /** As answers show it. */
 export interface DescribedClients {
-  readonly counts: Readonly<Record<string, number>>;
-  readonly namespaces: readonly Readonly<Record<string, unknown>>[];
+  readonly counts: Infer<typeof countsShape>;
+  readonly namespaces: readonly Infer<typeof namespaceShape>[];
 }

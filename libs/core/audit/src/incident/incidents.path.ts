@@ -3,13 +3,14 @@ import { MountView } from '@coffer/core-records';
 import type { LiveMount, Router } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
 import { Secret, assert } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { SecretRef } from './exposure-marks.ts';
 import { timeOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
 import type { IncidentQuery, IncidentService } from './incident-service.ts';
 import { reportCsv } from './report-csv.ts';
+import { exposureResponse, markShape, reportResponse } from './responses.ts';
 
 const LIMIT_MAX = 1000;
 /** Longer than any token that the server accepts. */
@@ -44,13 +45,13 @@ function queryOf(fields: FieldValues<typeof reportFields>): IncidentQuery {
   return { subject, sinceMs, untilMs, device: device === '' ? undefined : device };
 }
 
-function rendered(report: IncidentReport, format: string): Response {
+function rendered(report: IncidentReport, format: string): ResponseOf<typeof reportResponse> {
   if (format === 'csv')
     return { raw: { status: 200, contentType: 'text/csv; charset=utf-8', body: reportCsv(report) } };
   return { data: { ...report }, ...(report.warnings.length > 0 ? { warnings: report.warnings } : {}) };
 }
 
-const shownMark = ({ readMs, markedMs }: ExposureMark): Readonly<Record<string, string>> => ({
+const shownMark = ({ readMs, markedMs }: ExposureMark): Infer<typeof markShape> => ({
   read_time: timeOf(readMs),
   marked_time: timeOf(markedMs),
 });
@@ -76,7 +77,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     whileLocked: true,
     update: {
       summary: 'Report on a leaked token',
-      handler: async (service: IncidentService, fields, context): Promise<Response> =>
+      response: reportResponse,
+      handler: async (service: IncidentService, fields, context) =>
         rendered(await service.handle(queryOf(fields), coreContext(context)), fields.format),
     },
   }),
@@ -98,7 +100,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     effect: 'revocation',
     update: {
       summary: 'Respond to a leaked token',
-      handler: (service: IncidentService, fields, context): Response => {
+      response: reportResponse,
+      handler: (service: IncidentService, fields, context) => {
         const query = queryOf(fields);
         // An empty value is parsed as false, but is more likely a variable that was not set.
         for (const name of ['revoke', 'rotate', 'mark'])
@@ -123,9 +126,10 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     whileLocked: true,
     list: {
       summary: 'List exposed secrets',
-      handler: async ({ router, marks }: IncidentService, { after, limit }, { request }): Promise<Response> => {
+      response: returns.keyInfo(markShape),
+      handler: async ({ router, marks }: IncidentService, { after, limit }, { request }) => {
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
-        const found = new Map<string, unknown>();
+        const found = new Map<string, Infer<typeof markShape>>();
         for await (const [path, mark] of marks.list(router, request.namespace, after))
           if (found.set(path, shownMark(mark)).size === limit) break;
         return { data: { keys: [...found.keys()], key_info: Object.fromEntries(found) } };
@@ -144,7 +148,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     whileLocked: true,
     read: {
       summary: 'Read the exposure mark of a secret',
-      handler: async ({ router, marks }: IncidentService, { path }, { request }): Promise<Response> => {
+      response: exposureResponse,
+      handler: async ({ router, marks }: IncidentService, { path }, { request }) => {
         const secret = secretAt(router, request.namespace, path);
         const mark = await marks.active(secret, secret.mount.context.view);
         return { data: { exposed: mark !== undefined, ...(mark && shownMark(mark)) } };
@@ -152,7 +157,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     },
     delete: {
       summary: 'Dismiss the exposure mark of a secret',
-      handler: async ({ router, marks }: IncidentService, { path }, context): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async ({ router, marks }: IncidentService, { path }, context) => {
         const secret = secretAt(router, context.request.namespace, path);
         const view = new MountView(coreContext(context).transaction, secret.mount.storagePrefix);
         if (await marks.dismiss(secret, view)) return undefined;

@@ -1,10 +1,11 @@
 import { asFolder } from '@coffer/kernel';
 import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EntryFilter } from './entry-filter.ts';
 import { OUTCOMES } from './log-entry.ts';
 import type { LogAnswer, LogSearch } from './log-search.ts';
+import { searchResponse } from '../responses.ts';
 
 const LIMIT_MAX = 1000;
 
@@ -47,7 +48,8 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Search the audit log',
-      handler: async (service: LogSearch, fields, context): Promise<Response> => {
+      response: searchResponse,
+      handler: async (service: LogSearch, fields, context) => {
         const { request } = context;
         const { limit, accessor, value, device, cursor } = fields;
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
@@ -98,7 +100,7 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
   return { ...Object.fromEntries(given), type: sent.type };
 }
 
-function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): Response {
+function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): ResponseOf<typeof searchResponse> {
   const { damaged, missed, unread, silent, unsearchedSites } = rest;
   const warnings = [
     ...rest.gaps,

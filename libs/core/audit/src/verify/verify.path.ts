@@ -1,10 +1,11 @@
 import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { FilePart } from './check-lines.work.ts';
 import type { LogVerifier, VerifyResult } from './log-verifier.ts';
 import { timeText } from './problem.ts';
 import type { Problem } from './problem.ts';
+import { verifyResponse } from '../responses.ts';
 
 const PROBLEMS_MAX = 10_000;
 const FILE_NAME_LENGTH_MAX = 1024;
@@ -46,7 +47,8 @@ export const verifyPaths: readonly PathDeclaration<LogVerifier>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Verify the audit log',
-      handler: async (service: LogVerifier, fields, context): Promise<Response> => {
+      response: verifyResponse,
+      handler: async (service: LogVerifier, fields, context) => {
         const { device, start_time: sinceMs, end_time: untilMs, nodes } = fields;
         const part = partOf(fields.file, fields.line, fields.blocks);
         const readsNodes = nodes ?? part === undefined;
@@ -75,7 +77,7 @@ function partOf(file: string | undefined, line: number, blocks: readonly string[
   return { file, line, blocks };
 }
 
-function described({ devices, entries, limits, ...result }: VerifyResult): Response {
+function described({ devices, entries, limits, ...result }: VerifyResult): ResponseOf<typeof verifyResponse> {
   const problems = entries === 0 ? [NO_ENTRIES, ...result.problems] : result.problems;
   return {
     data: {

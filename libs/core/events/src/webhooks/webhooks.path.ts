@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, isOpenAddress, parseCidr } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
+import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
 import { Selection } from '../selection.ts';
@@ -10,6 +10,8 @@ import { DELIVERIES_MAX } from './delivery-log.ts';
 import { checkSecret, newSecret } from './signature.ts';
 import type { WebhookService } from './webhook-service.ts';
 import type { Delivery, Webhook } from './webhook.ts';
+import { configResponse, deliveriesResponse, secretResponse, testResponse, webhookShape } from './responses.ts';
+import type { deliveryShape } from './responses.ts';
 
 const name = field.name('Name of the webhook.', { word: true });
 
@@ -18,7 +20,7 @@ function timeOf(ms: number | undefined): string | null {
 }
 
 /** The secret is shown once, when it is made. */
-async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Record<string, unknown>> {
+async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Infer<typeof webhookShape>> {
   const { id, name, url, wish, caPem } = webhook;
   const state = webhooks.state(webhook);
   return {
@@ -36,8 +38,8 @@ async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Record
   };
 }
 
-const shownDelivery = ({ event, timeMs, error }: Delivery): Record<string, unknown> => ({
-  time: timeOf(timeMs),
+const shownDelivery = ({ event, timeMs, error }: Delivery): Infer<typeof deliveryShape> => ({
+  time: new Date(timeMs).toISOString(),
   event_id: event.id,
   event_type: event.type,
   path: event.namespace.path + (event.metadata.path ?? ''),
@@ -76,10 +78,11 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     list: {
       summary: 'List webhooks',
       runs: 'active',
-      handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
+      response: returns.keyInfo(webhookShape),
+      handler: async ({ webhooks }: EventService, fields, context) => {
         const { transaction } = coreContext(context);
         const entries = await webhooks.list(transaction, context.request.namespace);
-        const describe = (webhook: Webhook): unknown => shown(webhooks, webhook);
+        const describe = (webhook: Webhook) => shown(webhooks, webhook);
         return detailedList({ folder: 'sys/events/webhooks/', sudo: true, entries, describe }, fields, context);
       },
     },
@@ -108,14 +111,16 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     read: {
       summary: 'Read a webhook and its delivery status',
       runs: 'active',
-      handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
+      response: returns.data(webhookShape),
+      handler: async ({ webhooks }: EventService, fields, context) => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
         return found && { data: await shown(webhooks, found) };
       },
     },
     update: {
       summary: 'Create or update a webhook; omitted fields are unchanged',
-      handler: async ({ webhooks, random }: EventService, fields, context): Promise<Response | undefined> => {
+      response: secretResponse,
+      handler: async ({ webhooks, random }: EventService, fields, context) => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;
         const before = await webhooks.get(transaction, namespace, fields.name);
@@ -142,6 +147,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     },
     delete: {
       summary: 'Delete a webhook and its queued events',
+      response: returns.empty,
       handler: async ({ webhooks }: EventService, fields, context): Promise<undefined> => {
         await webhooks.delete(coreContext(context).transaction, context.request.namespace, fields.name);
       },
@@ -157,7 +163,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     read: {
       summary: 'Read the delivery attempts of a webhook',
       runs: 'active',
-      handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
+      response: deliveriesResponse,
+      handler: async ({ webhooks }: EventService, fields, context) => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
         return found && { data: { deliveries: webhooks.deliveries.of(found.id).map(shownDelivery) } };
       },
@@ -170,11 +177,12 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     effect: 'ordinary',
     update: {
       summary: 'Test a webhook',
-      handler: async ({ webhooks }: EventService, fields, context): Promise<Response> => {
+      response: testResponse,
+      handler: async ({ webhooks }: EventService, fields, context) => {
         const { request } = context;
         const found = await webhooks.get(coreContext(context).transaction, request.namespace, fields.name);
         if (!found) throw badRequest(`webhook ${fields.name} not found`);
-        const afterCommit = async (): Promise<Response> => {
+        const afterCommit = async (): Promise<ResponseOf<typeof testResponse>> => {
           const error = await webhooks.test(found, request.signal);
           return { data: { delivered: error === undefined, error: error ?? '' } };
         };
@@ -193,13 +201,15 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     rootNamespaceOnly: true,
     read: {
       summary: 'Read the configuration',
-      handler: async (_: EventService, _fields, context): Promise<Response> => {
+      response: configResponse,
+      handler: async (_: EventService, _fields, context) => {
         const { allowedAddresses } = await readListeners(coreContext(context).transaction);
         return { data: { allowed_internal_addresses: allowedAddresses } };
       },
     },
     update: {
       summary: 'Update the configuration',
+      response: returns.empty,
       handler: async (events: EventService, fields, context): Promise<undefined> => {
         const { allowed_internal_addresses: allowed } = fields;
         const wrong = allowed?.find((text) => !parseCidr(text));

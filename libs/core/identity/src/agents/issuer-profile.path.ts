@@ -1,6 +1,6 @@
 import { SIGNING_ALGORITHMS, publicKeyOf } from '@coffer/jwt-keys';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityService } from '../identity-service.ts';
@@ -119,6 +119,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
     help: { synopsis: 'Lists the profiles of issuers whose tokens agents can present.' },
     list: {
       summary: 'List profiles',
+      response: returns.keys,
       handler: async (_: IdentityService, page, context) =>
         listResponse(await issuerProfiles.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
@@ -152,6 +153,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
     },
     delete: {
       summary: "Delete a profile; the issuer's tokens are no longer accepted",
+      response: returns.empty,
       handler: async (service: IdentityService, { name }, context): Promise<undefined> => {
         const profile = await find(name, context);
         if (!profile) return;

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf, policyNames } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, policyNames, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { timeText } from '../describe.ts';
 import { entityById } from '../entities.ts';
@@ -130,6 +130,7 @@ function onePath(
     },
     delete: {
       summary: 'Delete an agent; its tokens are no longer accepted',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const agent = await find(sent as Sent, context);
         if (agent) forget(context, agent);

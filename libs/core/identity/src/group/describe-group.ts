@@ -1,16 +1,18 @@
 import type { Router } from '@coffer/core-api';
+import type { DataOf, Infer } from '@coffer/sdk';
 import { aliasSummary, describeMark, mountInfo, timeText } from '../describe.ts';
 import { shownPolicies } from '../policy-spellings.ts';
 import type { IndexReader } from '../reader.ts';
 import { memberChanges, memberIds, subgroupIds } from './members.ts';
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
+import type { aliasInfoShape, aliasResponse, groupAliasShape, groupInfoShape, groupResponse } from '../responses.ts';
 
 /** A group as read and lookup show it. */
 export async function describeGroup(
   router: Router,
   reader: IndexReader,
   group: StoredGroup,
-): Promise<Record<string, unknown>> {
+): Promise<DataOf<typeof groupResponse>> {
   const members = await memberIds(reader, group.id);
   const subgroups = await subgroupIds(reader, group.id);
   const changes = await memberChanges(reader, group.id);
@@ -34,7 +36,7 @@ export async function describeGroup(
 }
 
 /** An alias within its group. */
-function describeOwnAlias(router: Router, group: StoredGroup, alias: StoredGroupAlias): Record<string, unknown> {
+function describeOwnAlias(router: Router, group: StoredGroup, alias: StoredGroupAlias): Infer<typeof groupAliasShape> {
   return {
     canonical_id: group.id,
     creation_time: timeText(alias.createdMs),
@@ -52,7 +54,7 @@ export function describeGroupAlias(
   router: Router,
   group: StoredGroup,
   alias: StoredGroupAlias,
-): Record<string, unknown> {
+): DataOf<typeof aliasResponse> {
   return {
     ...describeOwnAlias(router, group, alias),
     custom_metadata: null,
@@ -64,7 +66,11 @@ export function describeGroupAlias(
 }
 
 /** A group alias in `key_info` of a list. */
-export function groupAliasInfo(router: Router, group: StoredGroup, alias: StoredGroupAlias): Record<string, unknown> {
+export function groupAliasInfo(
+  router: Router,
+  group: StoredGroup,
+  alias: StoredGroupAlias,
+): Infer<typeof aliasInfoShape> {
   return {
     canonical_id: group.id,
     custom_metadata: null,
@@ -81,7 +87,7 @@ export async function groupInfo(
   router: Router,
   reader: IndexReader,
   group: StoredGroup,
-): Promise<Record<string, unknown>> {
+): Promise<Infer<typeof groupInfoShape>> {
   const { more } = await memberChanges(reader, group.id);
   return {
     ...(group.alias ? { alias: aliasSummary(router, group.alias) } : {}),

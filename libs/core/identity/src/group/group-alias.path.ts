@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
@@ -15,6 +15,7 @@ import {
   withoutAlias,
 } from './groups.ts';
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
+import { aliasResponse, aliasesResponse, savedAliasResponse } from '../responses.ts';
 
 const fields = {
   id: field.string('ID of the alias.'),
@@ -52,7 +53,7 @@ async function save(
   sent: Sent,
   known: KnownGroupAlias | undefined,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
   const tx = transactionOf(context);
   const { name, mount_accessor: mountAccessor } = sent;
   if (!name) throw badRequest('missing alias name');
@@ -93,7 +94,7 @@ async function change(
   id: string,
   sent: Sent,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
   const known = await findAlias(id, context);
   if (!known) throw badRequest('invalid group alias ID');
   return save(deps, sent, known, context);
@@ -106,6 +107,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
       help: { synopsis: 'Creates or updates an alias of an external group.' },
       update: {
         summary: 'Create or update an alias',
+        response: savedAliasResponse,
         handler: (_: null, sent, context) =>
           sent.id ? change(deps, sent.id, sent, context) : save(deps, sent, undefined, context),
       },
@@ -115,7 +117,8 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
       help: { synopsis: 'Lists the aliases of external groups.' },
       list: {
         summary: 'List aliases by ID',
-        handler: async (_: null, page, context): Promise<Response | undefined> => {
+        response: aliasesResponse,
+        handler: async (_: null, page, context) => {
           const { reader } = deps.service();
           const ids = await groupAliases.ids(reader, context.request.namespace.id, pageOf(page));
           return listWithInfo(ids, async (id) => {
@@ -130,14 +133,20 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
       help: { synopsis: 'Reads, updates or deletes an alias of an external group.' },
       read: {
         summary: 'Read an alias',
-        handler: async (_: null, { id }, context): Promise<Response | undefined> => {
+        response: aliasResponse,
+        handler: async (_: null, { id }, context) => {
           const known = await findAlias(id, context);
           return known && { data: describeGroupAlias(deps.router(), known.group, known.alias) };
         },
       },
-      update: { summary: 'Update an alias', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
+      update: {
+        summary: 'Update an alias',
+        response: savedAliasResponse,
+        handler: (_: null, sent, context) => change(deps, sent.id, sent, context),
+      },
       delete: {
         summary: 'Delete an alias',
+        response: returns.empty,
         handler: async (_: null, { id }, context): Promise<undefined> => {
           const known = await findAlias(id, context);
           if (known) await putGroup(transactionOf(context), withoutAlias(known.group), known.group);

@@ -1,5 +1,5 @@
-import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { createOnlyField, refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -11,6 +11,7 @@ import { deleteGroup, groupById, groupByName, groupRegister, groupsById } from '
 import type { StoredGroup } from './records.ts';
 import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
+import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.ts';
 
 const fields = {
   id: field.string('ID of the group.'),
@@ -43,7 +44,7 @@ async function show(
   deps: IdentityPathDeps,
   group: StoredGroup | undefined,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof groupResponse> | undefined> {
   return group && { data: await describeGroup(deps.router(), transactionOf(context), group) };
 }
 
@@ -58,7 +59,7 @@ async function save(
   sent: GroupChange,
   before: StoredGroup | undefined,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedGroupResponse> | undefined> {
   const { id, name } = await saveGroup(deps.service(), sent, before, context);
   return before ? undefined : { data: { id, name } };
 }
@@ -68,7 +69,7 @@ async function change(
   id: string,
   sent: GroupChange,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof savedGroupResponse> | undefined> {
   const before = await byId(id, context);
   if (!before) throw badRequest('invalid group ID');
   return save(deps, sent, before, context);
@@ -81,6 +82,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
       help: { synopsis: 'Lists or searches groups. The keys are their IDs.' },
       list: {
         summary: 'Ids',
+        response: groupsResponse,
         handler: (_: null, query, context) => searchList(searchableGroups(deps), query, context),
       },
     }),
@@ -89,6 +91,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
       help: { synopsis: 'Lists groups by their names.' },
       list: {
         summary: 'Names',
+        response: returns.keys,
         handler: async (_: null, page, context) => {
           const { reader } = deps.service();
           const ids = await groupRegister.idsByName(reader, context.request.namespace.id, pageOf(page));
@@ -106,7 +109,8 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Creates or updates a group.' },
       update: {
         summary: 'Create or update a group',
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: savedGroupResponse,
+        handler: async (_: null, sent, context) => {
           if (context.request.data.id === '') throw badRequest('empty group ID');
           if (context.request.data.name === '') throw badRequest('empty group name');
           if (sent.id && sent.create_only) throw badRequest('create_only cannot be combined with id');
@@ -123,11 +127,17 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Reads, updates or deletes a group.' },
       read: {
         summary: 'Read a group',
+        response: groupResponse,
         handler: async (_: null, { id }, context) => show(deps, await byId(id, context), context),
       },
-      update: { summary: 'Update a group', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
+      update: {
+        summary: 'Update a group',
+        response: savedGroupResponse,
+        handler: (_: null, sent, context) => change(deps, sent.id, sent, context),
+      },
       delete: {
         summary: 'Delete a group',
+        response: returns.empty,
         handler: async (_: null, { id }, context) => remove(await byId(id, context), context),
       },
     }),
@@ -136,11 +146,13 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
       read: {
         summary: 'Read a group',
+        response: groupResponse,
         handler: async (_: null, { name }, context) => show(deps, await byName(name, context), context),
       },
       update: {
         summary: 'Create or update a group',
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: savedGroupResponse,
+        handler: async (_: null, sent, context) => {
           const before = await byName(sent.name, context);
           // The spelling that the group has stays: the path may have another.
           return save(deps, before ? { ...sent, name: undefined } : sent, before, context);
@@ -148,6 +160,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       },
       delete: {
         summary: 'Delete a group',
+        response: returns.empty,
         handler: async (_: null, { name }, context) => remove(await byName(name, context), context),
       },
     }),

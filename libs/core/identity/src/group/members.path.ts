@@ -1,5 +1,5 @@
 import { definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { ofNamespace } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { searchFields, searchList } from '../search.ts';
@@ -8,15 +8,16 @@ import { groupById } from './groups.ts';
 import { memberIds, subgroupIds } from './members.ts';
 import type { Registered } from '../register.ts';
 import type { Searchable } from '../search.ts';
+import { entitiesResponse, groupsResponse } from '../responses.ts';
 
 const fields = { ...searchFields, id: field.name('ID of the group.') };
 
 /** Members of ancestor namespaces go by `<namespace>/<name>`, since pages are ordered by name. */
-function qualified<T extends Registered>(
+function qualified<T extends Registered, I>(
   deps: IdentityPathDeps,
-  source: Searchable<T>,
+  source: Searchable<T, I>,
   group: Registered,
-): Searchable<T> {
+): Searchable<T, I> {
   const byId = async (id: string): Promise<T | undefined> => {
     const member = await source.byId(id);
     if (!member || member.namespaceId === group.namespaceId) return member;
@@ -34,7 +35,8 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       help: { synopsis: 'Lists or searches the entities that are direct members of a group.' },
       list: {
         summary: 'List member entities',
-        handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
+        response: entitiesResponse,
+        handler: async (_: null, { id, ...query }, context) => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
           return (
@@ -49,7 +51,8 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       help: { synopsis: 'Lists or searches the groups that are direct members of a group.' },
       list: {
         summary: 'List subgroups',
-        handler: async (_: null, { id, ...query }, context): Promise<Response | undefined> => {
+        response: groupsResponse,
+        handler: async (_: null, { id, ...query }, context) => {
           const { reader } = deps.service();
           const group = ofNamespace(await groupById(reader, id), context);
           return (

@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import type { JWK } from 'jose';
 import { isSoundKey, parseIsoTime } from '@coffer/kernel';
 import { needRootToken } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
+import { badRequest, definePath, field, refuseDearKey, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { namedPair, publicKeys, signClaims } from '@coffer/signed-claims';
 import type { KeyPair } from '@coffer/signed-claims';
@@ -86,6 +86,7 @@ const keyPath = definePath('oidc/import/key/:name', {
   sudo: true,
   update: {
     summary: 'Import a signing key',
+    response: returns.empty,
     handler: async (_: null, sent, context): Promise<undefined> => {
       needRootToken(context, DEED);
       const tx = transactionOf(context);

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listResponse, pageFields } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { ALGORITHMS, makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
@@ -17,6 +17,7 @@ import { withAlways } from '../named-records.ts';
 import { oidcClients } from './provider/records.ts';
 import { namedKeys, oidcRoles } from './records.ts';
 import type { NamedKey } from './records.ts';
+import { keyResponse } from './responses.ts';
 
 const ROTATION_SECONDS_MIN = 60;
 
@@ -125,6 +126,7 @@ const rotatePath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     help: { synopsis: 'Rotates a signing key.' },
     update: {
       summary: 'Rotate a key',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const tx = transactionOf(context);
         const { id: namespaceId } = context.request.namespace;
@@ -146,6 +148,7 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
       help: { synopsis: 'Lists the signing keys for identity tokens.' },
       list: {
         summary: 'List keys',
+        response: returns.keys,
         handler: async (_: null, page, context) =>
           listResponse(
             await withAlways(namedKeys, transactionOf(context), context.request.namespace.id, DEFAULT_KEY, page),
@@ -159,7 +162,8 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
         (await keySettings(transactionOf(context), context.request.namespace.id, sent.name)) !== undefined,
       read: {
         summary: 'Read the settings of a key',
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: keyResponse,
+        handler: async (_: null, sent, context) => {
           const key = await keySettings(transactionOf(context), context.request.namespace.id, sent.name);
           if (!key) return undefined;
           return {
@@ -172,8 +176,16 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
           };
         },
       },
-      update: { summary: 'Create or update a key', handler: (_: null, sent, context) => save(deps, sent, context) },
-      delete: { summary: 'Delete a key', handler: (_: null, sent, context) => remove(deps, sent.name, context) },
+      update: {
+        summary: 'Create or update a key',
+        response: returns.empty,
+        handler: (_: null, sent, context) => save(deps, sent, context),
+      },
+      delete: {
+        summary: 'Delete a key',
+        response: returns.empty,
+        handler: (_: null, sent, context) => remove(deps, sent.name, context),
+      },
     }),
     rotatePath(deps),
   ];

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -46,6 +46,7 @@ export function oidcRolePaths(deps: IdentityPathDeps): readonly PathDeclaration<
       help: { synopsis: 'Lists identity token roles.' },
       list: {
         summary: 'List roles',
+        response: returns.keys,
         handler: async (_: null, page, context) =>
           listResponse(await oidcRoles.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
       },
@@ -66,6 +67,7 @@ export function oidcRolePaths(deps: IdentityPathDeps): readonly PathDeclaration<
       update: { summary: 'Create or update a role', handler: (_: null, sent, context) => save(deps, sent, context) },
       delete: {
         summary: 'Delete a role',
+        response: returns.empty,
         handler: (_: null, { name }, context): undefined => {
           oidcRoles.delete(transactionOf(context), context.request.namespace.id, name);
         },

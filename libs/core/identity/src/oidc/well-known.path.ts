@@ -1,5 +1,5 @@
 import type { JWK } from 'jose';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -75,6 +75,7 @@ export function wellKnownPaths(deps: IdentityPathDeps): readonly PathDeclaration
       },
       update: {
         summary: 'Set the issuer',
+        response: returns.empty,
         handler: (_: null, { issuer }, context): undefined => {
           if (issuer === undefined) return;
           checkIssuer(issuer);

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { idIn } from '@coffer/core-records';
 import { entityById } from '../entities.ts';
@@ -99,6 +99,7 @@ export const scimClientPaths = (deps: IdentityPathDeps): readonly PathDeclaratio
     help: { synopsis: 'Lists SCIM clients.' },
     list: {
       summary: 'List SCIM clients',
+      response: returns.keys,
       handler: async (_: null, page, context) =>
         listResponse(await scimClients.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },

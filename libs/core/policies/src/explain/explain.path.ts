@@ -1,10 +1,11 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { JsonObject, PathDeclaration, Response } from '@coffer/sdk';
+import type { JsonObject, PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { addressOf } from '../client-address.ts';
 import type { Asked } from './explain.ts';
 import type { AskedOf, Explainer, Told } from './explainer.ts';
+import { explanationResponse } from '../responses.ts';
 
 const OPERATIONS = ['read', 'create', 'update', 'patch', 'delete', 'list', 'scan'] as const;
 
@@ -33,7 +34,8 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
     update: {
       summary: 'Explain why a request is allowed or denied',
       runs: 'any',
-      handler: async (explainer: Explainer, fields, context): Promise<Response> => {
+      response: explanationResponse,
+      handler: async (explainer: Explainer, fields, context) => {
         const { token, acl, request } = coreContext(context);
         if (!token || !acl) throw new RequestError('permission-denied');
         const [sent = ''] = askedPaths('path', [fields.path ?? '']);
@@ -69,7 +71,7 @@ function operationsOf(text: string): readonly Asked['operation'][] {
   return [operation];
 }
 
-function described({ allowed, reason, message, rules, grant, ...told }: Told): Record<string, unknown> {
+function described({ allowed, reason, message, rules, grant, ...told }: Told) {
   const { secretPath, perhapsAt } = told;
   const mayBeElsewhere = `If this is a KV version 2 mount, the secret is at "${perhapsAt ?? ''}": check that path.`;
   return {

@@ -1,11 +1,13 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { coreContext, isUnconditional } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
 import type { Change } from './compare.ts';
 import type { PolicyTrial } from './policy-trial.ts';
+import { trialResponse } from '../responses.ts';
+import type { changeShape } from '../responses.ts';
 
 /** `sys/policies/trial/acl/NAME`: what a change of a policy would do. */
 export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
@@ -27,7 +29,8 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
     update: {
       summary: 'Preview a policy change',
       runs: 'any',
-      handler: async (trial: PolicyTrial, fields, context): Promise<Response> => {
+      response: trialResponse,
+      handler: async (trial: PolicyTrial, fields, context) => {
         const { acl, request } = coreContext(context);
         const name = foldName(fields.name);
         const { policy } = fields;
@@ -59,7 +62,7 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
   }),
 ];
 
-const described = ({ path, gained, lost, restrictions }: Change): Record<string, unknown> => ({
+const described = ({ path, gained, lost, restrictions }: Change): Infer<typeof changeShape> => ({
   path,
   gained,
   lost,

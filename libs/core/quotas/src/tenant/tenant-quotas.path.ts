@@ -3,10 +3,11 @@ import { coreContext, detailedList, detailedListFields } from '@coffer/core-auth
 import { isNowhere } from '@coffer/core-router';
 import type { QuotaNamespace, TenantQuota } from '@coffer/core-api';
 import { loopShare, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { FieldValues, Infer, PathDeclaration } from '@coffer/sdk';
 import { UNLIMITED, readDefaults, writeDefaults } from './limits.ts';
 import type { TenantQuotaService } from './tenant-quota-service.ts';
+import { limitsShape, tenantShape, usageResponse } from '../responses.ts';
 
 const NO_LIMITS = Object.fromEntries(TENANT_RESOURCES.map((resource) => [resource, UNLIMITED])) as TenantQuota;
 
@@ -33,10 +34,13 @@ function updated(before: TenantQuota, fields: FieldValues<typeof limitFields>): 
   return quota;
 }
 
-const describeLimits = (quota: TenantQuota): Record<string, number> =>
-  Object.fromEntries(TENANT_RESOURCES.map((resource) => [`max_${resource}`, quota[resource]]));
+const describeLimits = (quota: TenantQuota) =>
+  Object.fromEntries(TENANT_RESOURCES.map((resource) => [`max_${resource}`, quota[resource]])) as Record<
+    `max_${keyof TenantQuota}`,
+    number
+  >;
 
-const describe = (quotas: TenantQuotaService, namespace: QuotaNamespace): Record<string, unknown> => ({
+const describe = (quotas: TenantQuotaService, namespace: QuotaNamespace): Infer<typeof tenantShape> => ({
   path: namespace.path,
   ...describeLimits(namespace.quota ?? NO_LIMITS),
   usage: quotas.usage(namespace),
@@ -55,7 +59,8 @@ const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant'
   list: {
     summary: 'List tenant quotas',
     runs: 'active',
-    handler: async (quotas: TenantQuotaService, fields, context): Promise<Response | undefined> => {
+    response: returns.keyInfo(tenantShape),
+    handler: async (quotas: TenantQuotaService, fields, context) => {
       const entries: (QuotaNamespace & { readonly name: string })[] = [];
       for await (const namespace of quotas.deps.namespaces().below(ROOT_NAMESPACE)) {
         await loopShare();
@@ -63,7 +68,7 @@ const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant'
       }
       const { clock } = quotas.deps;
       const untilMs = clock.monotonicMs() + LIST_WAIT_MS;
-      const details = async (namespace: QuotaNamespace): Promise<unknown> => {
+      const details = async (namespace: QuotaNamespace) => {
         await quotas.count(namespace, Math.max(0, untilMs - clock.monotonicMs()));
         return describe(quotas, namespace);
       };
@@ -82,7 +87,8 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   read: {
     summary: 'Read a tenant quota and its usage',
     runs: 'active',
-    handler: async (quotas: TenantQuotaService, { path }): Promise<Response | undefined> => {
+    response: returns.data(tenantShape),
+    handler: async (quotas: TenantQuotaService, { path }) => {
       const namespace = await find(quotas, path);
       if (!namespace?.quota) return undefined;
       await quotas.count(namespace);
@@ -91,6 +97,7 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   },
   update: {
     summary: 'Write a tenant quota',
+    response: returns.empty,
     handler: async (quotas: TenantQuotaService, fields, context): Promise<undefined> => {
       const namespace = await find(quotas, fields.path);
       if (!namespace) throw badRequest(`path: expected a namespace other than the root, got "${fields.path}"`);
@@ -109,6 +116,7 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   },
   delete: {
     summary: 'Delete a tenant quota',
+    response: returns.empty,
     handler: async (quotas: TenantQuotaService, { path }, context): Promise<undefined> => {
       const namespace = await find(quotas, path);
       if (namespace)
@@ -126,12 +134,14 @@ const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/ten
   sudo: true,
   read: {
     summary: 'Read the default tenant quota',
-    handler: async (_: TenantQuotaService, _fields, context): Promise<Response> => ({
+    response: returns.data(limitsShape),
+    handler: async (_: TenantQuotaService, _fields, context) => ({
       data: describeLimits(await readDefaults(coreContext(context).transaction)),
     }),
   },
   update: {
     summary: 'Update the default tenant quota',
+    response: returns.empty,
     handler: async (_: TenantQuotaService, fields, context): Promise<undefined> => {
       const { transaction } = coreContext(context);
       writeDefaults(transaction, updated(await readDefaults(transaction), fields));
@@ -148,7 +158,8 @@ const usagePath: PathDeclaration<TenantQuotaService> = definePath('quotas/usage'
   read: {
     summary: 'Read the usage and limits of the namespace',
     runs: 'active',
-    handler: async (quotas: TenantQuotaService, _fields, context): Promise<Response> => {
+    response: usageResponse,
+    handler: async (quotas: TenantQuotaService, _fields, context) => {
       const { namespace } = context.request;
       if (namespace.id === ROOT_NAMESPACE.id)
         throw badRequest('the root namespace has no tenant quota: send the request to another namespace');

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { DataOf, Infer, PathDeclaration, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';
 import type {
   AutopilotServer,
@@ -9,6 +9,8 @@ import type {
   AutopilotVersions,
 } from '@coffer/storage';
 import { operationTokenField } from './operation-token-field.ts';
+import { stateResponse } from './responses.ts';
+import type { serverShape } from './responses.ts';
 
 /** What `sys/storage/raft/autopilot/` asks of the active node. */
 export interface AutopilotOperations {
@@ -33,7 +35,8 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
       read: {
         summary: 'Read the autopilot state',
         runs: 'active',
-        handler: (): Response | undefined => {
+        response: stateResponse,
+        handler: () => {
           const state = raft.autopilotState();
           return state && { data: stateData(state) };
         },
@@ -64,6 +67,7 @@ function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> 
     },
     update: {
       summary: 'Update the configuration',
+      response: returns.empty,
       handler: async (_: unknown, fields): Promise<undefined> => {
         const change = {
           ...given('cleanupDeadServers', fields.cleanup_dead_servers),
@@ -129,7 +133,7 @@ function settingsData(settings: AutopilotSettings): Record<string, unknown> {
   };
 }
 
-function stateData(state: AutopilotState): Record<string, unknown> {
+function stateData(state: AutopilotState): DataOf<typeof stateResponse> {
   const servers = new Map(state.servers.map((server) => [server.nodeId, serverData(server)]));
   const { redundancy, upgrade } = state;
   return {
@@ -180,7 +184,7 @@ function versionsData(versions: AutopilotVersions): Record<string, unknown> {
 const listed = (name: string, names: readonly string[]): Record<string, readonly string[]> =>
   names.length === 0 ? {} : { [name]: names };
 
-function serverData(server: AutopilotServer): Record<string, unknown> {
+function serverData(server: AutopilotServer): Infer<typeof serverShape> {
   return {
     address: server.address,
     healthy: server.healthy,

@@ -1,5 +1,5 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { operationTokenField } from './operation-token-field.ts';
 
@@ -237,6 +237,7 @@ function changePath(
     sudo: true,
     update: {
       summary: synopsis.replace(/\.$/, ''),
+      response: returns.empty,
       handler: async (_: unknown, fields): Promise<undefined> => {
         if (fields.server_id === '') throw badRequest('no server id provided');
         await change(fields.server_id);

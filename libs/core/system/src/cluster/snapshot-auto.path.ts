@@ -1,11 +1,12 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, listResponse } from '@coffer/sdk';
-import type { CredentialGuard, FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
+import type { CredentialGuard, DataOf, FieldValues, PathDeclaration, ResponseWith } from '@coffer/sdk';
 import { AZURE_SETTINGS, azureTarget, describeAzureTarget } from './snapshot-azure-target.ts';
 import { credentialsFor } from './snapshot-credentials.ts';
 import { GOOGLE_SETTINGS, describeGoogleTarget, googleTarget } from './snapshot-google-target.ts';
 import { SCHEDULES, SCHEDULE_RESULTS, checkSchedule } from './snapshot-schedule.ts';
 import type { ScheduleResult, SnapshotSchedule, SnapshotTarget } from './snapshot-schedule.ts';
+import { snapshotStatusResponse } from './responses.ts';
 
 /** What `sys/storage/raft/snapshot-auto` asks of who takes the snapshots. */
 export interface SnapshotSchedules {
@@ -53,9 +54,27 @@ const SETTINGS = {
 
 type Sent = FieldValues<typeof SETTINGS>;
 
+const settings = schema.fields(SETTINGS, [
+  'aws_secret_access_key',
+  'aws_session_token',
+  'azure_account_key',
+  'google_service_account_key',
+]);
+
+const { interval, retain, path_prefix, file_prefix, storage_type } = settings;
+
+const scheduleResponse = returns.data({
+  ...schema.partial(settings),
+  interval,
+  retain,
+  path_prefix,
+  file_prefix,
+  storage_type,
+});
+
 /** `sys/storage/raft/snapshot-auto/…`. */
 export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDeclaration<unknown>[] {
-  const told = (): Response => ({
+  const told = (): ResponseWith => ({
     afterCommit: () => {
       schedules.changed();
       return Promise.resolve(undefined);
@@ -69,8 +88,8 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       rootNamespaceOnly: true,
       list: {
         summary: 'List',
-        handler: async (_: unknown, __, { view }): Promise<Response | undefined> =>
-          listResponse(await view.list(SCHEDULES)),
+        response: returns.keys,
+        handler: async (_: unknown, __, { view }) => listResponse(await view.list(SCHEDULES)),
       },
     }),
     definePath('storage/raft/snapshot-auto/config/:name', {
@@ -80,14 +99,16 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       rootNamespaceOnly: true,
       read: {
         summary: 'Read',
-        handler: async (_: unknown, fields, { view }): Promise<Response | undefined> => {
+        response: scheduleResponse,
+        handler: async (_: unknown, fields, { view }) => {
           const schedule = await view.getJson<SnapshotSchedule>(SCHEDULES + fields.name);
           return schedule && { data: shown(schedule) };
         },
       },
       update: {
         summary: 'Write',
-        handler: async (_: unknown, { name: key, ...sent }, context): Promise<Response> => {
+        response: returns.empty,
+        handler: async (_: unknown, { name: key, ...sent }, context) => {
           const { view, warn } = context;
           const before = await view.getJson<SnapshotSchedule>(SCHEDULES + key);
           const schedule = { ...merged(sent, before, await credentialGuard(context)), cluster: schedules.cluster() };
@@ -100,7 +121,8 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       },
       delete: {
         summary: 'Delete',
-        handler: (_: unknown, fields, { view }): Response => {
+        response: returns.empty,
+        handler: (_: unknown, fields, { view }) => {
           view.delete(SCHEDULES + fields.name);
           view.delete(SCHEDULE_RESULTS + fields.name);
           return told();
@@ -115,7 +137,8 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       read: {
         summary: 'Read',
         runs: 'active',
-        handler: async (_: unknown, fields, { view }): Promise<Response | undefined> => {
+        response: snapshotStatusResponse,
+        handler: async (_: unknown, fields, { view }) => {
           if ((await view.get(SCHEDULES + fields.name)) === undefined) return undefined;
           const status = schedules.status(fields.name);
           return status && { data: shownStatus(status) };
@@ -183,7 +206,7 @@ function mergedTarget(sent: Sent, before: SnapshotTarget | undefined, guard: Cre
 }
 
 /** Without what is secret. */
-function shown({ target, ...schedule }: SnapshotSchedule): Readonly<Record<string, unknown>> {
+function shown({ target, ...schedule }: SnapshotSchedule): DataOf<typeof scheduleResponse> {
   return {
     interval: schedule.intervalSeconds,
     retain: schedule.retain,
@@ -210,7 +233,7 @@ function shownTarget(target: SnapshotTarget): Readonly<Record<string, unknown>> 
   };
 }
 
-function shownStatus(status: ScheduleStatus): Readonly<Record<string, unknown>> {
+function shownStatus(status: ScheduleStatus): DataOf<typeof snapshotStatusResponse> {
   const time = (ms: number): string | null => (ms === 0 ? null : new Date(ms).toISOString());
   return {
     consecutive_errors: status.consecutiveErrors,

@@ -1,11 +1,12 @@
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
 import { BoundedCache, asFolder, mapSharing } from '@coffer/kernel';
 import { tagOf } from './describe-help.ts';
 import { openApiJson } from './openapi-json.ts';
 import type { OpenApiSource } from './openapi.ts';
+import { openApiResponse } from '../responses.ts';
 
 export interface OpenApiDeps {
   readonly router: () => Router;
@@ -29,7 +30,7 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
     numbers.set(paths, number);
     return number;
   };
-  const answer = async (context: RequestContext, only: string | undefined): Promise<Response> => {
+  const answer = async (context: RequestContext, only: string | undefined): Promise<ResponseWith> => {
     const { acl } = coreContext(context);
     const { namespace } = context.request;
     const isRoot = namespace.id === ROOT_NAMESPACE.id;
@@ -72,11 +73,13 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
       neverWrapped: true,
       read: {
         summary: 'Read the OpenAPI document',
+        response: openApiResponse,
         handler: (_: unknown, { mount }, context) => answer(context, mount),
       },
       update: {
         summary: 'Read the OpenAPI document',
         runs: 'any',
+        response: openApiResponse,
         handler: (_: unknown, { mount }, context) => answer(context, mount),
       },
     }),

@@ -1,7 +1,7 @@
 import { hasRootToken } from '@coffer/core-authorizer';
 import { Secret, parseUrl } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { DataOf, Infer, PathDeclaration, PathTraits, RequestContext, ResponseWith } from '@coffer/sdk';
 import type {
   ImportJobs,
   ImportPart,
@@ -11,6 +11,8 @@ import type {
   ImportStatus,
 } from './import-job.ts';
 import { decodeShare } from '../seal/seal.path.ts';
+import { jobResponse } from './responses.ts';
+import type { partShape, remainderShape } from './responses.ts';
 
 /** A root token is wanted besides: who chooses ids, accessors and tokens can become anybody. */
 const RIGHTS = { sudo: true, neverWrapped: true, rootNamespaceOnly: true } as const satisfies PathTraits;
@@ -30,7 +32,7 @@ function personOf(context: RequestContext): ImportPerson {
 const NO_FIELDS = {};
 
 /** An answer without a body, once `work` is done: handlers may run again, and this must not. */
-const done = (work: () => Promise<void> | void): Response => ({
+const done = (work: () => Promise<void> | void): ResponseWith => ({
   afterCommit: async () => {
     await work();
     return undefined;
@@ -56,14 +58,16 @@ function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
     read: {
       summary: 'Read the progress and the report',
       runs: 'active',
-      handler: (_: unknown, _fields, context): Response => {
+      response: jobResponse,
+      handler: (_: unknown, _fields, context) => {
         personOf(context);
         return { data: statusData(jobs.status()) };
       },
     },
     delete: {
       summary: 'Stop the import; imported data is kept',
-      handler: (_: unknown, _fields, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, _fields, context) => {
         personOf(context);
         return done(() => jobs.stop());
       },
@@ -80,7 +84,8 @@ function snapshotPath(jobs: ImportJobs): PathDeclaration<unknown> {
     streamedBody: true,
     update: {
       summary: 'Read a snapshot',
-      handler: (_: unknown, _fields, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, _fields, context) => {
         const person = personOf(context);
         const { bodyStream } = context.request;
         if (!bodyStream) throw badRequest('expected the archive of a snapshot as the body of the request');
@@ -125,7 +130,8 @@ function serverPath(jobs: ImportJobs): PathDeclaration<unknown> {
     },
     update: {
       summary: 'Read a server',
-      handler: (_: unknown, fields, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, fields, context) => {
         const person = personOf(context);
         const server = serverOf(fields);
         return done(() => jobs.openServer(server, person));
@@ -144,7 +150,8 @@ function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
     help: { synopsis: 'Decrypts the snapshot with the unseal keys of the source.' },
     update: {
       summary: 'Submit the unseal keys',
-      handler: (_: unknown, { keys }, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, { keys }, context) => {
         personOf(context);
         const shares = keys.map((text, at) => decodeShare(text.trim(), `keys[${String(at)}]`));
         return done(() => jobs.unlock(shares));
@@ -166,7 +173,8 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
     help: { synopsis: 'Imports what the report lists.' },
     update: {
       summary: 'Run the import',
-      handler: (_: unknown, { hold, dry_run: dryRun }, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, { hold, dry_run: dryRun }, context) => {
         const person = personOf(context);
         return done(() => jobs.run(person, { hold, dryRun }));
       },
@@ -181,7 +189,8 @@ function verifyPath(jobs: ImportJobs): PathDeclaration<unknown> {
     help: { synopsis: 'Compares a running server with this one, object by object, and changes neither.' },
     update: {
       summary: 'Compare with a server',
-      handler: (_: unknown, fields, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, fields, context) => {
         const person = personOf(context);
         const server = serverOf(fields);
         return done(() => jobs.verifyServer(server, person));
@@ -198,7 +207,8 @@ function verifyAuditLogPath(jobs: ImportJobs): PathDeclaration<unknown> {
     streamedBody: true,
     update: {
       summary: 'Evaluate an audit log',
-      handler: (_: unknown, _fields, context): Response => {
+      response: returns.empty,
+      handler: (_: unknown, _fields, context) => {
         const person = personOf(context);
         const { bodyStream } = context.request;
         if (!bodyStream) throw badRequest('expected an audit log as the body of the request');
@@ -208,10 +218,10 @@ function verifyAuditLogPath(jobs: ImportJobs): PathDeclaration<unknown> {
   });
 }
 
-const remainder = (all: readonly ImportRemainder[]): readonly Record<string, unknown>[] =>
+const remainder = (all: readonly ImportRemainder[]): readonly Infer<typeof remainderShape>[] =>
   all.map(({ what, count, why, remedy = '' }) => ({ what, count, why, remedy }));
 
-const partData = ({ name, cameAt, comes, stays, unneeded, ...part }: ImportPart): Record<string, unknown> => ({
+const partData = ({ name, cameAt, comes, stays, unneeded, ...part }: ImportPart): Infer<typeof partShape> => ({
   name,
   came_at: cameAt ?? null,
   skipped: part.skipped ?? false,
@@ -222,7 +232,7 @@ const partData = ({ name, cameAt, comes, stays, unneeded, ...part }: ImportPart)
   unneeded: remainder(unneeded),
 });
 
-const statusData = (status: ImportStatus): Record<string, unknown> => ({
+const statusData = (status: ImportStatus): DataOf<typeof jobResponse> => ({
   state: status.state,
   source: status.source ?? '',
   begun_at: status.begunMs === undefined ? null : new Date(status.begunMs).toISOString(),

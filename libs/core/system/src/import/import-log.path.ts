@@ -8,7 +8,7 @@ import {
   supersededError,
 } from '@coffer/core-records';
 import type { ImportHead } from '@coffer/core-records';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 
 /** The log holds requests that a later import sends with a root token. */
@@ -71,6 +71,7 @@ export const importLogPaths: readonly PathDeclaration<unknown>[] = [
     },
     update: {
       summary: 'Append a page to the import log',
+      response: returns.empty,
       handler: async (_: unknown, { source, page, events, writer, finished }, context): Promise<undefined> => {
         checkPage(source, page, context);
         if (events === '' || writer === '') throw badRequest('events and writer are required');

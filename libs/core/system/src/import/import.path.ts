@@ -1,6 +1,6 @@
 import { coreContext } from '@coffer/core-authorizer';
 import { IMPORT_PENDING, encodeJson, parseFrozen } from '@coffer/core-records';
-import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkSource, importLogPaths, logStatus } from './import-log.path.ts';
 
@@ -59,6 +59,7 @@ export const importPaths: readonly PathDeclaration<unknown>[] = [
     },
     update: {
       summary: 'Record a component as imported',
+      response: returns.empty,
       handler: async (_: unknown, { source, part, pending }, context): Promise<undefined> => {
         checkSource(source);
         if (part === '') throw badRequest('missing part');

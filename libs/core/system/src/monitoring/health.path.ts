@@ -3,6 +3,7 @@ import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sd
 import type { SealStatus } from '@coffer/barrier';
 import type { NodeOperations } from '../node-operations.ts';
 import { sealStatusData } from '../seal/seal.path.ts';
+import { sealStatusResponse } from '../responses.ts';
 
 const codes = {
   standbyok: field.string('Return the active status code on a standby.'),
@@ -99,6 +100,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       read: {
         summary: 'Read the seal status',
         runs: 'local',
+        response: sealStatusResponse,
         handler: async () => {
           const status = await node.sealStatus();
           return { bare: true, data: sealStatusData(node, status) };

@@ -1,8 +1,9 @@
 import { cpus, freemem, hostname, loadavg, machine, platform, release, totalmem, uptime } from 'node:os';
 import { statfs } from 'node:fs/promises';
 import type { FailingTask } from '@coffer/core-api';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, Response, ResponseWith } from '@coffer/sdk';
+import { failingTasksResponse, metricsResponse } from '../responses.ts';
 
 /** What a node tells operators about itself. */
 export interface Introspection {
@@ -115,6 +116,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       update: {
         summary: 'Reload',
         runs: 'local',
+        response: returns.empty,
         handler: (_: unknown, { subsystem }): undefined => {
           if (subsystem !== 'license') throw new RequestError('unsupported-path');
         },
@@ -134,7 +136,8 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       read: {
         summary: 'Read metrics',
         runs: 'local',
-        handler: (_: unknown, { format }): Response => metrics(node, format),
+        response: metricsResponse,
+        handler: (_: unknown, { format }) => metrics(node, format),
       },
     }),
     failingTasksPath(node),
@@ -155,14 +158,15 @@ const failingTasksPath = (node: Introspection): PathDeclaration<unknown> =>
     read: {
       summary: 'List failing background tasks',
       runs: 'active',
-      handler: (_: unknown, _fields, { request }): Response => {
+      response: failingTasksResponse,
+      handler: (_: unknown, _fields, { request }) => {
         const tasks = node.failingTasks(request.namespace);
         return { data: { total: tasks.length, tasks: tasks.slice(0, FAILING_TASKS_MAX) } };
       },
     },
   });
 
-function metrics(node: Introspection, format: string): Response {
+function metrics(node: Introspection, format: string): ResponseWith {
   if (format !== '' && format !== 'prometheus' && format !== 'history') {
     throw badRequest(`metric response format ${JSON.stringify(format)} unknown`);
   }

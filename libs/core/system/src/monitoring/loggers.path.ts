@@ -1,5 +1,5 @@
 import type { LogLevel } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 
 /** The levels of this node's logs, by the names of their loggers. */
@@ -47,6 +47,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       update: {
         summary: 'Set the level of all loggers',
         runs: 'local',
+        response: returns.empty,
         handler: (_: unknown, fields): undefined => {
           levels.set(undefined, levelOf(fields.level));
           return undefined;
@@ -55,6 +56,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       delete: {
         summary: 'Reset all loggers to the configured level',
         runs: 'local',
+        response: returns.empty,
         handler: (): undefined => {
           levels.reset(undefined);
           return undefined;
@@ -75,6 +77,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       update: {
         summary: 'Set the level',
         runs: 'local',
+        response: returns.empty,
         handler: (_: unknown, fields): undefined => {
           if (!levels.set(fields.name, levelOf(fields.level))) throw unknown(fields.name);
           return undefined;
@@ -83,6 +86,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       delete: {
         summary: 'Reset the logger to the configured level',
         runs: 'local',
+        response: returns.empty,
         handler: (_: unknown, { name }): undefined => {
           if (!levels.reset(name)) throw unknown(name);
           return undefined;

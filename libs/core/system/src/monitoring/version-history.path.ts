@@ -1,6 +1,7 @@
 import { definePath, listResponse } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { versionsOf } from './version-history.ts';
+import { versionsResponse } from '../responses.ts';
 
 /** `sys/version-history`. */
 export const versionHistoryPaths: readonly PathDeclaration<unknown>[] = [
@@ -9,7 +10,8 @@ export const versionHistoryPaths: readonly PathDeclaration<unknown>[] = [
     help: { synopsis: 'The versions that this cluster has run, oldest first.' },
     list: {
       summary: 'List the version history',
-      handler: async (_: unknown, _fields, { view }): Promise<Response | undefined> => {
+      response: versionsResponse,
+      handler: async (_: unknown, _fields, { view }) => {
         const versions = await versionsOf(view);
         const info = Object.fromEntries(
           versions.map(({ version, installedMs, previous, buildDate }) => [

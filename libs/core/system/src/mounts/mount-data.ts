@@ -1,8 +1,10 @@
 import { badRequest, coerce, field, isRawJson, unknownMembers } from '@coffer/sdk';
+import type { Infer } from '@coffer/sdk';
 import { isOfNamespace, runningVersion, shownType } from '@coffer/core-engine-host';
 import type { MountEntry, MountTuning, TuningChange, UserLockoutTuning } from '@coffer/core-api';
 import { DURATION_SECONDS_MAX, parseDurationSeconds } from '@coffer/kernel';
 import { shownVersion } from './plugin-version.ts';
+import type { lockoutShape, mountShape, tuningShape } from './responses.ts';
 
 /** The TTLs of leases where a mount sets none. */
 export interface SystemTtl {
@@ -15,7 +17,7 @@ export interface SystemTtl {
  *
  * @param isBuiltIn see `MountTraits`
  */
-export function tuningData(entry: MountEntry, isBuiltIn: boolean): Record<string, unknown> {
+export function tuningData(entry: MountEntry, isBuiltIn: boolean): Infer<typeof tuningShape> {
   const { tuning } = entry;
   const listed = (values: readonly string[] | undefined, name: string): Record<string, unknown> =>
     values && values.length > 0 ? { [name]: values } : {};
@@ -37,13 +39,13 @@ export function tuningData(entry: MountEntry, isBuiltIn: boolean): Record<string
 }
 
 /** The TTLs in effect: the system's where the mount has none of its own. */
-export const effectiveTtls = ({ tuning }: MountEntry, systemTtl: SystemTtl): Record<string, number> => ({
+export const effectiveTtls = ({ tuning }: MountEntry, systemTtl: SystemTtl) => ({
   default_lease_ttl: tuning.defaultLeaseTtlSeconds || systemTtl.defaultSeconds,
   max_lease_ttl: tuning.maxLeaseTtlSeconds || systemTtl.maxSeconds,
 });
 
 /** The tuned settings of user lockout; undefined where none was tuned. */
-export function lockoutData({ tuning: { userLockout } }: MountEntry): Record<string, unknown> | undefined {
+export function lockoutData({ tuning: { userLockout } }: MountEntry): Infer<typeof lockoutShape> | undefined {
   if (!userLockout) return undefined;
   return {
     user_lockout_counter_reset_duration: userLockout.counterResetSeconds,
@@ -58,7 +60,7 @@ export function lockoutData({ tuning: { userLockout } }: MountEntry): Record<str
  *
  * @param isBuiltIn see `MountTraits`
  */
-export function mountData(entry: MountEntry, isBuiltIn: boolean, version: string): Record<string, unknown> {
+export function mountData(entry: MountEntry, isBuiltIn: boolean, version: string): Infer<typeof mountShape> {
   const lockout = lockoutData(entry);
   const { external } = entry;
   return {

@@ -1,6 +1,6 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, sameTokenTypes } from '@coffer/sdk';
-import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, sameTokenTypes } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, PathTraits, RequestContext } from '@coffer/sdk';
 import { coreContext, hasSudo, isUnconditional } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
@@ -9,6 +9,7 @@ import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } 
 import type { SystemTtl } from './mount-data.ts';
 import { checkMountVersion, shownVersion } from './plugin-version.ts';
 import { judgeTuning } from './tuning-rules.ts';
+import { tuningResponse } from './responses.ts';
 
 export interface TuningDeps {
   readonly mounts: () => Mounts;
@@ -111,14 +112,16 @@ export function tunePath(
     ...rights,
     read: {
       summary: 'Read the configuration',
-      handler: (_: unknown, fields, context): Response => ({
+      response: tuningResponse,
+      handler: (_: unknown, fields, context) => ({
         alsoAtTopLevel: true,
         data: settingsData(known(context, fields.path), deps),
       }),
     },
     update: {
       summary: 'Update the configuration',
-      handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async (_: unknown, fields, context) => {
         const entry = known(context, fields.path);
         const sent = Object.keys(context.request.data).filter((name) => name in tuneFields);
         const running = runningVersion(deps);
@@ -144,7 +147,7 @@ export function tunePath(
   });
 }
 
-function settingsData(entry: MountEntry, deps: TuningDeps): Readonly<Record<string, unknown>> {
+function settingsData(entry: MountEntry, deps: TuningDeps): DataOf<typeof tuningResponse> {
   return {
     ...tuningData(entry, deps.mounts().traitsOf(entry).isBuiltIn),
     ...effectiveTtls(entry, deps.systemTtl),

@@ -1,6 +1,6 @@
 import { UUID, withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, PluginInfo, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
 import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
@@ -9,6 +9,7 @@ import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
 import type { TuningDeps } from './mount-tuning.path.ts';
 import { checkMountVersion } from './plugin-version.ts';
+import { mountResponse, mountsResponse } from './responses.ts';
 
 export interface MountPathDeps extends TuningDeps {
   readonly plugins: PluginSource;
@@ -66,7 +67,8 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
       help: { synopsis: `Lists the ${noun}s that are mounted.` },
       read: {
         summary: `The ${noun}s`,
-        handler: (_: unknown, _fields, context): Response => {
+        response: mountsResponse,
+        handler: (_: unknown, _fields, context) => {
           const entries = deps.mounts().list(table, context.request.namespace);
           return {
             alsoAtTopLevel: true,
@@ -96,7 +98,8 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
     ...(table === 'auth' ? { sudo: ['read', 'update', 'delete'] as const } : {}),
     read: {
       summary: `One ${noun}`,
-      handler: (_: unknown, fields, context): Response => {
+      response: mountResponse,
+      handler: (_: unknown, fields, context) => {
         const entry =
           table === 'auth' || (context.isLegacy?.('sudo-paths') && !hasSudo(context))
             ? findMount(deps.mounts(), table, context, fields.path)
@@ -111,7 +114,8 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
     update: {
       summary: `Enable the ${noun}`,
       effect: 'ordinary',
-      handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
+      response: returns.empty,
+      handler: async (_: unknown, fields, context) => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
@@ -143,6 +147,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
     },
     delete: {
       summary: `Disable the ${noun}`,
+      response: returns.empty,
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         await deps.mounts().disable(table, context.request.namespace, fields.path);
         return undefined;
@@ -151,7 +156,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   });
 }
 
-const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): Record<string, unknown> =>
+const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): DataOf<typeof mountResponse> =>
   mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
 
 /** Members of `config` that take effect, by name. */

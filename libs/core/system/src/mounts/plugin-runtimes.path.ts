@@ -1,4 +1,4 @@
-import { ROOT_NAMESPACE, RequestError, badRequest, collection, definePath, field } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, collection, definePath, field, returns } from '@coffer/sdk';
 import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sdk';
 
 /** How the containers of external plugins are to run. */
@@ -72,6 +72,7 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   update: {
     summary: 'Register or replace a runtime',
+    response: returns.empty,
     handler: (_: unknown, fields, { view }): undefined => {
       checkType(fields.type);
       for (const limit of ['cpu_nanos', 'memory_bytes'] as const)
@@ -87,6 +88,7 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   delete: {
     summary: 'Deregister a runtime',
+    response: returns.empty,
     handler: (_: unknown, { type, name }, { view }): undefined => {
       checkType(type);
       runtimes.delete(view, name);

@@ -1,7 +1,8 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { isNowhere } from '@coffer/core-router';
 import type { MoveEnd, Mounts, NamespaceTree } from '@coffer/core-api';
+import { remountResponse, remountStatusResponse } from './responses.ts';
 
 export interface RemountDeps {
   readonly mounts: () => Mounts;
@@ -34,7 +35,8 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
       sudo: true,
       update: {
         summary: 'Move a mount',
-        handler: async (_: unknown, { from, to }, context: RequestContext): Promise<Response> => {
+        response: remountResponse,
+        handler: async (_: unknown, { from, to }, context: RequestContext) => {
           if (from === '' || to === '') throw badRequest(`both 'from' and 'to' path must be specified as a string`);
           const { namespace } = context.request;
           const place = (path: string): Promise<MoveEnd> => endOf(namespaces(), namespace, path);
@@ -52,7 +54,8 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
         runs: 'active',
         // The move revokes tokens and leases in the background, and this response acknowledges that.
         effect: 'withdrawal',
-        handler: async (_: unknown, { migration_id: id }, { request }): Promise<Response | undefined> => {
+        response: remountStatusResponse,
+        handler: async (_: unknown, { migration_id: id }, { request }) => {
           const move = await mounts().moveStatus(id);
           const isOfNamespace = (path: string): boolean => path.startsWith(request.namespace.path);
           if (!move || ![move.sourceMount, move.targetMount].every(isOfNamespace)) return undefined;

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, Response } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
 import { decodeToken } from './generate-root.ts';
@@ -84,6 +84,7 @@ function attemptPath(
     },
     delete: {
       summary: 'Cancel',
+      response: returns.empty,
       handler: async (_: unknown, { nonce }, context): Promise<undefined> => {
         await deps.generateRoot().cancel(nonce, participantOf(context));
         return undefined;

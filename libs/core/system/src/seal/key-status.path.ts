@@ -1,5 +1,5 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { definePath, field, badRequest } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';
 import type { Barrier } from '@coffer/barrier';
@@ -53,6 +53,7 @@ function rotatePath(pattern: string, barrier: () => Barrier, turns: JudgedTurns)
     sudo: true,
     update: {
       summary: 'Rotate the encryption key',
+      response: returns.empty,
       handler: async (): Promise<undefined> => {
         await turns.take(() => barrier().rotate());
         return undefined;
@@ -86,6 +87,7 @@ function rotateConfigPath(pattern: string): PathDeclaration<unknown> {
     },
     update: {
       summary: 'Update the configuration',
+      response: returns.empty,
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         const before = await configOf(context);
         const after: RotationConfig = {

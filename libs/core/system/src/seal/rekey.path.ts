@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { MaybePromise } from '@coffer/kernel';
 import type { PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
@@ -197,6 +197,7 @@ function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shap
     },
     delete: {
       summary: 'Cancel the rekey',
+      response: returns.empty,
       handler: async (_: unknown, { nonce }, context): Promise<undefined> => {
         await (await deps.rekey()).cancel(nonce, participantOf(context));
         return undefined;
@@ -295,6 +296,7 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
     },
     delete: {
       summary: 'Delete the backup',
+      response: returns.empty,
       handler: async (_: unknown, _fields, { view }): Promise<undefined> => {
         await rekey();
         view.delete(backupKey);

@@ -1,9 +1,10 @@
 import { Secret, wipe } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, isFipsMode } from '@coffer/sdk';
-import type { PathDeclaration, Request, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isFipsMode, returns } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, Request } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
 import { StorageError } from '@coffer/storage';
 import type { NodeOperations } from '../node-operations.ts';
+import { initResponse, initStatusResponse, sealStatusResponse } from '../responses.ts';
 
 /**
  * A disk that keeps a node from being unsealed: what health says of it, since who unseals has no log.
@@ -22,7 +23,7 @@ export const WITHOUT_RECOVERY_KEYS =
   'create them with "coffer operator rotate-keys -init -verify -target=recovery"';
 
 /** As `sys/seal-status` and `sys/unseal` show it. */
-export function sealStatusData(node: NodeOperations, status: SealStatus): Record<string, unknown> {
+export function sealStatusData(node: NodeOperations, status: SealStatus): DataOf<typeof sealStatusResponse> {
   const identity = status.sealed ? undefined : node.clusterIdentity();
   const removed = node.removedFromCluster();
   return {
@@ -135,12 +136,14 @@ function initPath(node: NodeOperations): PathDeclaration<unknown> {
     read: {
       summary: 'Read the initialization status',
       runs: 'local',
+      response: initStatusResponse,
       handler: async () => ({ bare: true, data: { initialized: (await node.sealStatus()).initialized } }),
     },
     update: {
       summary: 'Initialise',
       runs: 'local',
-      handler: async (_: unknown, fields, { request }): Promise<Response> => {
+      response: initResponse,
+      handler: async (_: unknown, fields, { request }) => {
         const status = await node.sealStatus();
         refuseOthers(fields, status);
         const [shares = 0, threshold = 0, pgpKeys = []] = status.recoverySeal
@@ -178,7 +181,8 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
     update: {
       summary: 'Submit an unseal key share',
       runs: 'local',
-      handler: async (_: unknown, fields, { request, isLegacy }): Promise<Response> => {
+      response: sealStatusResponse,
+      handler: async (_: unknown, fields, { request, isLegacy }) => {
         const before = await node.sealStatus();
         if (fields.reset) {
           if (!before.sealed) throw badRequest('vault is unsealed');
@@ -208,6 +212,7 @@ function sealPath(node: NodeOperations): PathDeclaration<unknown> {
     update: {
       summary: 'Seal',
       runs: 'local',
+      response: returns.empty,
       handler: async () => {
         await node.seal();
         return undefined;
@@ -226,6 +231,7 @@ function stepDownPath(node: NodeOperations): PathDeclaration<unknown> {
     update: {
       summary: 'Step down',
       runs: 'active',
+      response: returns.empty,
       handler: async () => {
         await node.stepDown();
         return undefined;

@@ -1,4 +1,4 @@
-import { badRequest, checkHeaderName, definePath, field } from '@coffer/sdk';
+import { badRequest, checkHeaderName, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { CORS_KEY, CORS_STANDARD_HEADERS } from './cors-settings.ts';
 import type { CorsConfig } from './cors-settings.ts';
@@ -33,6 +33,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
     },
     update: {
       summary: 'Enable CORS',
+      response: returns.empty,
       handler: (_: unknown, fields, { view }): undefined => {
         const origins = fields.allowed_origins ?? [];
         if (origins.length === 0) throw badRequest('at least one origin or the wildcard must be provided');
@@ -53,6 +54,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
     },
     delete: {
       summary: 'Disable CORS',
+      response: returns.empty,
       handler: (_: unknown, _fields, { view }): undefined => {
         view.delete(CORS_KEY);
         return undefined;

@@ -1,11 +1,13 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
-import { RequestError, definePath, field } from '@coffer/sdk';
-import type { IsLegacy, PathDeclaration, Response } from '@coffer/sdk';
+import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import type { Infer, IsLegacy, PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
 import type { SystemTtl } from '../mounts/mount-data.ts';
+import { aclResponse, mountResponse, mountsResponse } from './responses.ts';
+import type { visibleMountShape } from './responses.ts';
 
 export interface InternalUiDeps {
   readonly mounts: () => Mounts;
@@ -23,7 +25,8 @@ const resultantAclPath = definePath('internal/ui/resultant-acl', {
   help: { synopsis: "Returns the caller's effective ACL, merged from all its policies." },
   read: {
     summary: 'Read the resultant ACL',
-    handler: (_: unknown, _fields, context): Response => {
+    response: aclResponse,
+    handler: (_: unknown, _fields, context) => {
       const { acl } = coreContext(context);
       if (!acl) throw new RequestError('permission-denied');
       const { root, exactPaths, globPaths } = acl.describe();
@@ -42,7 +45,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
       ...forAnybody,
       read: {
         summary: 'List visible mounts',
-        handler: (_: unknown, _fields, context): Response => {
+        response: mountsResponse,
+        handler: (_: unknown, _fields, context) => {
           const core = coreContext(context);
           return { data: { secret: visible(deps, core, 'secret'), auth: visible(deps, core, 'auth') } };
         },
@@ -54,7 +58,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
       ...forAnybody,
       read: {
         summary: 'Read the mount of a path',
-        handler: async (_: unknown, { path }, context): Promise<Response> => {
+        response: mountResponse,
+        handler: async (_: unknown, { path }, context) => {
           const { acl, leadToReason } = coreContext(context);
           const refusal = new RequestError(
             'permission-denied',
@@ -87,7 +92,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
       ...forAnybody,
       read: {
         summary: 'List visible namespaces',
-        handler: async (_: unknown, _fields, context): Promise<Response> => {
+        response: returns.keys,
+        handler: async (_: unknown, _fields, context) => {
           const { acl, request } = coreContext(context);
           if (!acl) throw new RequestError('missing-token');
           const { namespace } = request;
@@ -107,8 +113,8 @@ function visible(
   deps: InternalUiDeps,
   { request: { namespace }, acl, isLegacy }: CoreRequestContext,
   table: 'secret' | 'auth',
-): Record<string, unknown> {
-  const shown: Record<string, unknown> = {};
+) {
+  const shown: Record<string, Infer<typeof visibleMountShape>> = {};
   for (const entry of deps.mounts().list(table, namespace)) {
     const isOpen = entry.tuning.listingVisibility === 'unauth';
     const prefix = prefixOf(entry);
@@ -124,16 +130,12 @@ function aliasData({ table, type, external }: MountEntry): Record<string, string
   return external || canonical === type ? {} : { canonical_type: canonical };
 }
 
-function dataOf(
-  entry: MountEntry,
-  { mounts, version, systemTtl }: InternalUiDeps,
-  isLegacy: IsLegacy | undefined,
-): Record<string, unknown> {
+function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps, isLegacy: IsLegacy | undefined) {
   const data = mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
   if (isLegacy?.('response-values')) return data;
-  return { ...data, config: { ...(data.config as object), ...effectiveTtls(entry, systemTtl) } };
+  return { ...data, config: { ...data.config, ...effectiveTtls(entry, systemTtl) } };
 }
 
-function openData(entry: MountEntry): Record<string, unknown> {
+function openData(entry: MountEntry) {
   return { type: entry.type, description: entry.description, options: entry.options };
 }

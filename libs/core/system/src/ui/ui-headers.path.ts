@@ -1,4 +1,4 @@
-import { definePath, field, listResponse } from '@coffer/sdk';
+import { definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { UI_HEADERS, canonicalName, putUiHeader } from './ui-headers.ts';
 
@@ -10,8 +10,8 @@ export const uiHeaderPaths: readonly PathDeclaration<unknown>[] = [
     sudo: true,
     list: {
       summary: 'List headers',
-      handler: async (_: unknown, _fields, { view }): Promise<Response | undefined> =>
-        listResponse(await view.list(UI_HEADERS)),
+      response: returns.keys,
+      handler: async (_: unknown, _fields, { view }) => listResponse(await view.list(UI_HEADERS)),
     },
   }),
   definePath('config/ui/headers/:header', {
@@ -44,6 +44,7 @@ export const uiHeaderPaths: readonly PathDeclaration<unknown>[] = [
     },
     delete: {
       summary: 'Delete a header',
+      response: returns.empty,
       handler: (_: unknown, { header }, { view }): undefined => {
         view.delete(UI_HEADERS + canonicalName(header));
         return undefined;

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response, StorageView } from '@coffer/sdk';
 import { UI_HEADERS, putUiHeader } from './ui-headers.ts';
 
@@ -21,6 +21,7 @@ export const uiPaths: readonly PathDeclaration<unknown>[] = [
     },
     update: {
       summary: 'Replace the headers',
+      response: returns.empty,
       handler: async (_: unknown, { default_headers: headers, enabled }, { view }): Promise<undefined> => {
         if (!enabled) throw badRequest('enabled must be true: the web UI cannot be disabled here');
         if (headers) await replaceHeaders(view, headers);

@@ -9,9 +9,10 @@ import {
   field,
   foldName,
   policyNames,
+  returns,
   sameTokenTypes,
 } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
@@ -271,7 +272,7 @@ function entityOf(
   return { ...own, ...(first !== undefined && { makerId: first }), ...(later.length > 0 && { laterMakerIds: later }) };
 }
 
-async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<Response> {
+async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<ResponseWith> {
   const { context, sent } = asked;
   const { transaction } = coreContext(context);
   const tokens = deps.tokens();
@@ -309,6 +310,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       update: {
         summary: 'Create a token',
         onlyStores: true,
+        response: returns.auth,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: false }),
       },
@@ -323,6 +325,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       update: {
         summary: 'Create an orphan token',
         onlyStores: true,
+        response: returns.auth,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: true }),
       },
@@ -334,7 +337,8 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       update: {
         summary: 'Create a token from a role',
         onlyStores: true,
-        handler: async (_: null, sent, context): Promise<Response> => {
+        response: returns.auth,
+        handler: async (_: null, sent, context) => {
           const role = await roles.get(context.view, sent.role_name);
           if (!role) throw badRequest(`unknown role ${sent.role_name}`);
           return create(deps, { sent, context, role, roleName: sent.role_name, orphanPath: false });

@@ -3,7 +3,7 @@ import { askEngine } from '@coffer/core-engine-host';
 import { MountView } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field, policyNames } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, definePath, field, policyNames, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { TokenEngineDeps } from './deps.ts';
 import { importedResponse } from './imported-response.ts';
@@ -89,6 +89,7 @@ const tokenPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     rootNamespaceOnly: true,
     update: {
       summary: 'Import a token',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const { transaction } = coreContext(context);
         const tokens = deps.tokens();
@@ -131,6 +132,7 @@ const cubbyholePath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     rootNamespaceOnly: true,
     update: {
       summary: 'Import a cubbyhole secret',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         const { id, expire_time: expiresMs, path, data } = sent;
         const { transaction } = coreContext(context);

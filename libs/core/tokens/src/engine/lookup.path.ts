@@ -1,8 +1,9 @@
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
 import type { TokenEngineDeps } from './deps.ts';
 import { findByAccessor, findToken, ownToken } from './find-token.ts';
+import { accessorLookupResponse, lookupResponse } from '../responses.ts';
 
 /** The parent is left out: its id would be more than the caller may know. */
 async function describe(
@@ -10,7 +11,7 @@ async function describe(
   entry: TokenEntry,
   text: string,
   { nowMs }: RequestContext,
-): Promise<Response> {
+): Promise<{ readonly data: DataOf<typeof lookupResponse> }> {
   const ends = entry.expiresMs > 0;
   const hasIdentity = entry.entityId !== '' && !entry.noIdentityPolicies;
   const identityPolicies = hasIdentity ? await deps.identity().policiesOf(entry.entityId, entry.namespace) : [];
@@ -59,7 +60,7 @@ async function describe(
 const issueTime = ({ createdMs }: TokenEntry): string => new Date(createdMs).toISOString().replace('Z', '001Z');
 
 export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
-  const byText = async (text: string, context: RequestContext): Promise<Response> => {
+  const byText = async (text: string, context: RequestContext): Promise<ResponseOf<typeof lookupResponse>> => {
     const wanted = text === '' ? ownToken(context) : text;
     const entry = await findToken(deps.tokens(), context, wanted);
     if (!entry) throw new RequestError('permission-denied', 'bad token');
@@ -68,12 +69,14 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   const lookup = {
     summary: 'Look up a token',
     runs: 'any' as const,
+    response: lookupResponse,
     handler: (_: null, { token }: { readonly token: string }, context: RequestContext) => byText(token, context),
   };
   const lookupSelf = {
     summary: 'Look up the calling token',
     runs: 'any' as const,
-    handler: (_: null, _fields: object, context: RequestContext): Promise<Response> => byText('', context),
+    response: lookupResponse,
+    handler: (_: null, _fields: object, context: RequestContext) => byText('', context),
   };
   return [
     definePath('lookup', {
@@ -96,7 +99,8 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Look up a token and its last use by accessor',
         // That is known there alone.
         runs: 'active',
-        handler: async (_: null, { accessor }, context): Promise<Response> => {
+        response: accessorLookupResponse,
+        handler: async (_: null, { accessor }, context) => {
           const entry = await findByAccessor(deps.tokens(), accessor, context);
           const lastUseMs = await deps.activity().lastUseMs(entry.saltedId);
           const { data } = await describe(deps, entry, '', context);
@@ -111,7 +115,8 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       sudo: true,
       list: {
         summary: 'Accessors',
-        handler: async (_: null, _fields, { request }): Promise<Response> => ({
+        response: returns.keys,
+        handler: async (_: null, _fields, { request }) => ({
           data: { keys: await deps.tokens().accessors(request.namespace) },
         }),
       },

@@ -1,5 +1,5 @@
-import { RequestError, badRequest, definePath, field, policyNames } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, policyNames, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { askAgain, decideTtl } from '@coffer/core-engine-host';
 import type { LiveMount, TokenEntry } from '@coffer/core-api';
@@ -78,7 +78,7 @@ async function renew(
   text: string,
   incrementSeconds: number,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   refuseBatch(entry, 'renewed');
   if (!entry.renewable || entry.expiresMs === 0) throw badRequest('lease is not renewable');
   const mount = deps.router().mount(entry.namespace, entry.path);
@@ -110,7 +110,7 @@ async function renew(
 const increment = field.duration('Requested TTL, counted from now.', { default: 0 });
 
 export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
-  const byText = async (text: string, seconds: number, context: RequestContext): Promise<Response | undefined> => {
+  const byText = async (text: string, seconds: number, context: RequestContext): Promise<ResponseWith | undefined> => {
     if (text === '') throw badRequest('missing token ID');
     const entry = await findToken(deps.tokens(), context, text);
     if (!entry) throw badRequest('token not found');
@@ -124,6 +124,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       update: {
         summary: 'Renew a token',
         onlyStores: true,
+        response: returns.auth,
         handler: (_: null, { token, increment: seconds }, context) => byText(token, seconds, context),
       },
     }),
@@ -134,6 +135,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       update: {
         summary: 'Renew the calling token',
         onlyStores: true,
+        response: returns.auth,
         handler: (_: null, { increment: seconds }, context) => byText(ownToken(context), seconds, context),
       },
     }),
@@ -144,7 +146,8 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       update: {
         summary: 'Renew a token',
         onlyStores: true,
-        handler: async (_: null, { accessor, increment: seconds }, context): Promise<Response | undefined> => {
+        response: returns.auth,
+        handler: async (_: null, { accessor, increment: seconds }, context) => {
           const found = await findByAccessor(deps.tokens(), accessor, context);
           const entry = await deps.tokens().inTransaction(coreContext(context).transaction, found.saltedId);
           if (!entry) throw badRequest('invalid accessor');

@@ -1,7 +1,7 @@
 import { coreContext } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { TokenService } from '../token-service.ts';
 import type { RunTask } from '../token-tasks.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -52,7 +52,8 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     effect: 'revocation',
     update: {
       summary: 'Revoke batch tokens',
-      handler: async (_: null, sent, context): Promise<Response> => {
+      response: returns.empty,
+      handler: async (_: null, sent, context) => {
         // A policy that excepts the other revocations from `auth/token/*` could not name this path.
         if (['revoke', 'revoke-accessor'].every((path) => context.caller?.isRestricted?.(path, 'update')))
           throw new RequestError('permission-denied');

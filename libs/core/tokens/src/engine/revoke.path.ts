@@ -2,8 +2,8 @@ import { Secret } from '@coffer/kernel';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { isLeadLost } from '../lead-lost.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { isOfNamespace, ownToken } from './find-token.ts';
@@ -15,7 +15,7 @@ import { refuseBatch } from './lookup.path.ts';
  */
 
 const ELSEWHERE = 'it belongs to another namespace, so it was not revoked: send the request there or to a parent';
-const NO_TOKEN: Response = { warnings: ['No token found with this accessor'] };
+const NO_TOKEN: ResponseWith = { warnings: ['No token found with this accessor'] };
 
 /** Of another namespace there is nothing to revoke here. Only what is stored says in its text or id where it is. */
 const isHere = (entry: TokenEntry | undefined, id: string, context: RequestContext): boolean =>
@@ -28,7 +28,7 @@ const isForeign = (id: string, { request: { namespace } }: RequestContext): bool
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
 const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
 
-async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<Response> {
+async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<ResponseWith> {
   const { namespace, saltedId, expiresMs, keyVersion, issuer } = entry;
   if (keyVersion === undefined) throw badRequest("an agent's JWT cannot be revoked: disable its entity instead");
   const revokeLeases = await deps
@@ -43,7 +43,7 @@ async function revoke(
   text: string,
   allowsBatch: boolean,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   if (text === '') throw badRequest('missing token ID');
   const token = new Secret(text);
   const entry = await deps.tokens().lookup(token, context.request);
@@ -60,7 +60,7 @@ async function revokeSelf(
   deps: TokenEngineDeps,
   allowsBatch: boolean,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseWith | undefined> {
   const own = ownToken(context);
   try {
     return await revoke(deps, own, allowsBatch, context);
@@ -79,6 +79,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       effect: 'revocation',
       update: {
         summary: 'Revoke a token',
+        response: returns.empty,
         handler: (_: null, sent, context) => revoke(deps, sent.token, sent.batch, context),
       },
     }),
@@ -88,6 +89,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       effect: 'revocation',
       update: {
         summary: 'Revoke the calling token',
+        response: returns.empty,
         handler: (_: null, sent, context) => revokeSelf(deps, sent.batch, context),
       },
     }),
@@ -97,6 +99,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       effect: 'revocation',
       update: {
         summary: 'Revoke a token and orphan its children',
+        response: returns.empty,
         handler: async (_: null, { token }, context): Promise<undefined> => {
           if (!hasSudo(context)) throw badRequest('root or sudo privileges required to revoke and orphan');
           if (token === '') throw badRequest('missing token ID');
@@ -113,7 +116,8 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       effect: 'revocation',
       update: {
         summary: 'Revoke a token',
-        handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {
+        response: returns.empty,
+        handler: async (_: null, { accessor }, context) => {
           if (accessor === '') throw badRequest('missing accessor');
           if (isForeign(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
           const saltedId = await deps.tokens().saltedIdBy(accessor);

@@ -7,13 +7,15 @@ import {
   foldName,
   listResponse,
   policyNames,
+  returns,
   shortCidr,
   tokenFields,
 } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
-import type { FieldValues, PathDeclaration, RequestContext, Response, TokenParameters } from '@coffer/sdk';
+import type { DataOf, FieldValues, PathDeclaration, RequestContext, TokenParameters } from '@coffer/sdk';
 import { roles } from './role.ts';
 import type { TokenRole } from './role.ts';
+import { roleResponse } from '../responses.ts';
 
 /** Each is compared with every policy of a new token. */
 const GLOBS_MAX = 2000;
@@ -162,7 +164,7 @@ function refuseBatch({ parameters, orphan, renewable }: TokenRole): void {
   if (parameters.explicitMaxTtlSeconds > 0) throw badRequest(because('tokens with an explicit max TTL'));
 }
 
-function describe(name: string, role: TokenRole): Record<string, unknown> {
+function describe(name: string, role: TokenRole): DataOf<typeof roleResponse> {
   const { parameters } = role;
   return {
     name,
@@ -181,7 +183,7 @@ function describe(name: string, role: TokenRole): Record<string, unknown> {
   };
 }
 
-function describeParameters(parameters: TokenParameters): Record<string, unknown> {
+function describeParameters(parameters: TokenParameters) {
   return {
     token_explicit_max_ttl: parameters.explicitMaxTtlSeconds,
     token_period: parameters.periodSeconds,
@@ -197,6 +199,7 @@ export const rolesPath: PathDeclaration<null> = definePath('roles', {
   help: { synopsis: 'Lists the roles.' },
   list: {
     summary: 'List roles',
+    response: returns.keys,
     handler: async (_: null, _fields, { view }) => listResponse(await roles.list(view)),
   },
 });
@@ -207,13 +210,15 @@ export const rolePath: PathDeclaration<null> = definePath('roles/:role_name', {
   exists: (_: null, { role_name: name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',
-    handler: async (_: null, { role_name: name }, { view }): Promise<Response | undefined> => {
+    response: roleResponse,
+    handler: async (_: null, { role_name: name }, { view }) => {
       const role = await roles.get(view, name);
       return role ? { data: describe(name, role) } : undefined;
     },
   },
   update: {
     summary: 'Create or update a role',
+    response: returns.empty,
     handler: async (_: null, sent, context): Promise<undefined> => {
       const { view } = context;
       const before = await roles.get(view, sent.role_name);
@@ -224,6 +229,7 @@ export const rolePath: PathDeclaration<null> = definePath('roles/:role_name', {
   },
   delete: {
     summary: 'Delete a role',
+    response: returns.empty,
     handler: (_: null, { role_name: name }, { view }): undefined => {
       roles.delete(view, name);
     },

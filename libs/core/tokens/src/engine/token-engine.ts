@@ -1,5 +1,5 @@
-import { definePath, foldName, lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import { definePath, foldName, lostAccessRecord, returns } from '@coffer/sdk';
+import type { EngineType, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import { createPaths } from './create.path.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { importPaths } from './import.path.ts';
@@ -26,7 +26,8 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
     help: { synopsis: 'Cleans up storage entries left by expired and revoked tokens.' },
     update: {
       summary: 'Tidy',
-      handler: (_: null, _fields, { request: { namespace } }): Response => {
+      response: returns.accepted,
+      handler: (_: null, _fields, { request: { namespace } }) => {
         if (underWay.has(namespace.id)) return { warnings: ['Tidy operation already in progress.'] };
         underWay.add(namespace.id);
         void run(namespace);

@@ -2,8 +2,8 @@ import { keyPages } from '@coffer/core-records';
 import { operationTokenField } from '@coffer/core-system';
 import { LOST_WRITES_KEY, enabledSite } from '@coffer/replication';
 import type { Site, SiteRecord } from '@coffer/replication';
-import { RequestError, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import type { PathDeclaration, Response, ResponseOf } from '@coffer/sdk';
 import type { NodeReplication } from '../node-replication.ts';
 import { operate, supported } from '../operation-path.ts';
 import { hasDiverged } from '../site-report.ts';
@@ -11,6 +11,7 @@ import { inTurns } from './in-turns.ts';
 import { PresentState, isHandled } from './present-state.ts';
 import { REPORT_PREFIX, dismissalKey, readReport } from './stored-report.ts';
 import type { Report, StoredObject } from './stored-report.ts';
+import { objectShape, reportResponse } from './responses.ts';
 
 const DELETES_PER_BATCH = 256;
 
@@ -45,7 +46,7 @@ async function objectOf(replication: NodeReplication, id: string): Promise<Store
   return object;
 }
 
-async function showReport(replication: NodeReplication): Promise<Response> {
+async function showReport(replication: NodeReplication): Promise<ResponseOf<typeof reportResponse>> {
   const report = await reportOf(replication);
   const state = await PresentState.of(replication.deps);
   const objects = await Array.fromAsync(inTurns(report.objects), (object) => state.show(object));
@@ -85,6 +86,7 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
   const read = {
     summary: 'Read the lost writes',
     runs: 'active',
+    response: reportResponse,
     handler: () => showReport(supported(available)),
   } as const;
   return [
@@ -103,7 +105,8 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
       sudo: ['delete'],
       read: {
         summary: 'Read a lost object',
-        handler: async (_: unknown, { id = '' }): Promise<Response> => {
+        response: returns.data(objectShape),
+        handler: async (_: unknown, { id = '' }) => {
           const replication = supported(available);
           const object = await objectOf(replication, id);
           return { data: await (await PresentState.of(replication.deps)).show(object) };

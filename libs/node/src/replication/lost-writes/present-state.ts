@@ -6,13 +6,14 @@ import type { MountEntry } from '@coffer/core-api';
 import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
 import { DerivedTokens, policyDeletionCheck } from '@coffer/core-parts';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
-import type { EngineType, NamespaceRef } from '@coffer/sdk';
+import type { EngineType, Infer, NamespaceRef } from '@coffer/sdk';
 import type { NodeServices } from '../../services.ts';
 import { mountOfKey } from '../describe-key.ts';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { inTurns } from './in-turns.ts';
 import { digestOf, dismissalKey } from './stored-report.ts';
 import type { StoredObject } from './stored-report.ts';
+import type { objectShape } from './responses.ts';
 
 const KEYS_PER_PAGE = 1000;
 const ACCESSORS_MAX = 100;
@@ -26,8 +27,7 @@ export type Status = 'open' | 'changed' | 'resolved' | 'dismissed';
 export const isHandled = (status: Status): boolean => status === 'resolved' || status === 'dismissed';
 
 /** An object as the API returns it. */
-export type ShownObject = Readonly<Record<string, unknown>> &
-  Pick<StoredObject, 'impact'> & { readonly status: Status };
+export type ShownObject = Infer<typeof objectShape> & Pick<StoredObject, 'impact'>;
 
 /** This site's state as it is now, by which the objects of a report are judged. It is for one request. */
 export class PresentState {

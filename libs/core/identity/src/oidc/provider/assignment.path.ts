@@ -1,9 +1,10 @@
-import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import { withAlways } from '../../named-records.ts';
 import { ALLOW_ALL, assignments, oidcClients } from './records.ts';
 import type { Assignment } from './records.ts';
+import { assignmentResponse } from '../responses.ts';
 
 const EVERYBODY: Assignment = { entityIds: ['*'], groupIds: ['*'] };
 
@@ -32,6 +33,7 @@ export const assignmentPaths: readonly PathDeclaration<null>[] = [
     help: { synopsis: 'Lists assignments, which define who may authenticate with a client.' },
     list: {
       summary: 'List assignments',
+      response: returns.keys,
       handler: async (_: null, page, context) =>
         listResponse(
           await withAlways(assignments, transactionOf(context), context.request.namespace.id, ALLOW_ALL, page),
@@ -50,13 +52,15 @@ export const assignmentPaths: readonly PathDeclaration<null>[] = [
     exists: async (_: null, { name }, context) => (await find(name, context)) !== undefined,
     read: {
       summary: 'Read an assignment',
-      handler: async (_: null, { name }, context): Promise<Response | undefined> => {
+      response: assignmentResponse,
+      handler: async (_: null, { name }, context) => {
         const found = await find(name, context);
         return found && { data: { entity_ids: found.entityIds, group_ids: found.groupIds } };
       },
     },
     update: {
       summary: 'Create or update an assignment',
+      response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
         if (sent.name === ALLOW_ALL) throw badRequest(`modification of assignment "${sent.name}" not allowed`);
         const before = await find(sent.name, context);
@@ -66,6 +70,10 @@ export const assignmentPaths: readonly PathDeclaration<null>[] = [
         });
       },
     },
-    delete: { summary: 'Delete an assignment', handler: (_: null, { name }, context) => remove(name, context) },
+    delete: {
+      summary: 'Delete an assignment',
+      response: returns.empty,
+      handler: (_: null, { name }, context) => remove(name, context),
+    },
   }),
 ];

@@ -1,10 +1,11 @@
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { FieldValues, Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
 import { newNamedKey, usableKey } from '../named-key-store.ts';
 import { ALLOW_ALL, assignments, oidcClients } from './records.ts';
 import type { OidcClient } from './records.ts';
+import { clientResponse, clientShape } from '../responses.ts';
 
 const DAY_SECONDS = 86_400;
 const TYPES = ['confidential', 'public'];
@@ -24,7 +25,7 @@ export const clientFields = {
 
 const typeOf = ({ clientSecret }: OidcClient): string => (clientSecret === undefined ? 'public' : 'confidential');
 
-const describe = (client: OidcClient): Record<string, unknown> => ({
+const describe = (client: OidcClient): Infer<typeof clientShape> => ({
   access_token_ttl: client.accessTokenTtlSeconds,
   assignments: client.assignments,
   client_id: client.clientId,
@@ -82,7 +83,8 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       help: { synopsis: 'Lists OIDC clients.' },
       list: {
         summary: 'List clients',
-        handler: async (_: null, page, context): Promise<Response | undefined> => {
+        response: returns.keyInfo(clientShape),
+        handler: async (_: null, page, context) => {
           const found = await oidcClients.all(transactionOf(context), context.request.namespace.id, pageOf(page));
           const info = found.map(([name, client]) => [name, describe(client)] as const);
           return listResponse(
@@ -99,7 +101,8 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         (await oidcClients.get(transactionOf(context), context.request.namespace.id, name)) !== undefined,
       read: {
         summary: 'Read a client and its secret',
-        handler: async (_: null, { name }, context): Promise<Response | undefined> => {
+        response: clientResponse,
+        handler: async (_: null, { name }, context) => {
           const client = await oidcClients.get(transactionOf(context), context.request.namespace.id, name);
           if (!client) return undefined;
           const { clientSecret } = client;
@@ -110,10 +113,12 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       },
       update: {
         summary: 'Create or update a client',
+        response: returns.empty,
         handler: (_: null, sent, context) => saveClient(deps, sent, context),
       },
       delete: {
         summary: 'Delete a client',
+        response: returns.empty,
         handler: (_: null, { name }, context): undefined => {
           oidcClients.delete(transactionOf(context), context.request.namespace.id, name);
         },

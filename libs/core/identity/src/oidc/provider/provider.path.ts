@@ -1,6 +1,14 @@
 import { TEMPLATE_RULES } from '../records.ts';
-import { badRequest, definePath, field, listResponse, pageFields } from '@coffer/sdk';
-import type { FieldValues, NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
+import type {
+  FieldValues,
+  Infer,
+  NamespaceRef,
+  PathDeclaration,
+  RequestContext,
+  Response,
+  ResponseOf,
+} from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
 import { ALGORITHMS, claimsOf } from '@coffer/signed-claims';
@@ -9,6 +17,7 @@ import { withAlways } from '../../named-records.ts';
 import { keySetAnswer, keySetOf, publicAnswer } from '../well-known.path.ts';
 import { DEFAULT_PROVIDER, OPENID, allows, findProvider, providers, scopes } from './records.ts';
 import type { Provider } from './records.ts';
+import { providerShape, providersResponse } from '../responses.ts';
 
 const DISCOVERY_AGE_SECONDS = 3600;
 
@@ -39,7 +48,7 @@ const describe = (
   providerName: string,
   provider: Provider,
   context: RequestContext,
-): Record<string, unknown> => ({
+): Infer<typeof providerShape> => ({
   allowed_client_ids: provider.allowedClientIds,
   issuer: providerIssuer(deps, context.request.namespace, providerName, provider),
   scopes_supported: provider.scopesSupported,
@@ -124,7 +133,7 @@ async function list(
   page: FieldValues<typeof pageFields>,
   clientId: string,
   context: RequestContext,
-): Promise<Response | undefined> {
+): Promise<ResponseOf<typeof providersResponse> | undefined> {
   const tx = transactionOf(context);
   const names = await withAlways(providers, tx, context.request.namespace.id, DEFAULT_PROVIDER, page);
   const found = await Promise.all(names.map(async (each) => [each, await find(each, context)] as const));
@@ -148,6 +157,7 @@ export function providerPaths(deps: IdentityPathDeps): readonly PathDeclaration<
       list: {
         summary: 'List providers',
         ...ONE_ISSUER,
+        response: providersResponse,
         handler: (_: null, { allowed_client_id: clientId, ...page }, context) => list(deps, page, clientId, context),
       },
     }),
@@ -158,14 +168,20 @@ export function providerPaths(deps: IdentityPathDeps): readonly PathDeclaration<
       read: {
         summary: 'Read a provider',
         ...ONE_ISSUER,
-        handler: async (_: null, sent, context): Promise<Response | undefined> => {
+        response: returns.data(providerShape),
+        handler: async (_: null, sent, context) => {
           const provider = await find(sent.name, context);
           return provider && { data: describe(deps, sent.name, provider, context) };
         },
       },
-      update: { summary: 'Create or update a provider', handler: (_: null, sent, context) => save(sent, context) },
+      update: {
+        summary: 'Create or update a provider',
+        response: returns.empty,
+        handler: (_: null, sent, context) => save(sent, context),
+      },
       delete: {
         summary: 'Delete a provider',
+        response: returns.empty,
         handler: (_: null, sent, context): undefined => {
           if (sent.name === DEFAULT_PROVIDER) throw badRequest(`deletion of OIDC provider "${sent.name}" not allowed`);
           providers.delete(transactionOf(context), context.request.namespace.id, sent.name);

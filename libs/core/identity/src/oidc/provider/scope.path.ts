@@ -1,9 +1,10 @@
 import { TEMPLATE_RULES } from '../records.ts';
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import { checkTemplate, plainTemplate } from '@coffer/signed-claims';
 import { OPENID, providers, scopes } from './records.ts';
+import { scopeResponse } from '../responses.ts';
 
 async function remove(name: string, context: RequestContext): Promise<undefined> {
   const tx = transactionOf(context);
@@ -22,6 +23,7 @@ export const scopePaths: readonly PathDeclaration<null>[] = [
     help: { synopsis: 'Lists the scopes that clients may request.' },
     list: {
       summary: 'List scopes',
+      response: returns.keys,
       handler: async (_: null, page, context) =>
         listResponse(await scopes.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
@@ -37,13 +39,15 @@ export const scopePaths: readonly PathDeclaration<null>[] = [
       (await scopes.get(transactionOf(context), context.request.namespace.id, name)) !== undefined,
     read: {
       summary: 'Read a scope',
-      handler: async (_: null, { name }, context): Promise<Response | undefined> => {
+      response: scopeResponse,
+      handler: async (_: null, { name }, context) => {
         const scope = await scopes.get(transactionOf(context), context.request.namespace.id, name);
         return scope && { data: { ...scope } };
       },
     },
     update: {
       summary: 'Create or update a scope',
+      response: returns.empty,
       handler: async (_: null, { name, ...sent }, context): Promise<undefined> => {
         if (name === OPENID) throw badRequest(`the "${name}" scope name is reserved`);
         const tx = transactionOf(context);
@@ -54,6 +58,10 @@ export const scopePaths: readonly PathDeclaration<null>[] = [
         scopes.put(tx, context.request.namespace.id, name, { template, description });
       },
     },
-    delete: { summary: 'Delete a scope', handler: (_: null, { name }, context) => remove(name, context) },
+    delete: {
+      summary: 'Delete a scope',
+      response: returns.empty,
+      handler: (_: null, { name }, context) => remove(name, context),
+    },
   }),
 ];

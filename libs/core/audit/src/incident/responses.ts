@@ -1,0 +1,93 @@
+import { returns, schema } from '@coffer/sdk';
+
+const namespace = schema.string('Full path of the namespace; empty for the root namespace.');
+
+const token_label = schema.string('Label of the token in `tokens`.');
+
+const read_time = schema.string('When it was read (RFC 3339).');
+
+const resultShape = {
+  status: schema.string('Its present state.'),
+  error: schema.string('The cause, with the status `failed`.').optional(),
+};
+
+const locatedShape = {
+  namespace,
+  path: schema.string('Path within the namespace.'),
+};
+
+export const reportResponse = returns.data(
+  {
+    generated_time: schema.string('When the report was made (RFC 3339).'),
+    subject_type: schema.string('`token`, `accessor` or `entity`.'),
+    device: schema.string('The audit device that was searched.'),
+    complete: schema.bool('Whether the audit log covers the whole period.'),
+    contained: schema.bool('Whether the report is complete and no access remains.'),
+    warnings: schema.strings('Gaps in the report, and advice.'),
+    still_exposed: schema.array('What still needs action.', {
+      ...locatedShape,
+      type: schema.string('Type of the object.'),
+      id: schema.string('Its ID.'),
+      status: schema.string('Its present state.'),
+      remedy: schema.string('What to do.'),
+      operation: schema.string('Operation of a request that needs review.').optional(),
+      count: schema.int('Number of such requests.').optional(),
+      time: schema.string('Time of the last one.').optional(),
+      token_label: token_label.optional(),
+    }),
+    nodes: schema.array('The nodes whose logs were searched.', {
+      node_id: schema.string('ID of the node.'),
+      responded: schema.bool('Whether it responded.'),
+      start_time: schema.string('Start of the period that its log covers.').nullable(),
+      end_time: schema.string('End of that period.').nullable(),
+    }),
+    tokens: schema.array('The tokens of the subject, and their descendants.', {
+      ...resultShape,
+      label: schema.string('Name of the token within this report.'),
+      parent: schema.string('Label of its parent.'),
+      type: schema.string('`service` or `batch`.'),
+      display_name: schema.string('Name of its holder.'),
+      entity_id: schema.string('ID of its entity.'),
+      issue_time: schema.string('When it was created.').nullable(),
+      expire_time: schema.string('When it expires.').nullable(),
+    }),
+    leases: schema.array('The leases that they obtained.', {
+      ...resultShape,
+      namespace,
+      lease_id: schema.string('ID of the lease.'),
+      token_label,
+    }),
+    credentials: schema.array('Other credentials that they obtained.', {
+      ...resultShape,
+      ...locatedShape,
+      type: schema.string('Type of the credential.'),
+      id: schema.string('Its ID.'),
+      token_label,
+      issue_time: schema.string('When it was issued.'),
+      remedy: schema.string('What to do.').optional(),
+    }),
+    static_roles: schema.array('The static roles that they read.', { ...resultShape, ...locatedShape, read_time }),
+    secrets: schema.array('The secrets that they read.', { ...resultShape, ...locatedShape, read_time }),
+    requests: schema.array('Their requests, oldest first.', {
+      ...locatedShape,
+      time: schema.string('When the request was made.'),
+      node_id: schema.string('The node that served it.'),
+      request_id: schema.string('ID of the request.'),
+      token_label,
+      operation: schema.string('Its operation.'),
+      outcome: schema.string('`fine`, `refused` or `failed`.'),
+      remote_address: schema.string('Address of the client.'),
+    }),
+  },
+  { contentTypes: ['text/csv'] },
+);
+
+export const markShape = {
+  read_time,
+  marked_time: schema.string('When it was marked as exposed (RFC 3339).'),
+};
+
+export const exposureResponse = returns.data({
+  exposed: schema.bool('Whether the secret is marked as exposed.'),
+  ...schema.partial(markShape),
+});

@@ -1,0 +1,95 @@
+import { returns, schema } from '@coffer/sdk';
+
+export const deviceShape = {
+  path: schema.string('Name of the device, with a trailing slash.'),
+  type: schema.string('Type of the device.'),
+  description: schema.string('Its description.'),
+  local: schema.bool('Whether it was enabled as local.'),
+  options: schema.keyValues('Its options.'),
+};
+
+export const devicesResponse = returns.data(schema.record('The devices, by path.', deviceShape));
+
+export const hashResponse = returns.data({
+  hash: schema.string('The HMAC, as the device logs it.'),
+});
+
+const entryShape = {
+  time: schema.string('When it was logged (RFC 3339).').optional(),
+  type: schema.string('`request` or `response`.').optional(),
+  error: schema.string('Why the request failed.').optional(),
+  auth: schema
+    .object('The caller.', {
+      display_name: schema.string('Display name of the token.').optional(),
+      entity_id: schema.string('ID of its entity.').optional(),
+      token_policies: schema.strings('Its policies.').optional(),
+      policy_results: schema
+        .object('The authorization decision.', {
+          allowed: schema.bool('Whether the policies allowed the request.'),
+          reason: schema.string('Why they denied it.').optional(),
+        })
+        .open()
+        .optional(),
+    })
+    .open()
+    .optional(),
+  request: schema
+    .object('The request.', {
+      id: schema.string('ID of the request.').optional(),
+      operation: schema.string('Its operation.').optional(),
+      path: schema.string('Its path.').optional(),
+      remote_address: schema.string('Address of the client.').optional(),
+      namespace: schema
+        .object('Its namespace.', {
+          id: schema.string('ID of the namespace.').optional(),
+          path: schema.string('Its path.').optional(),
+        })
+        .optional(),
+    })
+    .open()
+    .optional(),
+};
+
+export const searchResponse = returns.data({
+  device: schema.string('The audit device that was searched.'),
+  entries: schema.array('The matches, newest first.', {
+    node_id: schema.string('The node that logged the entry.'),
+    outcome: schema.enum('For a response: whether the request succeeded, was denied, or failed.', [
+      'begun',
+      'fine',
+      'refused',
+      'failed',
+    ]),
+    entry: schema.object('The audit entry, without fields that the device excludes.', entryShape).open(),
+  }),
+  complete: schema.bool('Whether all logs were searched to their start.'),
+  cursor: schema.string('Continues the search.').optional(),
+  searched_back_to: schema.string('All later entries were searched (RFC 3339).').optional(),
+  damaged_lines: schema.int('Lines that could not be parsed.'),
+  unsearched_sites: schema.strings('Other sites that serve requests and were not searched.').optional(),
+  silent_nodes: schema.strings('Nodes that did not respond.'),
+});
+
+const verificationShape = {
+  verified: schema.bool('Whether no problem was found.'),
+  devices: schema.strings('The devices that were checked.'),
+  entries: schema.int('Number of authentic entries.'),
+  problem_count: schema.int('Number of problems.'),
+  problems: schema.array('The first problems.', {
+    type: schema.string('Kind of problem.'),
+    message: schema.string('Its description.'),
+    node_id: schema.string('The affected node.').optional(),
+    file: schema.string('The affected file.').optional(),
+    line: schema.int('The line in that file.').optional(),
+    start_time: schema.string('Start of the affected period.').optional(),
+    end_time: schema.string('End of that period.').optional(),
+  }),
+  limits: schema.strings('What this run could not detect.'),
+};
+
+export const verifyResponse = returns.data(
+  schema.union('The result, or a cursor while the run continues.', [
+    verificationShape,
+    { cursor: schema.string('Continues the run.') },
+  ]),
+);

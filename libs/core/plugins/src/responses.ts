@@ -1,0 +1,45 @@
+import { returns, schema } from '@coffer/sdk';
+
+export const pinShape = {
+  name: schema.string('Name of the plugin.'),
+  type: schema.enum('Its type.', ['auth', 'database', 'secret']),
+  version: schema.string('Its version; empty for none.'),
+};
+
+export const listedShape = {
+  ...pinShape,
+  builtin: schema.bool('Whether it is built in.'),
+  sha256: schema.string("SHA-256 of an external plugin's executable.").optional(),
+  deprecation_status: schema.string('`supported` for a built-in plugin.').optional(),
+};
+
+export const catalogResponse = returns.data({
+  auth: schema.strings('Names of auth methods.'),
+  database: schema.strings('Names of database plugins.'),
+  secret: schema.strings('Names of secrets engines.'),
+  detailed: schema.array('Every version of every plugin.', listedShape),
+});
+
+export const pluginResponse = returns.data({
+  name: pinShape.name,
+  version: pinShape.version,
+  builtin: listedShape.builtin,
+  sha256: listedShape.sha256,
+  deprecation_status: listedShape.deprecation_status,
+  command: schema.string('Its executable; empty outside the root namespace.'),
+  args: schema.strings('Arguments of the executable.').nullable(),
+  allowed_namespaces: schema.strings('Namespaces that may use it.').optional(),
+  declarative: schema.bool('Always false.').optional(),
+  oci: schema.bool('Always false.').optional(),
+});
+
+export const pinsResponse = returns.data({
+  pinned_versions: schema.array('The pinned versions.', pinShape),
+});
+
+export const reloadResponse = returns.data(
+  {
+    reload_id: schema.string('ID of the request.'),
+  },
+  { status: 202 },
+);

@@ -1,0 +1,63 @@
+import { returns, schema } from '@coffer/sdk';
+
+export const capabilitiesResponse = returns.data(
+  schema.record('Capabilities by path. Those of a single path are also in `capabilities`.', schema.strings()),
+);
+
+const policyShape = {
+  name: schema.string('Name of the policy.'),
+  version: schema.int('Its version, for `cas`.'),
+  cas_required: schema.bool('Whether writes require check-and-set.'),
+  modified: schema.string('When it last changed (RFC 3339).').optional(),
+  expiration: schema.string('When it expires (RFC 3339).').optional(),
+  allow_slashes_in_identity_templates: schema.bool('Whether template values may contain slashes.'),
+  allow_wildcards_in_identity_templates: schema.bool('Whether template values may contain wildcards.'),
+};
+
+export const policyResponse = returns.data({
+  ...policyShape,
+  policy: schema.string('Text of the policy.'),
+});
+
+export const explanationResponse = returns.data({
+  path: schema.string('The path that was checked.'),
+  operation: schema.string('The operation that was checked.'),
+  allowed: schema.bool('Whether the request is allowed.'),
+  reason: schema.string('Code of the reason.'),
+  message: schema.string('The reason in words.'),
+  rules: schema.array('The rules that bear on the request.', {
+    policy: schema.string('Name of the policy.'),
+    line: schema.int('Line of the rule.'),
+    path: schema.string('Its path, with templates filled in.'),
+    capabilities: schema.strings('Its capabilities.'),
+    decides: schema.bool('Whether it decides the request.'),
+    why: schema.string('Why it does or does not.'),
+  }),
+  policy_namespace: schema.string('Namespace of the deciding policies.').optional(),
+  groups: schema.strings('Groups that grant them.').optional(),
+  grant: schema.string('A policy that would allow the request.').optional(),
+  advice: schema.string('What else to do.').optional(),
+  secret_path: schema.string('Where the secret is, if not at the path.').optional(),
+});
+
+export const changeShape = {
+  path: schema.string('The affected path.'),
+  gained: schema.strings('Capabilities gained.'),
+  lost: schema.strings('Capabilities lost.'),
+  restrictions: schema.bool('Whether other restrictions change.').optional(),
+};
+
+export const trialResponse = returns.data({
+  warnings: schema.array('Likely mistakes in the policy.', {
+    line: schema.int('Line of the policy.'),
+    text: schema.string('The warning.'),
+  }),
+  changes: schema.array('Changes for a token with this policy alone.', changeShape),
+  holders: schema.array('Holders whose access changes.', {
+    name: schema.string('Name of the holder.'),
+    tokens: schema.int('Number of its tokens.'),
+    changes: schema.array('Its changes.', changeShape),
+  }),
+  tokens: schema.int('Number of tokens with the policy.'),
+  complete: schema.bool('Whether all tokens were examined.'),
+});

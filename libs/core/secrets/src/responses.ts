@@ -1,0 +1,15 @@
+import { returns, schema } from '@coffer/sdk';
+
+export const searchResponse = returns.keyInfo({
+  custom_metadata: schema.keyValues('Custom metadata of the secret.').nullable(),
+});
+
+export const transferResponse = returns.data({
+  dry_run: schema.bool('Whether nothing was changed.'),
+  secrets: schema.array('The secrets concerned.', {
+    from: schema.string('Source path.'),
+    to: schema.string('Destination path.'),
+    versions: schema.int('Number of versions.'),
+    replaces: schema.int('Number of versions overwritten at the destination.').optional(),
+  }),
+});

@@ -1,0 +1,41 @@
+import { returns, schema } from '@coffer/sdk';
+
+export const serverShape = {
+  id: schema.string('ID of the node.'),
+  name: schema.string('The same as `id`.'),
+  address: schema.string('Its cluster address.'),
+  healthy: schema.bool('Whether it is in contact and up to date.'),
+  last_contact: schema.string('Time since its last contact, as a duration.'),
+  last_index: schema.int('Its last Raft index.'),
+  last_term: schema.int('Its last Raft term.'),
+  node_status: schema.string('`alive` or `left`.'),
+  node_type: schema.string('Its role in autopilot.'),
+  redundancy_zone: schema.string('Its redundancy zone.').optional(),
+  stable_since: schema.string('When its health last changed (RFC 3339).'),
+  status: schema.string('`leader`, `voter` or `non-voter`.'),
+  version: schema.string('Its version.'),
+  upgrade_version: schema.string('Its version for automated upgrades.'),
+};
+
+export const stateResponse = returns.data({
+  healthy: schema.bool('Whether all nodes are healthy.'),
+  leader: schema.string('ID of the leader.'),
+  failure_tolerance: schema.int('Number of voters that may fail at once.'),
+  optimistic_failure_tolerance: schema.int('Number of nodes that may fail one after another.'),
+  voters: schema.strings('IDs of the voters.'),
+  non_voters: schema.strings('IDs of the non-voters.').optional(),
+  servers: schema.record('The nodes, by ID.', serverShape),
+  redundancy_zones: schema.map('Servers, voters and failure tolerance, by zone.').optional(),
+  upgrade_info: schema.map('Status and target version of an automated upgrade, and the nodes by version.').optional(),
+});
+
+export const snapshotStatusResponse = returns.data({
+  consecutive_errors: schema.int('Failures since the last success.'),
+  last_snapshot_start: schema.string('When the last snapshot started (RFC 3339).').nullable(),
+  last_snapshot_end: schema.string('When it ended (RFC 3339).').nullable(),
+  last_snapshot_error: schema.string('Why it failed.'),
+  last_snapshot_url: schema.string('Where it is stored.'),
+  next_snapshot_start: schema.string('When the next one starts (RFC 3339).').nullable(),
+  snapshot_start: schema.string('When the one in progress started (RFC 3339).').nullable(),
+  snapshot_url: schema.string('Where that one will be stored.'),
+});
