@@ -24,10 +24,13 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Cluster, cleanEnvironment, startDevServer } from '../cluster.mjs';
 import { isLong } from '../long.mjs';
+import { resultOf, wholeDocument } from '../openapi/document.mjs';
+import { responseValidator } from '../openapi/validate.mjs';
 import { coffer, node } from '../program.mjs';
 import { skipWithout, startVault, vault } from '../vault/programs.mjs';
 import { filesBelow } from './placeholders.mjs';
 import { replay } from './replay.mjs';
+import { routeFinder } from './routes.mjs';
 import { SERVICES } from './services.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -149,6 +152,23 @@ async function variablesFor(conversations) {
   return { audit_dir: scratch, ...Object.fromEntries(addresses) };
 }
 
+let validated = 0;
+
+/** For each conversation, a check of its successful responses against their declarations. */
+async function declarationCheck() {
+  const document = await wholeDocument();
+  const [routesOf, validate] = [routeFinder(document), responseValidator(document)];
+  return (conversation) => {
+    const routes = routesOf(conversation);
+    return (step, status, body) => {
+      const { operation } = routes.get(step) ?? {};
+      if (!operation || !resultOf(operation) || status !== step.status) return [];
+      validated++;
+      return validate(operation, body);
+    };
+  };
+}
+
 /** All conversations on one development server, after each other. */
 async function replayOnServer() {
   if (only === undefined) checkLists('transcripts', '.cli', parts.transcripts, parts.leftOut.transcripts);
@@ -157,8 +177,11 @@ async function replayOnServer() {
   const variables = await variablesFor(conversations);
   const server = await startDevServer();
   try {
-    const its = { addr: server.url, token: 'root', variables };
+    const its = { addr: server.url, token: 'root', variables, declarations: await declarationCheck() };
     for (const part of conversations) await judge('dev', replayConversation, part, its);
+    console.log(`${validated} responses checked against their declarations`);
+    if (only === undefined && validated < passed / 2)
+      fail('most steps should have a declared response: see routes.mjs');
   } finally {
     await server.stop();
   }
