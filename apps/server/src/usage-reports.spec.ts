@@ -194,6 +194,16 @@ describe('every report', () => {
     await remove('sys/audit/a-reads');
   });
 
+  it('counts reads whose data the device excludes', async () => {
+    await enable('bare', { exclude: '[{"fields": ["/response/data"]}]' });
+    await get('kv/data/a');
+    expect(await post(READERS, { path: 'kv/a', device: 'bare' })).toMatchObject({
+      complete: false,
+      readers: [{ reads: 1 }],
+    });
+    await remove('sys/audit/bare');
+  });
+
   it('reads rotated files, and misses a deleted one', async () => {
     await enable('rotated');
     await get('kv/data/a');

@@ -26,7 +26,13 @@ export type UsageSelector =
   /** Authorized requests of tokens with a policy. */
   | { readonly type: 'policy'; readonly name: string; readonly namespaceId: string }
   /** Successful reads and writes. With `paths`, which are below the mount, only of these, and by client. */
-  | { readonly type: 'secrets'; readonly mountAccessors: readonly string[]; readonly paths?: readonly string[] };
+  | {
+      readonly type: 'secrets';
+      readonly mountAccessors: readonly string[];
+      readonly paths?: readonly string[];
+      /** The device excludes fields, so a read without logged data counts too. */
+      readonly mayLackData?: boolean;
+    };
 
 /** The caller of recorded requests. */
 export interface UsageClient {

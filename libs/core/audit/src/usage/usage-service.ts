@@ -76,7 +76,8 @@ export class UsageService implements AuditUsage {
     const found = new UsageGroups();
     const endMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
     const stopMs = clock.monotonicMs() + (deadlineMs - clock.monotonicMs()) * SEARCH_SHARE;
-    const isDone = await trail.tally(selector, stopMs, (nodeId, row) => found.add(nodeId, row));
+    const wanted = { ...selector, mayLackData: Boolean(device.options.exclude) };
+    const isDone = await trail.tally(wanted, stopMs, (nodeId, row) => found.add(nodeId, row));
     const all = found.sorted();
     const inScope = new Set<string>();
     for (const id of new Set(all.map((group) => group.namespace.id))) if (await trail.isInScope(id)) inScope.add(id);

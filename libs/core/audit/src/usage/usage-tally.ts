@@ -61,15 +61,14 @@ function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): 
   };
 }
 
-function secretKey(entry: LogEntry, { mountAccessors, paths }: Selector<'secrets'>): GroupKey | undefined {
+function secretKey(entry: LogEntry, { mountAccessors, paths, mayLackData }: Selector<'secrets'>): GroupKey | undefined {
   const operation = WITH_DATA.find((known) => known === entry.request?.operation);
   const mountAccessor = mountAccessors.find((known) => known === entry.request?.mount_accessor);
   if (!operation || mountAccessor === undefined || entry.error !== undefined) return undefined;
   const { namespace, mountPoint = '', hasData, version, caller, ...request } = tracedOf(entry);
   const path = request.path.slice(mountPoint.length);
-  // Without any data, it is part of a copy, or the device excludes the data.
-  const isDeletedVersion = operation === 'read' && !hasData && entry.response?.data !== undefined;
-  if (isDeletedVersion || paths?.includes(path) === false) return undefined;
+  const foundNothing = operation === 'read' && !hasData && !request.isIndirect && !mayLackData;
+  if (foundNothing || paths?.includes(path) === false) return undefined;
   const key = { namespace, mountAccessor, path, operation };
   if (!paths) return key;
   if (operation !== 'read') return { ...key, version };
