@@ -33,8 +33,8 @@ export async function searchableDevice(audit: AuditLogs, name: string | undefine
     const names = kept.map(({ path }) => `"${path}"`).join(' or ');
     throw badRequest(`device "${name}": expected an audit device that writes to files${names && `: ${names}`}`);
   }
-  const lack = ({ options, routed = false }: AuditDeviceRecord): number =>
-    Number(routed) * 4 + Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
+  const lack = ({ options, routed }: AuditDeviceRecord): number =>
+    (routed ? 4 : 0) + Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
   const [best] = kept.toSorted((one, other) => lack(one) - lack(other));
   if (!best) throw badRequest(NO_FILES);
   return best;

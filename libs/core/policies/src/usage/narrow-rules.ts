@@ -32,12 +32,14 @@ export interface Narrowing {
 
 const WILDCARD = /[*+]|\{\{/;
 const isPattern = ({ path }: PathRule): boolean => WILDCARD.test(path);
-/** What all paths of a rule begin with, in any spelling. */
-const stemOf = onceForEach(({ path }: PathRule): string => withoutEndSlashes(foldName(path.split(WILDCARD, 1).join())));
+/** The stem is what all paths of a rule begin with, in any spelling. */
+const parsedPathOf = onceForEach(({ path }: PathRule) => ({
+  stem: withoutEndSlashes(foldName(path.split(WILDCARD, 1).join())),
+}));
 
 /** Errs towards true. */
 function mayOverlap(one: PathRule, other: PathRule): boolean {
-  const [a, b] = [stemOf(one), stemOf(other)];
+  const [a, b] = [parsedPathOf(one).stem, parsedPathOf(other).stem];
   return a === b || (a.startsWith(b) && isPattern(other)) || (b.startsWith(a) && isPattern(one));
 }
 
