@@ -214,7 +214,7 @@ describe('daily tasks in the web UI', () => {
 
   it('edits mount and KV settings, starting from the stored ones', async () => {
     await api('POST', 'secret/config', { max_versions: 7, delete_version_after: '900h' });
-    await follow('Settings');
+    await open('settings/secret/');
     await press('Edit KV settings');
     assert.equal(await field('Max versions').inputValue(), '7');
     await field('Max versions').fill('20');

@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
+import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { sendForData } from '../../engines/stored-object.ts';
 import { useNames } from '../../engines/use-names.ts';
 import { notDone } from '../../parts/not-done.ts';
 import { useAuthMounts } from './auth-mounts.ts';
@@ -49,7 +49,7 @@ function UsersOf({ mount, search, found, choose }: NewUsersProps & { readonly mo
     try {
       // An alias without an entity gets a new one, as at a first login.
       const alias = { name, mount_accessor: mount.accessor, create_only: true };
-      choose((await sendForData<{ canonical_id: string }>('POST', 'identity/entity-alias', alias)).canonical_id);
+      choose((await askData('POST identity/entity-alias', alias)).canonical_id);
     } catch (error) {
       setFailure(notDone('No entity was created.', error));
     }

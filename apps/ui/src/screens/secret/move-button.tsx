@@ -1,8 +1,9 @@
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
+import { ApiError } from '../../api/api-error.ts';
+import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { send } from '../../engines/stored-object.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { count } from '../../words/time.ts';
@@ -22,7 +23,7 @@ export function MoveButton({ from }: { readonly from: string }): ReactElement | 
   if (!may(MOVE, 'update')) return null;
   const isFolder = from.endsWith('/');
   const move = async (to: string): Promise<void> => {
-    await send('POST', MOVE, { from, to });
+    await ask('POST sys/secrets/move', { from, to });
     say(`Moved ${from} to ${to}.`);
     for (const key of ['layout', 'listed', 'metadata', 'names', 'exposed'])
       await queries.invalidateQueries({ queryKey: [key], refetchType: 'none' });
@@ -34,10 +35,12 @@ export function MoveButton({ from }: { readonly from: string }): ReactElement | 
     const typed = path.trim().replace(/^\/+/, '');
     const name = from.slice(from.lastIndexOf('/') + 1);
     const to = typed.endsWith('/') ? typed + name : isFolder ? `${typed}/` : typed;
-    const { data, warnings } = await send<{ secrets: readonly unknown[] }>('POST', MOVE, { from, to, dry_run: true });
+    const { data, warnings } = await ask('POST sys/secrets/move', { from, to, dry_run: true });
+    const taken = data.secrets.find(({ replaces }) => replaces !== undefined);
+    if (taken) throw new ApiError(400, `New path: a secret already exists at ${taken.to}`);
     open((close) => (
       <Question
-        title={`Move ${count(data?.secrets.length ?? 0, 'secret')}?`}
+        title={`Move ${count(data.secrets.length, 'secret')}?`}
         action="Move"
         takesAway
         act={() => move(to)}

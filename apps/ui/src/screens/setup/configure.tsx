@@ -99,7 +99,7 @@ function ObjectPage({ mount, type, kind, name }: ObjectPageProps): ReactElement 
         }
       />
       {type === 'approle' && name !== undefined && <AppRoleCredentials mount={mount} name={name} />}
-      {kind.path === 'oidc/client/' && !isNew && may(path, 'read') && <ClientCredentials path={path} />}
+      {kind.path === 'oidc/client/' && name !== undefined && may(path, 'read') && <ClientCredentials name={name} />}
       {content()}
     </>
   );

@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
+import { askData } from '../../api/ask.ts';
 import { copiesOf } from '../../api/copies.ts';
-import { sendForData } from '../../engines/stored-object.ts';
+import type { Data } from '../../api/responses.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Well } from '../../parts/well.tsx';
 import { Loaded } from '../admin/loaded.tsx';
@@ -18,14 +19,11 @@ export const OidcProvider = (): ReactElement => (
   </>
 );
 
-interface Client {
-  readonly client_id: string;
-  readonly client_secret?: string;
-}
-
 /** The ID and secret of an OIDC client. The secret is read again when it is revealed, and never cached. */
-export function ClientCredentials({ path }: { readonly path: string }): ReactElement {
-  const read = (): Promise<Client> => sendForData<Client>('GET', path);
+export function ClientCredentials({ name }: { readonly name: string }): ReactElement {
+  const path = `identity/oidc/client/${name}`;
+  const read = (): Promise<Data<'GET identity/oidc/client/{name}'>> =>
+    askData('GET identity/oidc/client/{name}', { name });
   const query = useQuery({
     queryKey: ['oidc-client', path],
     queryFn: () => read().then((client) => ({ id: client.client_id, hasSecret: Boolean(client.client_secret) })),

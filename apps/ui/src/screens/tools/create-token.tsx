@@ -2,6 +2,7 @@ import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import type { Responses } from '../../api/responses.ts';
 import { resourcesOf } from '../../engines/api-document.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
 import type { ObjectKind } from '../../engines/layouts/object-kind.ts';
@@ -37,16 +38,7 @@ const TOKEN: ObjectKind = {
   resend: [],
 };
 
-interface Created {
-  readonly auth: {
-    readonly client_token: string;
-    readonly accessor: string;
-    readonly policies: readonly string[];
-    readonly lease_duration: number;
-    readonly orphan: boolean;
-  };
-  readonly warnings: readonly string[] | null;
-}
+type Created = Responses['POST auth/token/create'];
 
 /** Creates a token, and shows it once. */
 export function CreateToken(): ReactElement {
@@ -101,7 +93,7 @@ function NewToken({ created, close }: { readonly created: Created; readonly clos
       <Well label="the token" read={() => Promise.resolve(auth.client_token)} />
       <Facts
         facts={{
-          Policies: auth.policies.join(', '),
+          Policies: auth.policies?.join(', '),
           TTL: auth.lease_duration === 0 ? 'Unlimited' : lasts(auth.lease_duration),
           Accessor: auth.accessor || 'None',
         }}

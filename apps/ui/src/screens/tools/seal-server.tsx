@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { send } from '../../engines/stored-object.ts';
+import { ask } from '../../api/ask.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -15,7 +15,7 @@ export function SealServer(): ReactElement {
   const [isConfirming, setConfirming] = useState(false);
   if (!status) return <Wait />;
   const seal = async (): Promise<void> => {
-    await send('POST', 'sys/seal');
+    await ask('POST sys/seal');
     say('Sealed the node.');
     await queries.invalidateQueries({ queryKey: ['seal'] });
   };

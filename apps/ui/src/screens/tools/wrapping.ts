@@ -1,6 +1,7 @@
 import { ApiError } from '../../api/api-error.ts';
 import { callText } from '../../api/call.ts';
 import { namespace, pageUrl } from '../../api/namespace.ts';
+import type { Responses } from '../../api/responses.ts';
 import { parseExact } from '../../secrets/exact-json.ts';
 import type { Values } from '../../secrets/store.ts';
 
@@ -58,9 +59,7 @@ async function post(action: 'lookup' | 'unwrap', token: string): Promise<unknown
 
 /** Does not use the token up. @throws ApiError */
 export async function lookUpWrapping(token: string): Promise<WrappingInfo> {
-  const { data } = (await post('lookup', token)) as {
-    data: { creation_path: string; creation_time: string; creation_ttl: number };
-  };
+  const { data } = (await post('lookup', token)) as Responses['POST sys/wrapping/lookup'];
   return { path: data.creation_path, expiresMs: Date.parse(data.creation_time) + data.creation_ttl * 1000 };
 }
 

@@ -2,9 +2,9 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
+import { ask } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
-import { send } from '../../../engines/stored-object.ts';
-import type { Reply } from '../../../engines/stored-object.ts';
+import type { Responses } from '../../../api/responses.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';
@@ -14,14 +14,6 @@ import { RoleField } from '../role-field.tsx';
 import { Warnings } from '../settings/warnings.tsx';
 import { chainOf } from './issue-certificate.tsx';
 
-interface Signed {
-  readonly certificate: string;
-  readonly ca_chain?: readonly string[];
-  readonly serial_number: string;
-  /** In seconds since 1970. */
-  readonly expiration: number;
-}
-
 /** Certifies a key that stays with its owner, within the limits of a role. */
 export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
   const queries = useQueryClient();
@@ -29,16 +21,18 @@ export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
   const [csr, setCsr] = useState('');
   const [name, setName] = useState('');
   const [ttl, setTtl] = useState('');
-  const [reply, setReply] = useState<Reply<Signed>>();
+  const [reply, setReply] = useState<Responses['POST {pki}/sign/{role}']>();
   const path = `${mount}sign/${role}`;
   const { may, known } = useCapabilities(role === '' ? [] : [path]);
   const sign = async (): Promise<void> => {
     setReply(undefined);
     if (csr.includes('PRIVATE KEY-----'))
       throw new ApiError(400, 'CSR: the text contains a private key, and was not sent. Paste only the request');
-    setReply(
-      await send<Signed>('POST', path, { csr, common_name: name.trim() || undefined, ttl: ttl.trim() || undefined }),
-    );
+    const optional = {
+      ...(name.trim() === '' ? {} : { common_name: name.trim() }),
+      ...(ttl.trim() === '' ? {} : { ttl: ttl.trim() }),
+    };
+    setReply(await ask('POST {pki}/sign/{role}', { pki: mount, role, csr, ...optional }));
     setCsr('');
     await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
