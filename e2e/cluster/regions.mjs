@@ -49,7 +49,12 @@ export async function prepare(primary) {
 
 /** @param {Site} site @param {'service' | 'batch'} type */
 export const logIn = (site, type, options) =>
-  site.request('POST', 'auth/approle/login', { role_id: type, secret_id: `secret-of-${type}` }, { token: '', ...options });
+  site.request(
+    'POST',
+    'auth/approle/login',
+    { role_id: type, secret_id: `secret-of-${type}` },
+    { token: '', ...options },
+  );
 
 /** @param {Site} site */
 export const read = (site, options) => site.request('GET', 'kv/app', undefined, options);

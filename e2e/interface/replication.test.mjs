@@ -148,7 +148,10 @@ describe('the Replication page', () => {
     await enableSecondary(await activationToken('eu'));
     await a.page.getByRole('row', { name: /^eu performance, up to 3600 s stale .* connected/ }).waitFor();
     await assertAccessible(a.page, 'performance-primary');
-    await eventually('it serves', async () => (await must(b, 'GET', 'sys/replication/performance/status')).data.serving);
+    await eventually(
+      'it serves',
+      async () => (await must(b, 'GET', 'sys/replication/performance/status')).data.serving,
+    );
     await b.page.context().clearCookies();
     await b.signIn(sites[0].token);
     await b.page.getByRole('row', { name: /^Staleness .* of at most 3600/ }).waitFor();

@@ -119,7 +119,8 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
   });
 
   it('keeps a stale performance secondary ready only if asked to', async () => {
-    const render = (value) => release.succeeds('template', 'vault', CHART, '--set', `server.replication.readyWhileStale=${value}`);
+    const render = (value) =>
+      release.succeeds('template', 'vault', CHART, '--set', `server.replication.readyWhileStale=${value}`);
     assert.match(await render(true), /readinessProbe:\s+httpGet:\s+path: \S+&stalecode=204/);
     assert.doesNotMatch(await render(false), /stalecode/);
   });

@@ -11,7 +11,7 @@ const median = (values) => values.toSorted((one, other) => one - other)[values.l
 /** The sites take turns request by request, so that other load affects all alike. */
 async function latencies(sites, request, durationMs) {
   const times = sites.map(() => []);
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs; )
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;)
     for (const [at, site] of sites.entries()) {
       const begunMs = performance.now();
       await site.must(...request);

@@ -111,10 +111,15 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
     const states = await Promise.all(
       nodes.map(async (node) => ({
         node,
-        ...(await node.request<{ cluster_id: string; replication_performance_mode: string }>({ method: 'GET', path: 'sys/health' })),
+        ...(await node.request<{ cluster_id: string; replication_performance_mode: string }>({
+          method: 'GET',
+          path: 'sys/health',
+        })),
       })),
     );
-    if (states.every(({ status, body }) => status === DR_SECONDARY || body.replication_performance_mode === 'secondary')) {
+    if (
+      states.every(({ status, body }) => status === DR_SECONDARY || body.replication_performance_mode === 'secondary')
+    ) {
       for (const node of nodes) if (await isActive(node)) return { active: node, isSecondary: true };
       return undefined;
     }

@@ -17,26 +17,35 @@ function write<T>(site: RunningTrial, path: string, body: object = {}): Promise<
     const response = await active.request<T>({ method: 'POST', path: `sys/replication/${path}`, token, body });
     // A new leader first has to learn the versions of its members.
     if (response.errors.includes('may not support')) return undefined;
-    if (response.status >= 300) throw new StartError(`sys/replication/${path} failed on ${active.id}: ${response.errors}`);
+    if (response.status >= 300)
+      throw new StartError(`sys/replication/${path} failed on ${active.id}: ${response.errors}`);
     return response.body;
   });
 }
 
 /** Makes the second cluster a secondary of the first, unless it has or had a role already. @throws StartError */
-export async function linkSites(primary: RunningTrial, secondary: RunningTrial, kind: 'dr' | 'performance'): Promise<void> {
+export async function linkSites(
+  primary: RunningTrial,
+  secondary: RunningTrial,
+  kind: 'dr' | 'performance',
+): Promise<void> {
   const { mode, paused, serving } = await statusOf(secondary);
   if (mode === 'secondary' && (serving === undefined) !== (kind === 'dr'))
-    secondary.warn(`-${kind}-secondary has no effect: the second cluster is of the other kind. Use a new -data directory.`);
+    secondary.warn(
+      `-${kind}-secondary has no effect: the second cluster is of the other kind. Use a new -data directory.`,
+    );
   if (mode !== 'disabled' || paused) return;
   await write(primary, `${kind}/primary/enable`);
-  const activation = await write<{ wrap_info: { token: string } }>(primary, `${kind}/primary/secondary-token`, { id: kind });
+  const activation = await write<{ wrap_info: { token: string } }>(primary, `${kind}/primary/secondary-token`, {
+    id: kind,
+  });
   await write(secondary, `${kind}/secondary/enable`, { token: activation.wrap_info?.token });
   // A secondary keeps its own unseal key, and has the primary's tokens.
   const file = join(secondary.data, 'init.json');
   const keys = readKeys(file);
   if (keys) writeKeys(file, { ...keys, root_token: primary.token });
   await waitFor('the secondary to catch up', secondary, async () => {
- const status = await statusOf(secondary);
- return status.serving ?? status.ready_to_promote;
-});
+    const status = await statusOf(secondary);
+    return status.serving ?? status.ready_to_promote;
+  });
 }

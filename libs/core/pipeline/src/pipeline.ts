@@ -226,7 +226,10 @@ export class Pipeline {
       }
       const isFinal = passage.kind === 'failure' && !isRetryable(passage.error) && !isUnanswered(passage.error);
       if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted)
-        return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active' && !node.replicationGate?.()?.performance));
+        return this.#failed(
+          sending.request,
+          sending.lastWord(passage, node.ha().role === 'active' && !node.replicationGate?.()?.performance),
+        );
       if (isCutOff(node.ha())) return this.#failed(sending.request, sending.lastWord(cutOff(), false));
       try {
         if (!hasMoved(passage, ha, node.ha())) await this.#untilHaChange(sending.request, giveUpMs);

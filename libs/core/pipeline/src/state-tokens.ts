@@ -26,7 +26,12 @@ export class StateTokens {
   #latest: (StatePosition & { readonly text: string }) | undefined;
 
   /** @param ownClusterId the id that the cluster was initialised with: a restore brings the id and key of another */
-  constructor(key: Uint8Array, clusterId: () => string, ownClusterId: () => string | undefined = clusterId, positionAt?: (index: number) => StatePosition) {
+  constructor(
+    key: Uint8Array,
+    clusterId: () => string,
+    ownClusterId: () => string | undefined = clusterId,
+    positionAt?: (index: number) => StatePosition,
+  ) {
     this.#positionAt = positionAt;
     this.#ownClusterId = ownClusterId;
     this.#hmac = new KeyedHash(key);

@@ -119,7 +119,12 @@ const COLLECTED_BYTES_MAX = 64 << 20;
 const SWITCHING_PROTOCOLS = 101;
 
 type Limits = Pick<GatewayLimits, 'admission' | 'batches'>;
-type Handler = (payload: Uint8Array, from: string, signal: AbortSignal, exchange?: StreamExchange) => Promise<Rendered | undefined>;
+type Handler = (
+  payload: Uint8Array,
+  from: string,
+  signal: AbortSignal,
+  exchange?: StreamExchange,
+) => Promise<Rendered | undefined>;
 
 /**
  * Answers requests that standbys send here. Strangers among their clients take turns with those of this node: a standby
@@ -143,7 +148,11 @@ export function serveForwarded(
 }
 
 /** As `serveForwarded`, for the requests of performance secondaries. */
-export function siteRequestHandler(pipeline: Pick<Pipeline, 'handleForwarded'>, clock: Clock, limits: Limits): SiteHandler {
+export function siteRequestHandler(
+  pipeline: Pick<Pipeline, 'handleForwarded'>,
+  clock: Clock,
+  limits: Limits,
+): SiteHandler {
   const handle = handlerOf(pipeline, clock, limits);
   return async (payload, siteId, signal) => {
     const response = await handle(payload, `site:${siteId}`, signal);

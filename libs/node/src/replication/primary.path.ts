@@ -35,26 +35,32 @@ const unfencedWarning = (id: string): string =>
   'until it can reach this cluster';
 
 export const tokenFields = {
-      ...idField,
-      ttl: field.duration('How long the token is valid.', { default: 1800 }),
-      secondary_public_key: field.string('Encrypts the token for the cluster that generated this key.'),
-    };
+  ...idField,
+  ttl: field.duration('How long the token is valid.', { default: 1800 }),
+  secondary_public_key: field.string('Encrypts the token for the cluster that generated this key.'),
+};
 
 /** @param performance set for a secondary that is to serve clients */
-export async function issueToken({ id, ttl, secondary_public_key: publicKey }: FieldValues<typeof tokenFields>, { site, context }: Operating, performance?: PerformanceConfig): Promise<Pick<FollowUp, 'wrapInfo' | 'warnings'>> {
-      const expiresMs = context.nowMs + inRange('ttl', ttl, 1, 30 * DAY_SECONDS) * 1000;
-      const [token, unfenced] = await Promise.all([
-        site.invite(siteId(id), expiresMs, (invitation) =>
-          encodeActivationToken(invitation, expiresMs, publicKey || undefined),
- performance,
-        ),
-        site.unfencedPrimary(),
-      ]);
-      const creationTime = new Date(context.nowMs).toISOString();
-      return {
-        wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path },
-        ...(unfenced !== undefined && { warnings: [unfencedWarning(unfenced)] }),
-      };
+export async function issueToken(
+  { id, ttl, secondary_public_key: publicKey }: FieldValues<typeof tokenFields>,
+  { site, context }: Operating,
+  performance?: PerformanceConfig,
+): Promise<Pick<FollowUp, 'wrapInfo' | 'warnings'>> {
+  const expiresMs = context.nowMs + inRange('ttl', ttl, 1, 30 * DAY_SECONDS) * 1000;
+  const [token, unfenced] = await Promise.all([
+    site.invite(
+      siteId(id),
+      expiresMs,
+      (invitation) => encodeActivationToken(invitation, expiresMs, publicKey || undefined),
+      performance,
+    ),
+    site.unfencedPrimary(),
+  ]);
+  const creationTime = new Date(context.nowMs).toISOString();
+  return {
+    wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path },
+    ...(unfenced !== undefined && { warnings: [unfencedWarning(unfenced)] }),
+  };
 }
 
 const tokenPath = (available: Available): PathDeclaration<unknown> =>

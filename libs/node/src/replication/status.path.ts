@@ -164,6 +164,10 @@ export const replicationStatusPaths = (
     // As Vault Community answers.
     return dr === DISABLED ? dr : { dr, performance: await statusOf(replication, 'performance') };
   }),
-  statusPath('dr/status', 'Returns the status of disaster recovery replication.', statusResponse, () => statusOf(replication, 'dr')),
-  statusPath('performance/status', 'Returns the status of performance replication.', statusResponse, () => statusOf(replication, 'performance')),
+  statusPath('dr/status', 'Returns the status of disaster recovery replication.', statusResponse, () =>
+    statusOf(replication, 'dr'),
+  ),
+  statusPath('performance/status', 'Returns the status of performance replication.', statusResponse, () =>
+    statusOf(replication, 'performance'),
+  ),
 ];

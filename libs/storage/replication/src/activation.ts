@@ -28,7 +28,14 @@ export async function invite(
   const answers = await Promise.all(others.map((peer) => answerOf(context, peer, ANNOUNCE_MS)));
   refuseDisconnected(others.filter((_, at) => answers[at] === undefined));
   const identity = await newIdentity();
-  const token = encode({ setId, serverName, id, primary: ownPrimary(context), identity, isPerformance: performance && true });
+  const token = encode({
+    setId,
+    serverName,
+    id,
+    primary: ownPrimary(context),
+    identity,
+    isPerformance: performance && true,
+  });
   await update((records) => invited(records, { ...terms, certificate: identity.certificate }, clock.nowMs()));
   return token;
 }

@@ -6,7 +6,16 @@ import type { Verification } from './checksum.ts';
 import { Conditions } from './conditions.ts';
 import { currentTimeline, indexOf, passedThrough } from './history.ts';
 import { HEARTBEAT_MS } from './messages.ts';
-import type { Capacity, Copy, ForwardCall, ForwardReply, PullReply, PullRequest, SecondaryInfo, SharedKeys } from './messages.ts';
+import type {
+  Capacity,
+  Copy,
+  ForwardCall,
+  ForwardReply,
+  PullReply,
+  PullRequest,
+  SecondaryInfo,
+  SharedKeys,
+} from './messages.ts';
 import { performanceOf } from './performance.ts';
 import type { SiteStore } from './ports.ts';
 import { enabledSite, isSiteLocal } from './records.ts';

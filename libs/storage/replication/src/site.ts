@@ -163,8 +163,15 @@ export class Site {
   }
 
   /** @param encode makes the token; if it throws, nothing is stored */
-  invite(id: string, expiresMs: number, encode: (invitation: Invitation) => string, performance?: PerformanceConfig): Promise<string> {
-    return this.#operation(() => invite(this.context, this.shipper.acknowledgements, { id, expiresMs, performance }, encode));
+  invite(
+    id: string,
+    expiresMs: number,
+    encode: (invitation: Invitation) => string,
+    performance?: PerformanceConfig,
+  ): Promise<string> {
+    return this.#operation(() =>
+      invite(this.context, this.shipper.acknowledgements, { id, expiresMs, performance }, encode),
+    );
   }
 
   /** Calls the primary that this one replaced, which fences it. @returns its id unless it confirms that */

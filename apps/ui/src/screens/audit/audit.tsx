@@ -94,6 +94,7 @@ export function Audit(): ReactElement {
 function summaryOf(entries: readonly AuditEntry[], last: AuditPage | undefined, silent: readonly string[]): string {
   const number = entries.length === 0 ? 'Nothing found' : `${count(entries.length, 'request')} found`;
   if (last?.searched_back_to) return `${number} back to ${moment(last.searched_back_to)}.`;
-  if (last?.unsearched_sites) return `${number} on the primary. Not searched: the sites ${listed(last.unsearched_sites)}.`;
+  if (last?.unsearched_sites)
+    return `${number} on the primary. Not searched: the sites ${listed(last.unsearched_sites)}.`;
   return `${number} ${silent.length === 0 ? 'in the whole log' : 'on the nodes that responded'}.`;
 }

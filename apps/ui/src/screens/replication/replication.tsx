@@ -66,7 +66,9 @@ export function Replication(): ReactElement {
   const { data: status, error, refetch } = useReplication();
   return (
     <>
-      <PageHead title="Replication">{status && (status.mode !== 'secondary' || status.serving) && <p>{SUMMARIES[status.mode]}</p>}</PageHead>
+      <PageHead title="Replication">
+        {status && (status.mode !== 'secondary' || status.serving) && <p>{SUMMARIES[status.mode]}</p>}
+      </PageHead>
       {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
       {status && <Conflict status={status} />}
       {status?.paused ? <Paused reason={status.paused} /> : undefined}

@@ -117,7 +117,7 @@ export function Secondaries({ status }: { readonly status: ReplicationStatus }):
             <thead>
               <tr>
                 <th>Secondary</th>
-<th>Kind</th>
+                <th>Kind</th>
                 <th className="wide">Address</th>
                 <th>Connection</th>
                 <th>Lag</th>

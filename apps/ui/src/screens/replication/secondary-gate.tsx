@@ -75,7 +75,12 @@ export function SecondaryStatus({ status }: { readonly status: ReplicationStatus
       (status.primaries ?? []).map((peer) => `${peer.cluster_address} (${peer.connection_status})`).join(', '),
     ],
     ['Lag', lagText(status.lag_seconds, status.lag_known)],
-    ['Staleness', status.max_staleness === undefined ? '' : `${lagText(status.staleness_seconds ?? undefined)} of at most ${lagText(status.max_staleness)}`],
+    [
+      'Staleness',
+      status.max_staleness === undefined
+        ? ''
+        : `${lagText(status.staleness_seconds ?? undefined)} of at most ${lagText(status.max_staleness)}`,
+    ],
     ['Last error', status.last_error ?? ''],
     [
       'Ready to promote',
@@ -106,7 +111,8 @@ export function SecondaryGate({ status }: { readonly status: ReplicationStatus }
   return (
     <Gate title={reason ? 'This performance secondary is not serving' : 'This cluster is a DR secondary'}>
       <p>
-        {reason ? `Reason: ${reason}.` : "It holds a copy of the primary's data, and serves no clients."} Sign in on the primary.
+        {reason ? `Reason: ${reason}.` : "It holds a copy of the primary's data, and serves no clients."} Sign in on the
+        primary.
       </p>
       <Conflict status={status} />
       <SecondaryStatus status={status} />

@@ -110,7 +110,9 @@ function withSites(coverage: AuditCoverage, { nowMs, site, otherSites, followedM
     const isReplaced = pulledMs === undefined && (known?.isReplaced ?? id === coverage.site.id);
     return { id, name, enrollment, sinceMs: known?.sinceMs ?? nowMs, isReplaced, ...(isServing && { isServing }) };
   });
-  const gone = coverage.otherSites.filter((known) => !enrolled.some(({ enrollment }) => enrollment === known.enrollment));
+  const gone = coverage.otherSites.filter(
+    (known) => !enrolled.some(({ enrollment }) => enrollment === known.enrollment),
+  );
   const unrecorded = [...coverage.unrecorded, ...left, ...servingPeriods(gone, nowMs)];
   return { ...coverage, site, otherSites: enrolled, unrecorded };
 }

@@ -7,7 +7,15 @@ import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { readCluster } from '../audit-records.ts';
-import { bounded, emptyCoverage, servingPeriods, withCluster, withDevice, withNode, withRestore } from './coverage-changes.ts';
+import {
+  bounded,
+  emptyCoverage,
+  servingPeriods,
+  withCluster,
+  withDevice,
+  withNode,
+  withRestore,
+} from './coverage-changes.ts';
 import type { ClusterView, NodeChains } from './coverage-changes.ts';
 
 export interface CoverageStoreDeps extends Pick<PartContext, 'transactor' | 'clock' | 'sites'> {

@@ -8,7 +8,15 @@ export const auditSearch = definePart({
   name: 'auditSearch',
   needs: ['audit', 'namespaces'],
   create: ({ audit, namespaces, otherNodes, fileReads, clock, log, barrier, sites }) =>
-    new LogSearch({ audit, namespaces, otherNodes, fileReads, clock, log: log.named('audit-search'), unsearchedSites: (period) => unsearchedSites({ barrier, sites }, period) }),
+    new LogSearch({
+      audit,
+      namespaces,
+      otherNodes,
+      fileReads,
+      clock,
+      log: log.named('audit-search'),
+      unsearchedSites: (period) => unsearchedSites({ barrier, sites }, period),
+    }),
   start: (service) => service.start(),
   paths: logSearchPaths,
 });

@@ -100,7 +100,13 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
   return { ...Object.fromEntries(given), type: sent.type };
 }
 
-function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): ResponseOf<typeof searchResponse> {
+function described({
+  device,
+  entries,
+  cursor,
+  searchedBackToMs,
+  ...rest
+}: LogAnswer): ResponseOf<typeof searchResponse> {
   const { damaged, missed, unread, silent, unsearchedSites } = rest;
   const warnings = [
     ...rest.gaps,

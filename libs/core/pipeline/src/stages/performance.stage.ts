@@ -10,7 +10,8 @@ import type { Forward, Passage, StageContext } from '../stage.ts';
 import { reasonToForward } from './forward.stage.ts';
 
 /** Forwarded, these would act on the primary's seal or disks, although the operator has addressed this site. */
-const NOT_FORWARDED = /^sys\/(?:generate-root|rekey|rotate\/(?:root|recovery)|sealwrap\/|storage\/raft\/(?!snapshot-auto))/;
+const NOT_FORWARDED =
+  /^sys\/(?:generate-root|rekey|rotate\/(?:root|recovery)|sealwrap\/|storage\/raft\/(?!snapshot-auto))/;
 
 const unavailable = (text: string): RequestError => new RequestError('unavailable', text, { retryAfterSeconds: 1 });
 

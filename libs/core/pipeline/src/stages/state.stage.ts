@@ -25,8 +25,10 @@ export async function awaitState(run: UnsealedRun, { node, clock }: StageContext
   // There the index is that of another log, and nothing is committed: see `routeOnSecondary`.
   const isCopy = node.replicationGate?.()?.performance !== undefined;
   if (run.aboutNode || (requiredState === undefined && !isCopy && run.leadership.defer(run, node))) return undefined;
-  const isBehind = !isCopy &&
-    requiredState !== undefined && services.stateTokens.indexOf(requiredState) > services.barrier.appliedIndex();
+  const isBehind =
+    !isCopy &&
+    requiredState !== undefined &&
+    services.stateTokens.indexOf(requiredState) > services.barrier.appliedIndex();
   if (isBehind && whenBehind !== undefined && node.ha().role !== 'active') {
     if (whenBehind === 'forward') return forward('its client knows a newer state');
     await confirmSoon(services, clock);

@@ -55,7 +55,13 @@ export class LinkServer implements SharedPortServer {
     this.#deps = deps;
     this.#credentials = credentials;
     this.#gate = new LogGate(deps.clock);
-    const tls = { ...credentials, ca: [], requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['http/1.1', 'h2'] };
+    const tls = {
+      ...credentials,
+      ca: [],
+      requestCert: true,
+      rejectUnauthorized: true,
+      ALPNProtocols: ['http/1.1', 'h2'],
+    };
     this.server = createServer({ ...tls, handshakeTimeout: HANDSHAKE_MS_MAX }, (request, response) => {
       void this.#serve(request, response);
     });

@@ -114,7 +114,8 @@ it.each(SEEDS)('keeps its bounds under cuts, restarts and promotions: seed %i', 
     const serving = clusters.filter(serves);
     const due = promises.filter(({ cluster, fromMs }) => serving.includes(cluster) && clock.nowMs() >= fromMs);
     checks += due.length;
-    for (const { cluster, key } of due) if (!cluster.state.has(key)) world.violations.push(`${cluster.name}: no ${key}`);
+    for (const { cluster, key } of due)
+      if (!cluster.state.has(key)) world.violations.push(`${cluster.name}: no ${key}`);
   };
   clock.every(100, check);
   for (let step = 0; step < 30; step++) {

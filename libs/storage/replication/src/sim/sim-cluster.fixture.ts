@@ -112,7 +112,15 @@ export class SimCluster {
     // A forwarded call writes the key that its kind names.
     const serveForwarded: SiteDeps['serveForwarded'] = async ({ kind, payload }) =>
       this.isWritable ? this.write({ [kind]: '' }).then(() => payload) : undefined;
-    const site = new Site({ store, connect: connect(this), serveForwarded, newIdentity, clock, random, log: silentLog });
+    const site = new Site({
+      store,
+      connect: connect(this),
+      serveForwarded,
+      newIdentity,
+      clock,
+      random,
+      log: silentLog,
+    });
     this.#term = site;
     await site.start(wasDown);
     if (epoch === this.#epoch) this.site = site;

@@ -88,7 +88,9 @@ export class SimWorld {
 
   async invite(primary: SimCluster, id: string, performance?: PerformanceConfig): Promise<Invitation> {
     const expiresMs = this.clock.nowMs() + 60_000;
-    return JSON.parse(await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify, performance))) as Invitation;
+    return JSON.parse(
+      await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify, performance)),
+    ) as Invitation;
   }
 
   /** Waits until all secondaries are connected, as the next activation requires. */
