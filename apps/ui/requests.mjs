@@ -1,14 +1,16 @@
 #!/usr/bin/env node
 /**
- * Writes `src/api/requests.ts`: what the server takes for each question that the interface asks, by the OpenAPI document of the server
- * that is built here. Run it after a question was added, or its fields have changed: `npm run requests -w @coffer/ui`.
- * `e2e/interface/api.test.mjs` fails where the file says something else than the server.
+ * Generates the request and response types of the UI, and the response types of the CLI, from the OpenAPI document of the
+ * server that is built here: `npm run requests -w @coffer/ui`. `e2e/interface/api.test.mjs` fails if they are out of date.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
+import { operationsOf } from '../../e2e/openapi/document.mjs';
+import { responseTypes } from './response-types.mjs';
 
-const FILE = join(import.meta.dirname, 'src/api/requests.ts');
+const UI = join(import.meta.dirname, 'src');
+const CLI = join(import.meta.dirname, '../cli/src');
 
 /** Mounts whose paths depend on how people name them. In a question their place is the name here: `{kv}/data/{path}`. */
 const MOUNTS = {
@@ -36,13 +38,25 @@ export async function startServer() {
   return cluster;
 }
 
-/** The questions that the code asks: each is declared with its answer, beside the call. */
-export function questions() {
-  const folder = join(import.meta.dirname, 'src');
+/** The requests that the sources name, as in `ask('GET sys/auth')`. A template literal names all that match it. */
+function questionsIn(folder, { paths }) {
+  const known = Object.entries(paths).flatMap(([path, item]) =>
+    [...operationsOf(item).keys()].map((method) => `${method} ${path.slice(1)}`),
+  );
   const found = globSync('**/*.{ts,tsx}', { cwd: folder })
-    .filter((name) => join(folder, name) !== FILE)
-    .flatMap((name) => [...readFileSync(join(folder, name), 'utf8').matchAll(/^ +'([A-Z]+ \S+)':/gm)])
-    .map(([, question]) => question);
+    .filter((name) => !/\.(spec|fixture)\.|^(api\/)?(requests|responses)\.ts$/.test(name))
+    .map((name) => readFileSync(join(folder, name), 'utf8').replace(/^\s*(\/?\*|\/\/).*/gm, ''))
+    .flatMap((text) => [...text.matchAll(/['`]((?:GET|LIST|SCAN|POST|PATCH|DELETE) [a-z{][^\s'`]*)['`]/g)])
+    .flatMap(([, question]) => {
+      if (!question.includes('${')) return question;
+      const pattern = new RegExp(
+        `^${question
+          .split(/\$\{.*?\}/)
+          .map(RegExp.escape)
+          .join('[\\w-]+')}$`,
+      );
+      return known.filter((each) => pattern.test(each));
+    });
   return [...new Set(found)].sort();
 }
 
@@ -58,19 +72,22 @@ function typeOf({ type, format: form, enum: values, items, additionalProperties 
   return { string: 'string', integer: 'number', number: 'number', boolean: 'boolean' }[type] ?? 'unknown';
 }
 
-/** What a question takes: the parts of its path, and its fields. */
-function fieldsOf({ paths, components }, question) {
+/** The operation of the document that a request calls. */
+export function operationOf({ paths }, question) {
   const [method, path] = question.split(' ');
-  const item = paths[`/${unnamed(path)}`];
-  const operation = item?.[{ LIST: 'get', SCAN: 'get' }[method] ?? method.toLowerCase()];
-  const query = operation?.parameters ?? [];
-  const flag = { LIST: 'list', SCAN: 'scan' }[method];
-  if (!operation || (flag && !query.some(({ name }) => name === flag)))
-    throw new Error(`the server does not know ${question}`);
+  const operation = operationsOf(paths[`/${unnamed(path)}`] ?? {}).get(method);
+  if (!operation) throw new Error(`the server does not know ${question}`);
+  return operation;
+}
+
+/** What a question takes: the parts of its path, and its fields. */
+function fieldsOf(document, question) {
+  const operation = operationOf(document, question);
+  const query = operation.parameters ?? [];
   const reference = operation.requestBody?.content['application/json'].schema.$ref.split('/').at(-1);
-  const { properties = {}, required = [] } = components.schemas[reference] ?? {};
+  const { properties = {}, required = [] } = document.components.schemas[reference] ?? {};
   return [
-    ...[...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => `${name}: string`),
+    ...[...question.matchAll(/\{(\w+)\}/g)].map(([, name]) => `${name}: string`),
     ...query
       .filter(({ name }) => name !== 'list' && name !== 'scan')
       .map(({ name, schema }) => `${name}?: ${typeOf(schema)}`),
@@ -80,27 +97,38 @@ function fieldsOf({ paths, components }, question) {
   ];
 }
 
-/** What the file has to say. @param {import('../../e2e/cluster.mjs').Cluster} cluster */
-export async function requestsOf(cluster) {
-  const { body: document } = await cluster.request(cluster.nodes[0], 'GET', 'sys/internal/specs/openapi');
-  const lines = questions().map((question) => {
+function requestTypes(document) {
+  const lines = questionsIn(UI, document).map((question) => {
     const fields = fieldsOf(document, question);
     return `'${question}': ${fields.length === 0 ? 'Record<string, never>' : `{ ${fields.join('; ')} }`};`;
   });
-  const text = `/** What the server takes for each question: parts of the path, and fields. Made by \`requests.mjs\`. */
+  return `/** What the server takes for each question: parts of the path, and fields. Made by \`requests.mjs\`. */
 export interface Requests {
   ${lines.join('\n')}
 }
 `;
-  return format(text, { ...(await resolveConfig(FILE)), parser: 'typescript' });
 }
 
-export const written = () => readFileSync(FILE, 'utf8');
+/** @returns {Promise<[file: string, text: string][]>} */
+export async function generatedFiles(document) {
+  const responsesIn = (folder) =>
+    responseTypes(
+      document,
+      questionsIn(folder, document).map((question) => [question, operationOf(document, question)]),
+    );
+  const options = { ...(await resolveConfig(import.meta.filename)), parser: 'typescript' };
+  return [
+    [join(UI, 'api/requests.ts'), await format(requestTypes(document), options)],
+    [join(UI, 'api/responses.ts'), await format(responsesIn(UI), options)],
+    [join(CLI, 'responses.ts'), await format(responsesIn(CLI), options)],
+  ];
+}
 
 if (import.meta.main) {
   const cluster = await startServer();
   try {
-    writeFileSync(FILE, await requestsOf(cluster));
+    const document = await cluster.must('GET', 'sys/internal/specs/openapi');
+    for (const [file, text] of await generatedFiles(document)) writeFileSync(file, text);
   } finally {
     await cluster.stop();
   }

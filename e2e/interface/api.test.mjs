@@ -1,15 +1,14 @@
 /**
  * The questions that the web interface asks are those that this server takes and answers: the generated types are made from its OpenAPI
- * document again, and the compiler compares the declared answers with real ones.
+ * document again, and real responses are checked against it.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { questions, requestsOf, startServer, written } from '../../apps/ui/requests.mjs';
+import { generatedFiles, operationOf, startServer } from '../../apps/ui/requests.mjs';
 import { ask } from '../../apps/ui/src/api/ask.ts';
-import { node, root } from '../program.mjs';
+import { responseValidator } from '../openapi/validate.mjs';
 import { AREAS } from './areas.mjs';
 
 const RULES = 'path "kv/data/shop/*" {\n  capabilities = ["read"]\n}\n';
@@ -129,68 +128,13 @@ const asked = (told) => ({
 const accessorOf = (told) => told['POST auth/{userpass}/login/{username}'].auth.accessor;
 const leaseOf = (told) => `${ANN.path}/${told['LIST sys/leases/lookup/{prefix}'].data.keys[0]}`;
 
-/**
- * These need a person, an issuer, a database, another server or a new node: `logins`, `engines`, `import` and `new-cluster` here see the
- * page use their answers.
- */
-const ELSEWHERE = [
-  'GET {database}/config/{name}',
-  'GET {database}/creds/{name}',
-  'GET {database}/roles/{name}',
-  'GET {database}/static-creds/{name}',
-  'GET {database}/static-roles/{name}',
-  'GET {ssh}/public_key',
-  'POST sys/import-job/keys',
-  'POST sys/import-job/run',
-  'POST sys/import-job/server',
-  'POST sys/import-job/snapshot',
-  'POST sys/import-job/verify',
-  'POST sys/import-job/verify-audit-log',
-  'POST sys/init',
-  'POST {database}/rotate-role/{name}',
-  'POST {database}/rotate-root/{name}',
-  'GET auth/{oidc}/oidc/callback',
-  'POST auth/{cert}/login',
-  'POST auth/{github}/login',
-  'POST auth/{oidc}/oidc/auth_url',
-  'POST auth/{okta}/login/{username}',
-  'POST auth/{passkey}/login',
-  'POST sys/mfa/validate',
-  ...AREAS.flatMap(({ testedElsewhere }) => testedElsewhere),
-];
-
-/** Each tenth: the compiler would take a minute for the whole document. */
-const someOf = (parts) => Object.fromEntries(Object.entries(parts).filter((_, at) => at % 10 === 0));
-
-/** Has the compiler compare answers with their types. @returns what it says, '' for nothing */
-function complaintsOf(answers) {
-  const lines = Object.entries(answers).flatMap(([question, answer], at) => [
-    `const answer${at} = ${answer === undefined ? 'undefined' : `${JSON.stringify(answer)} as const`};`,
-    `export const typed${at}: Answers['${question}'] = answer${at};`,
-  ]);
-  const folder = mkdtempSync(join(root, 'apps/ui/dist/answers-'));
-  try {
-    writeFileSync(
-      join(folder, 'answers.ts'),
-      `import type { Answers } from '../../src/api/ask.ts';\n${lines.join('\n')}`,
-    );
-    const compilerOptions = { composite: false, incremental: false, noEmit: true, rootDir: '../..' };
-    const settings = { extends: '../../tsconfig.json', compilerOptions, include: ['../../src', 'answers.ts'] };
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(settings));
-    const { status, stdout } = spawnSync(node, [join(root, 'node_modules/tsc-native/bin/tsc'), '-p', folder], {
-      encoding: 'utf8',
-    });
-    return status === 0 ? '' : stdout || 'the compiler did not run';
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
-
 describe('what the interface knows of the API', () => {
   let cluster;
+  let document;
 
   before(async () => {
     cluster = await startServer();
+    document = await cluster.must('GET', 'sys/internal/specs/openapi');
     const [{ url }] = cluster.nodes;
     const write = async (path, body) => {
       const answer = await cluster.request(cluster.nodes[0], 'POST', path, { body });
@@ -212,7 +156,8 @@ describe('what the interface knows of the API', () => {
   after(() => cluster?.stop());
 
   it('is what the server says it takes', async () => {
-    assert.equal(written(), await requestsOf(cluster), 'run `npm run requests -w @coffer/ui`');
+    for (const [file, text] of await generatedFiles(document))
+      assert.equal(readFileSync(file, 'utf8'), text, 'run `npm run requests -w @coffer/ui`');
   });
 
   it('is what the server answers', async () => {
@@ -220,14 +165,10 @@ describe('what the interface knows of the API', () => {
     for (const [question, fields] of Object.entries(asked(told))) {
       told[question] = await ask(question, fields()).catch((error) => assert.fail(`${question}: ${error.message}`));
     }
-    assert.deepEqual(
-      [...new Set([...Object.keys(told), ...ELSEWHERE])].sort(),
-      questions(),
-      'each question is asked here',
+    const validate = responseValidator(document);
+    const violations = Object.entries(told).flatMap(([question, body]) =>
+      validate(operationOf(document, question), body).map((violation) => `${question}: ${violation}`),
     );
-    const document = told['GET sys/internal/specs/openapi'];
-    const [paths, schemas] = [someOf(document.paths), someOf(document.components.schemas)];
-    const answers = { ...told, 'GET sys/internal/specs/openapi': { paths, components: { schemas } } };
-    assert.equal(complaintsOf(answers), '');
+    assert.deepEqual(violations, []);
   });
 });

@@ -76,5 +76,4 @@ export default {
       'DELETE identity/entity/id/{id}': () => created('entity'),
     };
   },
-  testedElsewhere: [],
 };

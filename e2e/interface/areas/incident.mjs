@@ -29,5 +29,4 @@ export default {
       'GET sys/incidents/exposed/{path}': () => ({ path: 'kv/shop/a' }),
     };
   },
-  testedElsewhere: ['DELETE sys/incidents/exposed/{path}'],
 };

@@ -41,5 +41,4 @@ export default {
     'GET sys/metrics': () => ({ format: 'history' }),
     'GET sys/tasks/failing': () => ({}),
   }),
-  testedElsewhere: [],
 };

@@ -15,5 +15,4 @@ export default {
   },
   prepare: async () => undefined,
   requests: () => ({}),
-  testedElsewhere: [],
 };

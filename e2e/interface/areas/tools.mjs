@@ -20,5 +20,4 @@ export default {
   fill: async () => undefined,
   prepare: async () => undefined,
   requests: () => ({}),
-  testedElsewhere: [],
 };

@@ -5,17 +5,6 @@ import type { FlagSpec, FlagValues } from '../flags.ts';
 import { DurationError, parseDuration } from '../go-duration.ts';
 import { titledTable } from '../output/table.ts';
 
-/** Members that the table shows, of what `sys/internal/audit/search` gives. */
-interface FoundEntry {
-  readonly node_id: string;
-  readonly outcome: string;
-  readonly entry: {
-    readonly time: string;
-    readonly auth?: { readonly display_name?: string };
-    readonly request: { readonly operation: string; readonly path: string; readonly remote_address?: string };
-  };
-}
-
 const PAGE = 1000;
 
 /** Flags that the server takes as they are, with its names for them. */
@@ -82,7 +71,15 @@ export const auditSearch: Command = {
 };
 
 function rowOf({ node_id: node, outcome, entry: { time, auth, request } }: FoundEntry): readonly string[] {
-  return [time, auth?.display_name ?? '', request.operation, request.path, request.remote_address ?? '', outcome, node];
+  return [
+    time,
+    auth?.display_name ?? '',
+    request.operation ?? '',
+    request.path ?? '',
+    request.remote_address ?? '',
+    outcome,
+    node,
+  ];
 }
 
 /** The body of the request. @throws CommandError */

@@ -1,16 +1,11 @@
 import { createReadStream } from 'node:fs';
-import type { Command, CommandContext } from '../command.ts';
+import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { timeOf } from './audit-search.ts';
+import type { Data } from '../responses.ts';
 
 /** The last response of `sys/internal/audit/verify`. */
-interface Result {
-  readonly verified: boolean;
-  readonly entries: number;
-  readonly problem_count: number;
-  readonly problems: readonly { readonly type: string; readonly message: string }[];
-  readonly limits: readonly string[];
-}
+type Result = Exclude<Data<'POST sys/internal/audit/verify'>, { readonly cursor: string }>;
 
 const PART_LENGTH = 2 * 1024 * 1024;
 /** No entry is as long. */

@@ -1,24 +1,19 @@
 import { titledTable } from '../output/table.ts';
+import type { Data } from '../responses.ts';
 
 type Rows = readonly Readonly<Record<string, string | number | boolean | null | undefined>>[];
 
 /** What `sys/incidents/report` and `sys/incidents/respond` return, as far as the CLI reads it. */
-export interface IncidentReport {
-  readonly complete: boolean;
-  /** A server of release 0.3 lacks these three. */
-  readonly contained?: boolean;
-  readonly still_exposed?: Rows;
-  readonly credentials?: Rows;
-  /** The CLI sets it if no secondary confirmed the response. */
-  readonly unconfirmed?: boolean;
-  readonly warnings: readonly string[];
-  readonly nodes: Rows;
-  readonly tokens: Rows;
-  readonly leases: Rows;
-  readonly static_roles: Rows;
-  readonly secrets: Rows;
-  readonly requests: Rows;
-}
+export type IncidentReport = Omit<Report, Newer> &
+  Partial<Pick<Report, Newer>> & {
+    /** The CLI sets it if no secondary confirmed the response. */
+    readonly unconfirmed?: boolean;
+  };
+
+type Report = Data<'POST sys/incidents/report'>;
+
+/** A server of release 0.3 lacks these. */
+type Newer = 'contained' | 'still_exposed' | 'credentials';
 
 /** A heading and a table. @param columns the member that each column shows, by its title */
 function section(title: string, rows: Rows, columns: Readonly<Record<string, string>>): string {

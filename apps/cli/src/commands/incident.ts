@@ -9,6 +9,7 @@ import { timeOf } from './audit-search.ts';
 import { requestsText, summaryText } from './incident-text.ts';
 import type { IncidentReport } from './incident-text.ts';
 import { confirm } from './operator/import-confirm.ts';
+import type { KeyInfo } from '../responses.ts';
 
 /** The server searches for most of its `max_request_duration`, 90 s by default, and then acts. */
 const TIMEOUT_MS_MIN = 300_000;
@@ -148,7 +149,7 @@ const exposed: Command = {
       const query = { after: secrets.at(-1)?.path ?? '', limit: String(PAGE) };
       const sent = client.send({ method: 'LIST', path: 'sys/incidents/exposed', query });
       const response = await withErrorPrefix('Error listing exposed secrets', sent);
-      const marks = response?.data?.key_info as Record<string, { read_time: string; marked_time: string }> | undefined;
+      const marks = response?.data?.key_info as Record<string, KeyInfo<'LIST sys/incidents/exposed'>> | undefined;
       if (!marks) throw new CommandError('Error listing exposed secrets: the response is wrapped or needs approval');
       const page = Object.entries(marks).map(([path, mark]) => ({ path, ...mark }));
       secrets.push(...page);

@@ -7,27 +7,14 @@ import { titledTable } from '../output/table.ts';
 import { mountPath, withSlash } from './generic.ts';
 import { enableFlags, optionsOf, tuneFlags, tuning } from './mount-flags.ts';
 import type { MountKind } from './mount-flags.ts';
+import type { Data } from '../responses.ts';
 
 const KINDS: readonly MountKind[] = [
   { word: 'secrets', api: 'sys/mounts', noun: 'secrets engine', plural: 'secrets engines' },
   { word: 'auth', api: 'sys/auth', noun: 'auth method', plural: 'auth methods' },
 ];
 
-interface Mount {
-  readonly type: string;
-  readonly description: string;
-  readonly accessor: string;
-  readonly config: Readonly<Record<string, unknown>>;
-  readonly options: Readonly<Record<string, string>> | null;
-  readonly local: boolean;
-  readonly seal_wrap: boolean;
-  readonly external_entropy_access: boolean;
-  readonly plugin_version?: string;
-  readonly running_plugin_version?: string;
-  readonly running_sha256?: string;
-  readonly deprecation_status?: string;
-  readonly uuid: string;
-}
+type Mount = Data<'GET sys/mounts'>[string];
 
 function enable(kind: MountKind): Command {
   return {
@@ -254,7 +241,8 @@ async function waitForMove({ client, print }: CommandContext, id: string, names:
       `Error checking migration status of ${names}`,
       client.send({ method: 'GET', path: `sys/remount/status/${id}` }),
     );
-    const info = answer?.data?.migration_info as { readonly status?: string } | undefined;
+    const info = answer?.data?.migration_info as
+      Data<'GET sys/remount/status/{migration_id}'>['migration_info'] | undefined;
     if (info?.status === 'success') return;
     if (info?.status === 'failure')
       throw new CommandError(`Failure! Error encountered moving ${names}, with migration ID ${id}`);

@@ -2,13 +2,11 @@ import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
 import { bytesText } from './operator/operator-raft-status.ts';
+import type { Data } from '../responses.ts';
 
 type Quota = { readonly path: string } & Readonly<Record<`max_${string}`, number>>;
 
-interface Usage {
-  readonly usage: Readonly<Record<string, number | null>>;
-  readonly quotas: readonly Quota[];
-}
+type Usage = Data<'GET sys/quotas/usage'>;
 
 function rowOf(resource: string, used: number | null, quotas: readonly Quota[]): string[] {
   const amount = resource === 'storage_bytes' ? bytesText : String;

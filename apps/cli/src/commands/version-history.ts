@@ -1,12 +1,9 @@
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
+import type { KeyInfo } from '../responses.ts';
 
-interface Version {
-  readonly timestamp_installed?: string;
-  readonly commit_date?: string;
-  readonly build_date?: string;
-}
+type Version = KeyInfo<'LIST sys/version-history'>;
 
 const versionHistory: Command = {
   name: 'version-history',

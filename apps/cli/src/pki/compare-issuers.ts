@@ -5,6 +5,7 @@ import { cleanPath, orMissing } from '../commands/generic.ts';
 import { titledTable } from '../output/table.ts';
 import { readIssuer, relationOf } from './issuer.ts';
 import type { Relation } from './issuer.ts';
+import type { KeyInfo } from '../responses.ts';
 
 /** Answers of yes and no by name, with an empty line behind the table. @returns the exit code */
 function printAnswers(
@@ -71,6 +72,6 @@ async function issuersOf({ client, flags }: CommandContext, mount: string): Prom
     1,
   );
   const ids = ((answer?.data?.['keys'] ?? []) as readonly unknown[]).map(String);
-  const info = (answer?.data?.['key_info'] ?? {}) as Readonly<Record<string, { readonly issuer_name?: string }>>;
+  const info = (answer?.data?.['key_info'] ?? {}) as Readonly<Record<string, KeyInfo<'LIST {pki}/issuers'>>>;
   return ids.map((id) => `${mount}/issuer/${(flags.bool('use_names') && info[id]?.issuer_name) || id}`);
 }

@@ -7,6 +7,7 @@ import { cleanPath } from '../commands/generic.ts';
 import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
 import { dayOf, picture } from './months.ts';
+import type { KeyInfo } from '../responses.ts';
 
 const DAY_MS = 86_400_000;
 const WITHIN = '90d';
@@ -69,9 +70,7 @@ async function endingsOf(
     const query = { list: 'true', last: 'true', within };
     const answer = await client.send({ method: 'GET', path: `${mount}/certs/expiring`, query });
     if (answer) print.warnings(answer);
-    const info = (answer?.data?.['key_info'] ?? {}) as Readonly<
-      Record<string, Omit<Ending, 'mount' | 'serial_number'>>
-    >;
+    const info = (answer?.data?.['key_info'] ?? {}) as Readonly<Record<string, KeyInfo<'LIST {pki}/certs/expiring'>>>;
     return Object.entries(info).map(([serial, { common_name, not_after }]) => ({
       mount,
       serial_number: serial,

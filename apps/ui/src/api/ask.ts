@@ -2,28 +2,13 @@ import { ApiError } from './api-error.ts';
 import { callText } from './call.ts';
 import type { CallOptions } from './call.ts';
 import type { Requests } from './requests.ts';
+import type { Data, Responses } from './responses.ts';
 
 /**
- * What the server answers to each question. Code that asks one declares it beside the call:
- *
- * @example
- *     declare module '../api/ask.ts' {
- *       interface Answers {
- *         'GET sys/policies/acl/{name}': { readonly data: Policy };
- *       }
- *     }
- *
- *     const { policy } = await askData('GET sys/policies/acl/{name}', { name });
- *
- * `npm run requests -w @coffer/ui` then looks up what the server takes. In paths of mounts their type stands for their
- * place: `{kv}/data/{path}`.
+ * A method and a path of the API. A mount's type stands for its path: `GET {kv}/data/{path}`. After using a new one,
+ * run `npm run requests -w @coffer/ui`, which generates its types from the server's declarations.
  */
-// Modules add to it: it has no members of its own.
-// eslint-disable-next-line @typescript-eslint/no-empty-object-type
-export interface Answers {}
-
-/** What the interface may ask: the server knows it, and somebody has said what it answers. */
-export type Question = keyof Answers & keyof Requests;
+export type Question = keyof Requests;
 
 type AskOptions = Omit<CallOptions, 'body' | 'query'>;
 
@@ -37,7 +22,7 @@ type Asked<Q extends Question, F> =
     : readonly [fields: Known<F, Q>, options?: AskOptions];
 
 /** Questions whose answers have `data`. */
-type QuestionOfData = { [Q in Question]: Answers[Q] extends { readonly data: unknown } ? Q : never }[Question];
+type QuestionOfData = { [Q in Question]: [Data<Q>] extends [never] ? never : Q }[Question];
 
 /** Questions for what is in a folder. */
 type QuestionOfList = Extract<QuestionOfData, `${'LIST' | 'SCAN'} ${string}`>;
@@ -70,17 +55,17 @@ export function askText<Q extends Question, F extends Requests[Q]>(
 export async function ask<Q extends Question, F extends Requests[Q]>(
   question: Q,
   ...asked: Asked<Q, F>
-): Promise<Answers[Q]> {
+): Promise<Responses[Q]> {
   const text = await askText(question, ...asked);
-  return (text === '' ? undefined : JSON.parse(text)) as Answers[Q];
+  return (text === '' ? undefined : JSON.parse(text)) as Responses[Q];
 }
 
 /** As `ask`: what the answer has in `data`. */
 export async function askData<Q extends QuestionOfData, F extends Requests[Q]>(
   question: Q,
   ...asked: Asked<Q, F>
-): Promise<Answers[Q]['data']> {
-  const { data } = (await ask(question, ...asked)) as { readonly data: Answers[Q]['data'] | null };
+): Promise<Data<Q>> {
+  const { data } = (await ask(question, ...asked)) as { readonly data: Data<Q> | null };
   if (data === null) throw new ApiError(202, 'The request requires approval first');
   return data;
 }
@@ -89,7 +74,7 @@ export async function askData<Q extends QuestionOfData, F extends Requests[Q]>(
 export async function askList<Q extends QuestionOfList, F extends Requests[Q]>(
   question: Q,
   ...asked: Asked<Q, F>
-): Promise<Partial<Answers[Q]['data']>> {
+): Promise<Partial<Data<Q>>> {
   try {
     return await askData(question, ...asked);
   } catch (error) {

@@ -6,14 +6,6 @@ import { namespace, signInNamespace } from './namespace.ts';
 
 export type Capability = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'sudo' | 'deny' | 'root';
 
-type Granted = Readonly<Record<string, readonly Capability[]>>;
-
-declare module './ask.ts' {
-  interface Answers {
-    'POST sys/capabilities-self': { readonly data: Granted };
-  }
-}
-
 /** Whether the session may do something at a path that was asked about. */
 export type May = (path: string, ...any: readonly Capability[]) => boolean;
 

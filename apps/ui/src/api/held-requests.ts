@@ -6,6 +6,7 @@ import type { OwnRequest } from './own-requests.ts';
 import { promptUser } from './prompts.ts';
 import { withStepUp } from './step-up.ts';
 import type { Send } from './step-up.ts';
+import type { Responses } from './responses.ts';
 
 const APPROVAL = 'x-coffer-approval';
 /** How long a page may reuse a response that took an approval or an MFA code. */
@@ -107,10 +108,7 @@ async function withApproval(outgoing: Outgoing, approvers: string): Promise<Resp
   }
 }
 
-interface WrapInfo {
-  readonly accessor: string;
-  readonly ttl: number;
-}
+type WrapInfo = NonNullable<Responses['POST sys/wrapping/rewrap']['wrap_info']>;
 
 async function wrapInfoOf(response: Response): Promise<WrapInfo | null | undefined> {
   if (response.status !== 200 || !response.headers.get('content-type')?.includes('json')) return undefined;

@@ -1,6 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { askData } from './ask.ts';
+import type { Data } from './responses.ts';
 
 /** A secrets engine that the session may go to. */
 export interface Mount {
@@ -12,23 +13,12 @@ export interface Mount {
 }
 
 /** Mounts by their paths; logins are among `auth`. */
-type Mounted = Readonly<Record<'secret' | 'auth', Readonly<Record<string, MountInfo>>>>;
+type Mounted = Data<'GET sys/internal/ui/mounts'>;
 
-interface MountInfo extends Omit<Mount, 'path'> {
-  /** For who has a good token. */
-  readonly accessor?: string;
-  /** Where `type` is an alias, such as `generic`. */
-  readonly canonical_type?: string;
-}
+type MountInfo = Mounted['secret'][string];
 
 /** The type that serves a mount, under whichever name it was enabled. */
 export const servingType = (mount: MountInfo): string => mount.canonical_type ?? mount.type;
-
-declare module './ask.ts' {
-  interface Answers {
-    'GET sys/internal/ui/mounts': { readonly data: Mounted };
-  }
-}
 
 export const mountsQuery = queryOptions({
   queryKey: ['mounts'],

@@ -1,10 +1,12 @@
 /** What the server takes for each question: parts of the path, and fields. Made by `requests.mjs`. */
 export interface Requests {
+  'DELETE identity/alias/id/{id}': { id: string };
   'DELETE identity/entity-alias/id/{id}': { id: string };
   'DELETE identity/entity/id/{id}': { id: string };
   'DELETE identity/group-alias/id/{id}': { id: string };
   'DELETE identity/group/id/{id}': { id: string };
   'DELETE identity/mfa/login-enforcement/{name}': { name: string };
+  'DELETE identity/persona/id/{id}': { id: string };
   'DELETE sys/audit/{path}': { path: string };
   'DELETE sys/auth/{path}': { path: string };
   'DELETE sys/events/webhooks/{name}': { name: string };
@@ -37,6 +39,7 @@ export interface Requests {
   'GET identity/entity/id/{id}/access': { id: string };
   'GET identity/group/id/{id}': { id: string };
   'GET identity/group/id/{id}/access': { id: string };
+  'GET identity/oidc/client/{name}': { name: string };
   'GET sys/audit': Record<string, never>;
   'GET sys/auth': Record<string, never>;
   'GET sys/events/config': Record<string, never>;
@@ -49,12 +52,14 @@ export interface Requests {
   'GET sys/internal/ui/mounts': Record<string, never>;
   'GET sys/internal/ui/namespaces': Record<string, never>;
   'GET sys/internal/ui/resultant-acl': Record<string, never>;
+  'GET sys/internal/ui/session': Record<string, never>;
   'GET sys/leases': { type?: string; limit?: string; include_child_namespaces?: boolean };
   'GET sys/metrics': { format?: string };
   'GET sys/namespaces/{path}': { path: string };
   'GET sys/plugins/catalog': Record<string, never>;
   'GET sys/plugins/pins': Record<string, never>;
   'GET sys/policies/acl/{name}': { name: string; detailed?: boolean };
+  'GET sys/policies/history/acl/{name}': { name: string; revision?: number; from?: number };
   'GET sys/quotas/config': Record<string, never>;
   'GET sys/quotas/lease-count/{name}': { name: string };
   'GET sys/quotas/rate-limit/{name}': { name: string };
@@ -96,6 +101,8 @@ export interface Requests {
   'GET {totp}/keys/{name}': { totp: string; name: string };
   'GET {transit}/keys/{name}': { transit: string; name: string };
   'LIST auth/token/accessors': Record<string, never>;
+  'LIST identity/alias/id': { after?: string; limit?: number };
+  'LIST identity/entity-alias/id': { after?: string; limit?: number };
   'LIST identity/entity/id': {
     after?: string;
     limit?: number;
@@ -104,6 +111,7 @@ export interface Requests {
     ids?: readonly string[];
     detailed?: boolean;
   };
+  'LIST identity/group-alias/id': { after?: string; limit?: number };
   'LIST identity/group/id': {
     after?: string;
     limit?: number;
@@ -132,6 +140,7 @@ export interface Requests {
   };
   'LIST identity/mfa/login-enforcement': Record<string, never>;
   'LIST identity/mfa/method': Record<string, never>;
+  'LIST identity/persona/id': { after?: string; limit?: number };
   'LIST sys/control-group/requests': { after?: string; limit?: number };
   'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/incidents/exposed': { after?: string; limit?: number };
@@ -160,7 +169,24 @@ export interface Requests {
   };
   'LIST {pki}/issuers': { pki: string };
   'PATCH {kv}/data/{path}': { kv: string; path: string; data?: unknown; options?: object };
+  'POST auth/token/create': {
+    id?: string;
+    policies?: readonly string[];
+    meta?: Readonly<Record<string, string>>;
+    no_parent?: boolean;
+    no_default_policy?: boolean;
+    display_name?: string;
+    num_uses?: number;
+    ttl?: string;
+    lease?: string;
+    explicit_max_ttl?: string;
+    period?: string;
+    renewable?: boolean;
+    type?: string;
+    entity_alias?: string;
+  };
   'POST auth/token/lookup-accessor': { accessor?: string };
+  'POST auth/token/renew-self': { token?: string; increment?: string | number };
   'POST auth/token/revoke-accessor': { accessor?: string };
   'POST auth/token/revoke-self': { token?: string; batch?: boolean };
   'POST auth/{cert}/login': { cert: string; name?: string };
@@ -177,6 +203,21 @@ export interface Requests {
   'POST auth/{passkey}/login': { passkey: string; credential?: object };
   'POST auth/{passkey}/login/options': { passkey: string };
   'POST auth/{userpass}/login/{username}': { userpass: string; username: string; password?: string };
+  'POST auth/{userpass}/users/{username}/password': {
+    userpass: string;
+    username: string;
+    password?: string;
+    password_hash?: string;
+  };
+  'POST identity/alias/id/{id}': {
+    id: string;
+    name?: string;
+    external_id?: string;
+    issuer?: string;
+    mount_accessor?: string;
+    canonical_id?: string;
+    custom_metadata?: Readonly<Record<string, string>>;
+  };
   'POST identity/entity': {
     id?: string;
     name?: string;
@@ -255,6 +296,14 @@ export interface Requests {
   };
   'POST identity/mfa/method/totp/admin-destroy': { method_id: string; entity_id: string };
   'POST identity/mfa/method/totp/admin-generate': { method_id: string; entity_id: string };
+  'POST identity/mfa/method/totp/generate': { method_id: string };
+  'POST identity/persona/id/{id}': {
+    id: string;
+    name?: string;
+    metadata?: Readonly<Record<string, string>>;
+    entity_id?: string;
+    mount_accessor?: string;
+  };
   'POST sys/audit/{path}': {
     path: string;
     type?: string;
@@ -285,6 +334,7 @@ export interface Requests {
     namespace?: string;
   };
   'POST sys/control-group/authorize': { accessor: string };
+  'POST sys/control-group/reject': { accessor?: string };
   'POST sys/control-group/request': { accessor: string };
   'POST sys/events/config': { allowed_internal_addresses?: readonly string[] };
   'POST sys/events/webhooks/{name}': {
@@ -335,6 +385,20 @@ export interface Requests {
     recovery_threshold?: number;
     recovery_pgp_keys?: readonly string[];
   };
+  'POST sys/internal/audit/policy-replay/{name}': {
+    name: string;
+    policy?: string;
+    start_time?: string;
+    end_time?: string;
+    device?: string;
+  };
+  'POST sys/internal/audit/policy-usage/{name}': {
+    name: string;
+    exact_paths?: boolean;
+    start_time?: string;
+    end_time?: string;
+    device?: string;
+  };
   'POST sys/internal/audit/search': {
     start_time?: string;
     end_time?: string;
@@ -352,6 +416,15 @@ export interface Requests {
     device?: string;
     limit?: number;
     cursor?: string;
+  };
+  'POST sys/internal/audit/secret-readers': { path?: string; start_time?: string; end_time?: string; device?: string };
+  'POST sys/internal/audit/unread-secrets': {
+    path?: string;
+    after?: string;
+    limit?: number;
+    start_time?: string;
+    end_time?: string;
+    device?: string;
   };
   'POST sys/internal/explain': {
     path: string;
@@ -411,6 +484,7 @@ export interface Requests {
     ttl?: string | number;
     expiration?: string;
   };
+  'POST sys/policies/rollback/acl/{name}': { name: string; revision?: number; cas?: number };
   'POST sys/policies/trial/acl/{name}': {
     name: string;
     policy?: string;
@@ -458,6 +532,7 @@ export interface Requests {
     max_tokens?: number;
     max_plugin_processes?: number;
   };
+  'POST sys/replication/dr/primary/disable': Record<string, never>;
   'POST sys/replication/dr/primary/enable': { primary_cluster_addr?: string };
   'POST sys/replication/dr/primary/revoke-secondary': { id?: string };
   'POST sys/replication/dr/primary/secondary-token': {
@@ -479,7 +554,27 @@ export interface Requests {
     primary_cluster_addr?: string;
     force?: boolean;
   };
+  'POST sys/replication/performance/primary/enable': { primary_cluster_addr?: string };
+  'POST sys/replication/performance/primary/secondary-token': {
+    id?: string;
+    ttl?: string | number;
+    secondary_public_key?: string;
+    max_staleness?: string | number;
+    local_logins?: readonly string[];
+    force?: boolean;
+  };
+  'POST sys/replication/performance/secondary/enable': {
+    token?: string;
+    cluster_addr?: string;
+    force?: boolean;
+    primary_api_addr?: string;
+    ca_file?: string;
+    ca_path?: string;
+  };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
+  'POST sys/wrapping/lookup': { token?: string };
+  'POST sys/wrapping/rewrap': { token?: string };
+  'POST sys/wrapping/wrap': Record<string, never>;
   'POST {database}/rotate-role/{name}': { database: string; name: string };
   'POST {database}/rotate-root/{name}': { database: string; name: string };
   'POST {kv1}/{path}': { kv1: string; path: string };
@@ -503,6 +598,8 @@ export interface Requests {
     format?: string;
     private_key_format?: string;
     remove_roots_from_chain?: boolean;
+    pkcs12_password?: string;
+    pkcs12_encoder?: string;
     cert_metadata?: string;
     issuer_ref?: string;
     key_type?: string;
@@ -510,6 +607,29 @@ export interface Requests {
     parameter_set?: string;
   };
   'POST {pki}/revoke': { pki: string; serial_number?: string; certificate?: string };
+  'POST {pki}/sign/{role}': {
+    pki: string;
+    role: string;
+    csr?: string;
+    common_name?: string;
+    alt_names?: readonly string[];
+    ip_sans?: readonly string[];
+    uri_sans?: readonly string[];
+    other_sans?: readonly string[];
+    serial_number?: string;
+    user_ids?: readonly string[];
+    exclude_cn_from_sans?: boolean;
+    ttl?: string | number;
+    not_after?: string;
+    not_before?: string;
+    format?: string;
+    private_key_format?: string;
+    remove_roots_from_chain?: boolean;
+    pkcs12_password?: string;
+    pkcs12_encoder?: string;
+    cert_metadata?: string;
+    issuer_ref?: string;
+  };
   'POST {ssh}/config/ca': {
     ssh: string;
     private_key?: string;

@@ -2,6 +2,7 @@ import type { InfiniteData, UseInfiniteQueryResult } from '@tanstack/react-query
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
 import type { Requests } from '../api/requests.ts';
+import type { Data } from '../api/responses.ts';
 
 /** A policy grants `sudo` there to who may see what everybody does. */
 export const AUDIT_SEARCH = 'sys/internal/audit/search';
@@ -9,7 +10,11 @@ export const AUDIT_SEARCH = 'sys/internal/audit/search';
 export const OUTCOMES = ['fine', 'refused', 'failed'] as const;
 
 /** The outcomes as the UI names them. */
-export const OUTCOME_LABELS = { fine: 'Succeeded', refused: 'Denied', failed: 'Failed' } as const;
+export const OUTCOME_LABELS: Readonly<Record<string, string>> = {
+  fine: 'Succeeded',
+  refused: 'Denied',
+  failed: 'Failed',
+};
 
 /** What may stand in the address of the page: nothing secret. Times are in RFC 3339. */
 export interface AuditQuestion {
@@ -24,46 +29,10 @@ export interface AuditQuestion {
 }
 
 /** One request with its answer, as an audit device wrote it down. Secrets in it are hashes. */
-export interface AuditEntry {
-  readonly node_id: string;
-  readonly outcome: (typeof OUTCOMES)[number];
-  readonly entry: {
-    readonly time: string;
-    /** `request`: it was refused at the door. */
-    readonly type: 'request' | 'response';
-    readonly error?: string;
-    readonly auth?: {
-      readonly display_name?: string;
-      readonly entity_id?: string;
-      readonly token_policies?: readonly string[];
-      readonly policy_results?: { readonly allowed: boolean; readonly reason?: string };
-    };
-    readonly request: {
-      readonly id: string;
-      readonly operation: string;
-      readonly path: string;
-      readonly remote_address?: string;
-      readonly namespace?: { readonly id: string; readonly path?: string };
-    };
-  };
-}
+export type AuditEntry = AuditPage['entries'][number];
 
 /** `sys/internal/audit/search`. */
-export interface AuditPage {
-  readonly entries: readonly AuditEntry[];
-  readonly cursor?: string;
-  /** Left out: nothing older is left. */
-  readonly searched_back_to?: string;
-  /** Nodes that did not answer: what they recorded is missing. */
-  readonly silent_nodes: readonly string[];
-  readonly unsearched_sites?: readonly string[];
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'POST sys/internal/audit/search': { readonly data: AuditPage };
-  }
-}
+export type AuditPage = Data<'POST sys/internal/audit/search'>;
 
 type SearchFields = Requests['POST sys/internal/audit/search'];
 

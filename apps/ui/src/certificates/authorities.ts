@@ -13,20 +13,6 @@ export interface Authority extends CertificateFacts {
   readonly certificate: string;
 }
 
-interface Listed {
-  readonly keys: readonly string[];
-  readonly key_info: Readonly<
-    Record<string, { readonly issuer_name: string; readonly is_default: boolean; readonly serial_number: string }>
-  >;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'LIST {pki}/issuers': { readonly data: Listed };
-    'GET {pki}/issuer/{issuer_ref}/json': { readonly data: { readonly certificate: string } };
-  }
-}
-
 async function readAuthorities(pki: string, signal: AbortSignal): Promise<readonly Authority[]> {
   const { keys = [], key_info: info = {} } = await askList('LIST {pki}/issuers', { pki }, { signal });
   return Promise.all(

@@ -2,6 +2,7 @@ import { queryOptions, useQueries } from '@tanstack/react-query';
 import { askList } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
+import type { KeyInfo } from '../api/responses.ts';
 
 /** A certificate that was given out, and is good. */
 export interface Certificate {
@@ -15,25 +16,7 @@ export interface Certificate {
 }
 
 /** What a list says of a certificate. */
-interface Overview {
-  readonly common_name: string;
-  readonly dns_names: readonly string[] | null;
-  /** `CN=Example CA,O=Example` */
-  readonly issuer: string;
-  readonly not_before: string;
-  readonly not_after: string;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'LIST {pki}/certs/expiring': {
-      readonly data: {
-        readonly keys: readonly string[];
-        readonly key_info: Readonly<Record<string, Overview>>;
-      };
-    };
-  }
-}
+type Overview = KeyInfo<'LIST {pki}/certs/expiring'>;
 
 /** As many as the server lists at once. */
 export const LISTED_MAX = 1000;

@@ -20,16 +20,6 @@ const BUILT_IN: ReadonlySet<string> = new Set(['system', 'identity', 'cubbyhole'
 
 export const isBuiltIn = (type: string): boolean => BUILT_IN.has(type.replace(/^ns_/, ''));
 
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/plugins/catalog': { readonly data: Readonly<Record<MountKind, readonly string[]>> };
-    'POST sys/mounts/{path}': undefined;
-    'POST sys/auth/{path}': undefined;
-    'DELETE sys/mounts/{path}': undefined;
-    'DELETE sys/auth/{path}': undefined;
-  }
-}
-
 /** The types that the server can mount. @param isOn false: nobody chooses one */
 export const useMountable = (kind: MountKind, isOn: boolean): UseQueryResult<readonly string[]> =>
   useQuery({
@@ -99,11 +89,13 @@ export function mountBody({
 }
 
 /** @throws ApiError */
-export const enableMount = ({ path, ...mount }: NewMount): Promise<void> =>
-  ask(mount.kind === 'auth' ? 'POST sys/auth/{path}' : 'POST sys/mounts/{path}', { path, ...mountBody(mount) });
+export async function enableMount({ path, ...mount }: NewMount): Promise<void> {
+  await ask(mount.kind === 'auth' ? 'POST sys/auth/{path}' : 'POST sys/mounts/{path}', { path, ...mountBody(mount) });
+}
 
 /** @param path `database/`, or `auth/userpass/` @throws ApiError */
-export const disableMount = (path: string): Promise<void> =>
-  path.startsWith('auth/')
+export async function disableMount(path: string): Promise<void> {
+  await (path.startsWith('auth/')
     ? ask('DELETE sys/auth/{path}', { path: path.slice('auth/'.length) })
-    : ask('DELETE sys/mounts/{path}', { path });
+    : ask('DELETE sys/mounts/{path}', { path }));
+}

@@ -3,6 +3,7 @@ import { askData } from '../api/ask.ts';
 import { resourcesOf } from './api-document.ts';
 import type { ApiDocument, Resource } from './api-document.ts';
 import { askDeclared } from './ask-declared.ts';
+import type { Responses } from '../api/responses.ts';
 
 /** What somebody would get by a login. */
 export interface Trial {
@@ -15,21 +16,7 @@ export interface Trial {
   readonly wantsFactor: boolean;
 }
 
-interface Answer {
-  readonly auth?: {
-    readonly policies: readonly string[] | null;
-    readonly entity_id: string;
-    readonly lease_duration: number;
-    readonly mfa_requirement?: object | null;
-  } | null;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET identity/entity/id/{id}': { readonly data: { readonly group_ids: readonly string[] | null } };
-    'GET identity/group/id/{id}': { readonly data: { readonly name: string } };
-  }
-}
+type Answer = Partial<Responses['POST auth/{userpass}/login/{username}']>;
 
 /** The ways into a mount that need no more than what somebody types. @param mount `auth/ldap/` */
 export const loginsOf = (document: ApiDocument, mount: string): readonly Resource[] =>

@@ -1,20 +1,15 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
-import { ask, askData } from '../api/ask.ts';
+import { askData, askText } from '../api/ask.ts';
 import { servingType } from '../api/mounts.ts';
 import type { ApiDocument } from './api-document.ts';
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/internal/specs/openapi': ApiDocument;
-  }
-}
 
 /** The API of one mount. @param mount `database/`, `auth/userpass/` or `sys/` */
 export const apiDocumentQuery = (mount: string) =>
   queryOptions({
     queryKey: ['api', mount],
-    queryFn: ({ signal }) => ask('GET sys/internal/specs/openapi', { mount }, { signal }),
+    queryFn: async ({ signal }) =>
+      JSON.parse(await askText('GET sys/internal/specs/openapi', { mount }, { signal })) as ApiDocument,
     staleTime: 300_000,
   });
 

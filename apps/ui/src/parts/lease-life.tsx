@@ -4,13 +4,10 @@ import { useCapabilities } from '../api/capabilities.ts';
 import { Expiry } from './expiry.tsx';
 import { notDone } from './not-done.ts';
 import { say } from './said.tsx';
+import type { Responses } from '../api/responses.ts';
 
 /** What an answer says of a credential that ends. */
-export interface Lease {
-  readonly lease_id: string;
-  /** In seconds. */
-  readonly lease_duration: number;
-}
+export type Lease = Pick<Responses['GET {database}/creds/{name}'], 'lease_id' | 'lease_duration'>;
 
 const REVOKE = 'sys/leases/revoke';
 

@@ -2,39 +2,16 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData, askNames } from '../api/ask.ts';
 import { useSettled } from '../parts/use-settled.ts';
+import type { Data } from '../api/responses.ts';
 
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
 
-export interface Policy {
-  readonly name: string;
-  readonly policy: string;
-  readonly version: number;
-}
+export type Policy = Pick<Data<'GET sys/policies/acl/{name}'>, 'name' | 'policy' | 'version'>;
 
-export interface Change {
-  readonly path: string;
-  readonly gained: readonly string[];
-  readonly lost: readonly string[];
-}
+export type Change = Trial['changes'][number];
 
 /** `sys/policies/trial/acl/NAME`: what a change would do. */
-export interface Trial {
-  readonly warnings: readonly { readonly line: number; readonly text: string }[];
-  readonly changes: readonly Change[];
-  readonly holders: readonly { readonly name: string; readonly tokens: number; readonly changes: readonly Change[] }[];
-  readonly tokens: number;
-  readonly complete: boolean;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'LIST sys/policies/acl': { readonly data: { readonly keys: readonly string[] } };
-    'GET sys/policies/acl/{name}': { readonly data: Policy };
-    'POST sys/policies/acl/{name}': undefined;
-    'DELETE sys/policies/acl/{name}': undefined;
-    'POST sys/policies/trial/acl/{name}': { readonly data: Trial };
-  }
-}
+export type Trial = Data<'POST sys/policies/trial/acl/{name}'>;
 
 /** @param enabled false: the session may not list them */
 export const usePolicyNames = (enabled = true): UseQueryResult<readonly string[]> =>
@@ -72,8 +49,11 @@ export function useTrial(name: string, text: string, isOn: boolean): UseQueryRes
 }
 
 /** @param cas the version that has to be the newest; -1 for a new policy @throws ApiError */
-export const savePolicy = (name: string, policy: string, cas: number): Promise<void> =>
-  ask('POST sys/policies/acl/{name}', { name, policy, cas });
+export async function savePolicy(name: string, policy: string, cas: number): Promise<void> {
+  await ask('POST sys/policies/acl/{name}', { name, policy, cas });
+}
 
 /** @throws ApiError */
-export const deletePolicy = (name: string): Promise<void> => ask('DELETE sys/policies/acl/{name}', { name });
+export async function deletePolicy(name: string): Promise<void> {
+  await ask('DELETE sys/policies/acl/{name}', { name });
+}

@@ -3,22 +3,10 @@ import { askData } from '../api/ask.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import type { Mount } from '../api/mounts.ts';
 import { namespace, signInNamespace } from '../api/namespace.ts';
+import type { Data } from '../api/responses.ts';
 
 /** The merged rules of a token. */
-export interface Rules {
-  readonly chroot_namespace?: string;
-  readonly root?: boolean;
-  readonly exact_paths?: Grants;
-  readonly glob_paths?: Grants;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/internal/ui/resultant-acl': { readonly data: Rules };
-  }
-}
-
-type Grants = Readonly<Record<string, { readonly capabilities: readonly string[] }>> | null;
+export type Rules = Partial<Data<'GET sys/internal/ui/resultant-acl'>>;
 
 /** Whether the rules let something be written somewhere in a store; the place itself is judged when it is known. */
 export function mayWriteIn(mount: Mount, { root = false, exact_paths: exact, glob_paths: globs }: Rules): boolean {

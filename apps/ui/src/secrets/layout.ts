@@ -7,13 +7,6 @@ import { keepsVersions } from '../api/mounts.ts';
 import { environmentsOf } from './environments.ts';
 import type { Layout } from './rows-page.ts';
 
-declare module '../api/ask.ts' {
-  interface Answers {
-    'LIST {kv}/metadata/{path}': { readonly data: { readonly keys: readonly string[] } };
-    'LIST {kv1}/{path}': { readonly data: { readonly keys: readonly string[] } };
-  }
-}
-
 /** The names in a folder of a store: '' or one with its slash. @throws ApiError */
 export const listFolder = (
   mount: Mount,

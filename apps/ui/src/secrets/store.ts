@@ -2,11 +2,11 @@ import { queryOptions } from '@tanstack/react-query';
 import type { QueryClient } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
 import { ask, askData, askText } from '../api/ask.ts';
-import type { Answers } from '../api/ask.ts';
 import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
 import { parseExact } from './exact-json.ts';
+import type { Data, Responses } from '../api/responses.ts';
 
 /** Where a secret is. */
 export interface Place {
@@ -15,52 +15,18 @@ export interface Place {
   readonly path: string;
 }
 
-export interface VersionInfo {
-  readonly created_time: string;
-  /** When it was deleted, or will be; '' for neither. */
-  readonly deletion_time: string;
-  readonly destroyed: boolean;
-}
+export type VersionInfo = Omit<Metadata['versions'][string], 'created_by' | 'deleted_by'>;
 
 /** Whether a version can be read no more. One that `delete_version_after` ends later still can. */
 export const isGone = ({ destroyed, deletion_time: end }: Omit<VersionInfo, 'created_time'>): boolean =>
   destroyed || (end !== '' && new Date(end).getTime() <= nowMs());
 
-export interface Metadata {
-  readonly current_version: number;
-  readonly created_time: string;
-  readonly updated_time: string;
-  readonly max_versions: number;
-  readonly custom_metadata: Readonly<Record<string, string>> | null;
-  readonly delete_version_after: string;
-  readonly versions: Readonly<Record<string, VersionInfo>>;
-}
+export type Metadata = Data<'GET {kv}/metadata/{path}'>;
 
 /** Values by their names. They are never kept: who asks takes one, and lets the others go. */
 export type Values = Readonly<Record<string, unknown>>;
 
-interface Written {
-  readonly data: { readonly version: number };
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET {kv}/metadata/{path}': { readonly data: Metadata };
-    'GET {kv}/subkeys/{path}': {
-      readonly data: { readonly subkeys: Values | null; readonly metadata: Written['data'] };
-    };
-    'GET {kv}/data/{path}': { readonly data: { readonly data: Values | null; readonly metadata: Written['data'] } };
-    'GET {kv1}/{path}': { readonly data: Values };
-    'POST {kv1}/{path}': undefined;
-    'DELETE {kv1}/{path}': undefined;
-    'POST {kv}/data/{path}': Written;
-    'PATCH {kv}/data/{path}': Written;
-    'DELETE {kv}/data/{path}': undefined;
-    'POST {kv}/undelete/{path}': undefined;
-    'POST {kv}/destroy/{path}': undefined;
-    'DELETE {kv}/metadata/{path}': undefined;
-  }
-}
+type Written = Responses['POST {kv}/data/{path}'];
 
 const versioned = ({ mount, path }: Place): { readonly kv: string; readonly path: string } => ({
   kv: mount.path,
@@ -125,21 +91,21 @@ export async function readValues(
 ): Promise<Values> {
   if (!keepsVersions(place.mount)) {
     const text = await askText('GET {kv1}/{path}', plain(place), options);
-    return (parseExact(text) as Answers['GET {kv1}/{path}']).data;
+    return (parseExact(text) as Responses['GET {kv1}/{path}']).data;
   }
   const text = await askText(
     'GET {kv}/data/{path}',
     { ...versioned(place), ...(version === 0 ? {} : { version }) },
     options,
   );
-  return (parseExact(text) as Answers['GET {kv}/data/{path}']).data.data ?? {};
+  return (parseExact(text) as Responses['GET {kv}/data/{path}']).data.data ?? {};
 }
 
 /** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
 export async function readLatest(place: Place): Promise<{ readonly values: Values; readonly version: number }> {
   if (!keepsVersions(place.mount)) return { values: await readValues(place), version: 0 };
   const text = await askText('GET {kv}/data/{path}', versioned(place));
-  const { data } = parseExact(text) as { readonly data: Answers['GET {kv}/data/{path}']['data'] | null };
+  const { data } = parseExact(text) as { readonly data: Responses['GET {kv}/data/{path}']['data'] | null };
   if (!data) throw new ApiError(202, 'The request requires approval first');
   return { values: data.data ?? {}, version: data.metadata.version };
 }
@@ -179,8 +145,9 @@ export const writeSecret = async (place: Place, data: string, cas: number): Prom
   );
 
 /** Writes a whole secret where no versions are kept: what was there is lost. @param data JSON @throws ApiError */
-export const overwriteSecret = (place: Place, data: string): Promise<void> =>
-  ask('POST {kv1}/{path}', plain(place), { text: data });
+export async function overwriteSecret(place: Place, data: string): Promise<void> {
+  await ask('POST {kv1}/{path}', plain(place), { text: data });
+}
 
 /** Makes a secret where there is none yet. @param data JSON @throws ApiError */
 export async function makeSecret(place: Place, data: string): Promise<void> {
@@ -220,21 +187,26 @@ function written({ data }: { readonly data: Written['data'] | null }): number {
 }
 
 /** Deletes the newest version; it can be brought back. @throws ApiError */
-export const deleteNewest = (place: Place): Promise<void> => ask('DELETE {kv}/data/{path}', versioned(place));
+export async function deleteNewest(place: Place): Promise<void> {
+  await ask('DELETE {kv}/data/{path}', versioned(place));
+}
 
 /** @throws ApiError */
-export const undelete = (place: Place, version: number): Promise<void> =>
-  ask('POST {kv}/undelete/{path}', { ...versioned(place), versions: [version] });
+export async function undelete(place: Place, version: number): Promise<void> {
+  await ask('POST {kv}/undelete/{path}', { ...versioned(place), versions: [version] });
+}
 
 /** Takes the values of a version away for good. @throws ApiError */
-export const destroyVersion = (place: Place, version: number): Promise<void> =>
-  ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] });
+export async function destroyVersion(place: Place, version: number): Promise<void> {
+  await ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] });
+}
 
 /** Takes a secret away for good, with all its versions and notes. @throws ApiError */
-export const destroySecret = (place: Place): Promise<void> =>
-  keepsVersions(place.mount)
+export async function destroySecret(place: Place): Promise<void> {
+  await (keepsVersions(place.mount)
     ? ask('DELETE {kv}/metadata/{path}', versioned(place))
-    : ask('DELETE {kv1}/{path}', plain(place));
+    : ask('DELETE {kv1}/{path}', plain(place)));
+}
 
 /** Names whose values are others in two states of a secret. */
 export const differing = (before: Values, after: Values): readonly string[] =>

@@ -9,27 +9,11 @@ import { layoutQuery } from './layout.ts';
 import { rowsPage } from './rows-page.ts';
 import type { Layout, ListFolder, RowsPage } from './rows-page.ts';
 import { isGone } from './store.ts';
-import type { VersionInfo } from './store.ts';
+import type { Data } from '../api/responses.ts';
 
-interface KeyInfo {
-  readonly current_version?: number;
-  readonly updated_time?: string;
-  readonly custom_metadata?: Readonly<Record<string, string>> | null;
-  readonly versions?: Readonly<Record<string, VersionInfo>>;
-}
+type KeyInfo = NonNullable<Told['key_info']>[string];
 
-interface Told {
-  readonly keys?: readonly string[];
-  readonly key_info?: Readonly<Record<string, KeyInfo>>;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'SCAN {kv}/detailed-metadata/{path}': { readonly data: Told };
-    'SCAN {kv1}/{path}': { readonly data: Told };
-    'GET sys/secrets/search': { readonly data: Told & { readonly keys: readonly string[] } };
-  }
-}
+type Told = Data<'SCAN {kv}/detailed-metadata/{path}'>;
 
 /** The first page is soon there. */
 const [FIRST_PAGE, NEXT_PAGES] = [100, 1000];

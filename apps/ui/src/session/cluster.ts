@@ -4,30 +4,10 @@ import { ApiError } from '../api/api-error.ts';
 import { ask, askData } from '../api/ask.ts';
 import { isGranted } from '../api/capabilities.ts';
 import { signInNamespace } from '../api/namespace.ts';
+import type { Data, Responses } from '../api/responses.ts';
 
 /** `sys/seal-status`, which anybody may ask. */
-export interface SealStatus {
-  readonly initialized: boolean;
-  readonly sealed: boolean;
-  /** Shares that open it, and shares that there are. */
-  readonly t: number;
-  readonly n: number;
-  readonly progress: number;
-  readonly version: string;
-  readonly type: string;
-  /** Whether key services unseal it, and people have recovery keys. */
-  readonly recovery_seal: boolean;
-  readonly cluster_name?: string;
-  readonly storage_type: string;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/seal-status': SealStatus;
-    'POST sys/unseal': SealStatus;
-    'GET sys/storage/raft/autopilot/state': { readonly data: RaftState };
-  }
-}
+export type SealStatus = Responses['GET sys/seal-status'];
 
 /** How this very node is; asked every five seconds. */
 export const useSeal = (): UseQueryResult<SealStatus> =>
@@ -38,25 +18,10 @@ export const useSeal = (): UseQueryResult<SealStatus> =>
     retry: false,
   });
 
-export interface RaftServer {
-  readonly id: string;
-  readonly name: string;
-  readonly healthy: boolean;
-  readonly last_contact: string;
-  readonly last_index: number;
-  readonly status: string;
-  readonly node_status: string;
-  readonly version: string;
-  readonly stable_since: string;
-}
+export type RaftServer = RaftState['servers'][string];
 
 /** `sys/storage/raft/autopilot/state`. */
-export interface RaftState {
-  readonly healthy: boolean;
-  readonly failure_tolerance: number;
-  readonly leader: string;
-  readonly servers: Readonly<Record<string, RaftServer>>;
-}
+export type RaftState = Data<'GET sys/storage/raft/autopilot/state'>;
 
 const RAFT_STATE = 'sys/storage/raft/autopilot/state';
 

@@ -2,18 +2,9 @@ import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
 import { signInNamespace } from '../api/namespace.ts';
+import type { Data } from '../api/responses.ts';
 
-interface Dependents {
-  readonly expire_time: string | null;
-  readonly dependents: readonly { readonly type: string; readonly name: string; readonly expire_time: string | null }[];
-  readonly truncated: boolean;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/internal/ui/session': { readonly data: Dependents };
-  }
-}
+type Dependents = Data<'GET sys/internal/ui/session'>;
 
 /** What is revoked with the session's token, and when that happens by itself. */
 export const useDependents = (): UseQueryResult<Dependents> =>

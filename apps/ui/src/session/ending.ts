@@ -4,12 +4,6 @@ import { ask } from '../api/ask.ts';
 import { signInNamespace } from '../api/namespace.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 
-declare module '../api/ask.ts' {
-  interface Answers {
-    'POST auth/token/revoke-self': undefined;
-  }
-}
-
 /** Names, for all tabs, the session that is to end and of which no server has heard yet. It outlasts a reload. */
 const ENDING = 'coffer-ending';
 

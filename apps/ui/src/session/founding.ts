@@ -16,18 +16,6 @@ export interface NewKeys {
   readonly rootToken: string;
 }
 
-interface Founded {
-  readonly keys_base64: readonly string[];
-  readonly recovery_keys_base64?: readonly string[];
-  readonly root_token: string;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'POST sys/init': Founded;
-  }
-}
-
 /**
  * Begins a cluster on this node.
  *

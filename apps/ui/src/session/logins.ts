@@ -2,36 +2,12 @@ import { ask, askData } from '../api/ask.ts';
 import { encodePath } from '../api/call.ts';
 import { isWithin, namespace, rememberSignIn, trimNamespace } from '../api/namespace.ts';
 import { finishEnding } from './ending.ts';
+import type { Responses } from '../api/responses.ts';
 
-export interface MfaMethod {
-  readonly id: string;
-  readonly type: string;
-  readonly name?: string;
-}
+export type MfaMethod = NonNullable<LoginAnswer['auth']['mfa_requirement']>['mfa_constraints'][string]['any'][number];
 
 /** What a login answers with, without the token: the server keeps that in the browser's cookie. */
-interface LoginAnswer {
-  readonly auth?: {
-    readonly mfa_requirement?: {
-      readonly mfa_request_id: string;
-      readonly mfa_constraints: Readonly<Record<string, { readonly any: readonly MfaMethod[] }>>;
-    } | null;
-  } | null;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'POST auth/{userpass}/login/{username}': LoginAnswer;
-    'POST auth/{okta}/login/{username}': LoginAnswer;
-    'POST auth/{passkey}/login/options': { readonly data: PublicKeyCredentialRequestOptionsJSON };
-    'POST auth/{passkey}/login': LoginAnswer;
-    'POST auth/{cert}/login': LoginAnswer;
-    'POST auth/{github}/login': LoginAnswer;
-    'POST auth/{oidc}/oidc/auth_url': { readonly data: { readonly auth_url: string } };
-    'GET auth/{oidc}/oidc/callback': LoginAnswer;
-    'POST sys/mfa/validate': LoginAnswer;
-  }
-}
+type LoginAnswer = Responses['POST sys/mfa/validate'];
 
 /** What a login has yet to show. */
 export interface SecondFactor {

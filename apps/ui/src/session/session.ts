@@ -7,27 +7,13 @@ import { signInNamespace } from '../api/namespace.ts';
 import { onRefusal } from '../api/refusals.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 import { nowMs } from '../clock.ts';
+import type { Data } from '../api/responses.ts';
 
 /** The person who is signed in, as the server tells it; the token itself never comes here. */
-export interface Session {
-  readonly accessor: string;
-  readonly display_name: string;
-  readonly entity_id: string;
-  readonly expire_time: string | null;
-  readonly policies: readonly string[];
-  readonly identity_policies?: readonly string[];
-  readonly meta: Readonly<Record<string, string>> | null;
-  readonly path: string;
-  readonly namespace_path?: string;
-  readonly renewable?: boolean;
-  readonly type?: string;
-}
+export type Session = Partial<Token> &
+  Pick<Token, 'accessor' | 'display_name' | 'entity_id' | 'expire_time' | 'policies' | 'meta' | 'path'>;
 
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET auth/token/lookup-self': { readonly data: Session; readonly auth: null };
-  }
-}
+type Token = Data<'GET auth/token/lookup-self'>;
 
 /** A session whose policies do not even let it see itself. */
 const UNKNOWN: Session = {

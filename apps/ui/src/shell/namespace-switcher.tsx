@@ -9,12 +9,6 @@ import { Icon } from '../parts/icon.tsx';
 import { Question } from '../parts/question.tsx';
 import { switchNamespace } from './switch-namespace.ts';
 
-declare module '../api/ask.ts' {
-  interface Answers {
-    'GET sys/internal/ui/namespaces': { readonly data: { readonly keys: readonly string[] } };
-  }
-}
-
 const SHOWN_MAX = 8;
 
 /** Shows the namespace of this tab, and leads to another. */

@@ -4,39 +4,21 @@ import { ApiError } from '../api/api-error.ts';
 import { isGranted } from '../api/capabilities.ts';
 import { ask, askData, askNames } from '../api/ask.ts';
 import { ago } from '../words/time.ts';
+import type { Data } from '../api/responses.ts';
 
 export const CONFIGURATIONS = 'sys/storage/raft/snapshot-auto/config';
 
 /** `sys/storage/raft/snapshot-auto/status/NAME`. */
-interface Status {
-  readonly consecutive_errors: number;
-  readonly last_snapshot_end: string | null;
-  readonly last_snapshot_error: string;
-  readonly last_snapshot_url: string;
-  readonly next_snapshot_start: string | null;
-  /** Of one that is being taken. */
-  readonly snapshot_start: string | null;
-}
+type Status = Omit<Data<'GET sys/storage/raft/snapshot-auto/status/{name}'>, 'last_snapshot_start' | 'snapshot_url'>;
 
 /** `sys/storage/raft/snapshot-auto/config/NAME`. */
-interface Configuration {
-  /** In seconds. */
-  readonly interval: number;
-  readonly retain: number;
-  readonly path_prefix: string;
-}
+type Configuration = Pick<
+  Data<'GET sys/storage/raft/snapshot-auto/config/{name}'>,
+  'interval' | 'retain' | 'path_prefix'
+>;
 
 export interface SnapshotStatus extends Status, Configuration {
   readonly name: string;
-}
-
-declare module '../api/ask.ts' {
-  interface Answers {
-    'LIST sys/storage/raft/snapshot-auto/config': { readonly data: { readonly keys: readonly string[] } };
-    'GET sys/storage/raft/snapshot-auto/config/{name}': { readonly data: Configuration };
-    'DELETE sys/storage/raft/snapshot-auto/config/{name}': undefined;
-    'GET sys/storage/raft/snapshot-auto/status/{name}': { readonly data: Status };
-  }
 }
 
 /** A new schedule takes its first one at once. */
@@ -69,8 +51,9 @@ export const useSnapshots = (): UseQueryResult<readonly SnapshotStatus[] | null>
   });
 
 /** @throws ApiError */
-export const removeSchedule = (name: string): Promise<void> =>
-  ask('DELETE sys/storage/raft/snapshot-auto/config/{name}', { name });
+export async function removeSchedule(name: string): Promise<void> {
+  await ask('DELETE sys/storage/raft/snapshot-auto/config/{name}', { name });
+}
 
 /** How the last snapshot of a schedule went, or how the present one goes. */
 export function resultOf(status: Status): string {

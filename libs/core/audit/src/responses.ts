@@ -14,8 +14,8 @@ export const hashResponse = returns.data({
   hash: schema.string('The HMAC, as the device logs it.'),
 });
 
-const entryShape = {
-  time: schema.string('When it was logged (RFC 3339).').optional(),
+export const entryShape = {
+  time: schema.string('When it was logged (RFC 3339).'),
   type: schema.string('`request` or `response`.').optional(),
   error: schema.string('Why the request failed.').optional(),
   auth: schema
@@ -46,8 +46,7 @@ const entryShape = {
         })
         .optional(),
     })
-    .open()
-    .optional(),
+    .open(),
 };
 
 export const searchResponse = returns.data({

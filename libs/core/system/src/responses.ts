@@ -17,6 +17,7 @@ export const sealStatusResponse = returns.bare({
   removed_from_cluster: schema.bool('Whether the node was removed from its cluster.').optional(),
   recovery_seal: schema.bool('Whether it unseals automatically and has recovery keys.'),
   recovery_seal_type: schema.string('Always `shamir`.').optional(),
+  fips_mode: schema.bool('Whether the node runs in FIPS mode.').optional(),
   storage_type: schema.string('Type of the storage.'),
   warnings: schema.strings('Problems of the seal.').optional(),
 });

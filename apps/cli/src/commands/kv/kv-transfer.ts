@@ -5,16 +5,12 @@ import { DryClient } from '../../dry-run.ts';
 import type { FlagSpec } from '../../flags.ts';
 import type { Printer } from '../../output/printer.ts';
 import { titledTable } from '../../output/table.ts';
+import type { Data } from '../../responses.ts';
 
 /** Lines that a preview shows at most. */
 const SHOWN_MAX = 50;
 
-export interface Transferred {
-  readonly from: string;
-  readonly to: string;
-  readonly versions: number;
-  readonly replaces?: number;
-}
+export type Transferred = Data<'POST sys/secrets/copy'>['secrets'][number];
 
 export const transferFlags: readonly FlagSpec[] = [
   { name: 'dry-run', kind: 'bool', help: 'Show what would change, without changing anything.' },

@@ -9,6 +9,7 @@ import { cell } from '../../output/secret.ts';
 import { heading, titledTable } from '../../output/table.ts';
 import { listAt, mountPath, noValue, orMissing, writing } from '../generic.ts';
 import { kvApiPath, locateKv } from './kv-mount.ts';
+import type { Responses } from '../../responses.ts';
 
 const many = Number.POSITIVE_INFINITY;
 export const mountFlag: FlagSpec = {
@@ -206,7 +207,7 @@ async function readThenWrite(context: CommandContext, path: string, patchData: D
     orMissing(probe.send({ method: 'GET', path })),
   );
   const data = before?.data?.data as Data | null | undefined;
-  const metadata = before?.data?.metadata as { readonly version?: number } | null | undefined;
+  const metadata = before?.data?.metadata as Version['metadata'] | null | undefined;
   if (!before?.data) throw noValue(path);
   if (!metadata) throw new CommandError(`No metadata found at ${path}; patch only works on existing data`);
   if (!data) throw new CommandError(`No data found at ${path}; patch only works on existing data`);
@@ -286,7 +287,7 @@ function versionsCommand(verb: 'undelete' | 'destroy', synopsis: string): Comman
 }
 
 interface Version {
-  readonly metadata: { readonly version?: number; readonly destroyed?: boolean; readonly deletion_time?: string };
+  readonly metadata: Responses['GET {kv}/data/{path}']['data']['metadata'];
   readonly data: Data | null | undefined;
 }
 

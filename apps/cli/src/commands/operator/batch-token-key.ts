@@ -1,14 +1,11 @@
 import type { Command } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
+import type { Data } from '../../responses.ts';
 
 const PATH = 'sys/rotate/batch-token-key';
 
-interface KeyVersion {
-  readonly version: number;
-  readonly creation_time: string | null;
-  readonly rotation_time: string | null;
-}
+type KeyVersion = Data<'GET sys/rotate/batch-token-key'>['keys'][number];
 
 export const batchTokenKey: Command = {
   name: 'operator batch-token-key',

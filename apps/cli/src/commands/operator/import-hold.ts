@@ -6,19 +6,11 @@ import { UsageError } from '../../flags.ts';
 import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import { confirm } from './import-confirm.ts';
+import type { Data } from '../../responses.ts';
 
-interface HeldMount {
-  readonly path: string;
-  readonly type: string;
-  readonly source: string;
-}
+type HeldMount = HoldStatus['mounts'][number];
 
-interface HoldStatus {
-  readonly mounts: readonly HeldMount[];
-  readonly cut_overs: Readonly<Record<string, string>>;
-  readonly unfinished?: readonly string[];
-  readonly rejected?: Readonly<Record<string, readonly string[]>>;
-}
+type HoldStatus = Data<'GET sys/import-hold'>;
 
 /** The flags of `operator import` that choose whether the copy is held. */
 export const holdFlags: readonly FlagSpec[] = [

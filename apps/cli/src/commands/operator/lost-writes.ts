@@ -4,34 +4,16 @@ import { visibleText } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { DR } from './replication-status.ts';
+import type { Data } from '../../responses.ts';
 
 export const LOST_WRITES = `${DR}/secondary/lost-writes`;
 const SOMETHING_REMAINS = 2;
 
 /** What the CLI uses of an entry of the report. */
-export interface LostObject {
-  readonly id: string;
-  readonly status: 'open' | 'changed' | 'resolved' | 'dismissed';
-  readonly impact: string;
-  readonly type: string;
-  readonly namespace: string;
-  readonly mount: string;
-  readonly name: string;
-  readonly change: string;
-  readonly details: Readonly<Record<string, unknown>>;
-  readonly remedy: string;
-  readonly request: { readonly method: 'POST' | 'DELETE'; readonly path: string; readonly body?: object } | null;
-  readonly snapshot_path: string;
-  readonly node_id: string;
-}
+export type LostObject = LostWritesReport['objects'][number];
 
 /** What the CLI uses of the report. */
-export interface LostWritesReport extends Pick<LostObject, 'snapshot_path' | 'node_id'> {
-  readonly complete: boolean;
-  readonly incomplete_reasons: readonly string[];
-  readonly remaining: number;
-  readonly objects: readonly LostObject[];
-}
+export type LostWritesReport = Data<'GET sys/replication/dr/secondary/lost-writes'>;
 
 const HEADINGS = new Map([
   ['access', 'Withdrawn access that may be back'],

@@ -3,22 +3,12 @@ import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
+import type { Data } from '../../responses.ts';
 
 /** Versions of Vault know entities and tokens by one of their two names, or by both. */
-interface Counts {
-  readonly entity_clients?: number;
-  readonly distinct_entities?: number;
-  readonly non_entity_clients?: number;
-  readonly non_entity_tokens?: number;
-  readonly clients: number;
-}
+type Counts = Usage['total'];
 
-interface Usage {
-  readonly start_time: string;
-  readonly end_time: string;
-  readonly total: Counts;
-  readonly by_namespace: readonly { readonly namespace_path: string; readonly counts: Counts }[];
-}
+type Usage = Data<'GET sys/internal/counters/activity'>;
 
 /** As Vault takes times here: RFC 3339, a day, a month, or seconds since 1970. */
 const DAY = /^\d{4}-\d\d(-\d\d)?$/;

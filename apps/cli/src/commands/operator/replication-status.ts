@@ -4,43 +4,15 @@ import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { goValue } from '../../output/go-value.ts';
 import { titledTable } from '../../output/table.ts';
 import { bytesText } from './operator-raft-status.ts';
+import type { Data } from '../../responses.ts';
 
 export const DR = 'sys/replication/dr';
 
 /** Another cluster, as this one sees it. */
-interface Peer {
-  readonly node_id: string;
-  readonly cluster_address: string;
-  readonly connection_status: string;
-  readonly lag_seconds?: number;
-  readonly lag_known?: boolean;
-  readonly lag_bytes?: number;
-}
+type Peer = NonNullable<ReplicationStatus['secondaries']>[number];
 
 /** What the CLI uses of `sys/replication/dr/status`. */
-export interface ReplicationStatus {
-  readonly mode: 'disabled' | 'primary' | 'secondary';
-  readonly cluster_id?: string;
-  readonly site_id?: string;
-  readonly last_wal?: number;
-  readonly last_remote_wal?: number;
-  readonly conflicting_primaries?: readonly string[];
-  readonly state?: string;
-  readonly paused?: string;
-  readonly secondaries?: readonly Peer[];
-  readonly primaries?: readonly Peer[];
-  readonly secondary_id?: string;
-  readonly connection_state?: string;
-  readonly lag_seconds?: number;
-  readonly lag_known?: boolean;
-  readonly ready_to_promote?: boolean;
-  readonly not_ready_reasons?: readonly string[];
-  /** Only on a performance secondary. */
-  readonly serving?: boolean;
-  readonly diverged?: boolean;
-  readonly demoted?: boolean;
-  readonly primary_demoted?: boolean;
-}
+export type ReplicationStatus = Data<'GET sys/replication/dr/status'>;
 
 /** @throws CommandError */
 export async function readStatus(client: ApiClient): Promise<ReplicationStatus> {

@@ -1,19 +1,15 @@
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
+import type { Data } from '../../responses.ts';
 
 const TYPES = ['auth', 'database', 'secret'] as const;
 
-interface PluginDetails {
-  readonly name: string;
-  readonly type: string;
-  readonly version?: string;
-  readonly builtin?: boolean;
-  readonly sha256?: string;
+type PluginDetails = Data<'GET sys/plugins/catalog'>['detailed'][number] & {
+  /** Only Vault runs plugins in containers. */
   readonly oci_image?: string;
   readonly runtime?: string;
-  readonly deprecation_status?: string;
-}
+};
 
 /** In Vault's order, and without those that are empty. */
 function printedDetails({ type, name, builtin, ...more }: PluginDetails): object {

@@ -3,21 +3,10 @@ import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { parseKeyValues } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
+import type { Data } from '../../responses.ts';
 
 /** What the server tells: `sys/internal/explain`. */
-interface Explanation {
-  readonly allowed: boolean;
-  readonly message: string;
-  readonly rules: readonly {
-    readonly policy: string;
-    readonly line: number;
-    readonly path: string;
-    readonly capabilities: readonly string[];
-    readonly why: string;
-  }[];
-  readonly grant?: string;
-  readonly advice?: string;
-}
+type Explanation = Data<'POST sys/internal/explain'>;
 
 /** The command that tells why a request was refused, in words that a shell takes as they are. */
 export function howToAskWhy({ operation, path, namespace }: DeniedOperation, program: string): string {

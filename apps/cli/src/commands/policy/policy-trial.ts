@@ -7,22 +7,12 @@ import { titledTable } from '../../output/table.ts';
 import { readPolicy } from '../../read-policy.ts';
 import { hasPeriod } from '../usage-report.ts';
 import { replayPolicy } from './policy-usage.ts';
+import type { Data } from '../../responses.ts';
 
-interface Change {
-  readonly path: string;
-  readonly gained: readonly string[];
-  readonly lost: readonly string[];
-  readonly restrictions?: boolean;
-}
+type Change = Trial['changes'][number];
 
 /** What the server tells: `sys/policies/trial/acl/NAME`. */
-interface Trial {
-  readonly warnings: readonly { readonly line: number; readonly text: string }[];
-  readonly changes: readonly Change[];
-  readonly holders: readonly { readonly name: string; readonly tokens: number; readonly changes: readonly Change[] }[];
-  readonly tokens: number;
-  readonly complete: boolean;
-}
+type Trial = Data<'POST sys/policies/trial/acl/{name}'>;
 
 /** Says what would change if a file were the policy of its name. @returns the exit code */
 export async function tryPolicyFile(context: CommandContext): Promise<number> {

@@ -17,12 +17,6 @@ interface TotpSecret {
   readonly barcode: string;
 }
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/mfa/method/totp/generate': { readonly data: TotpSecret | null };
-  }
-}
-
 const GENERATE = 'identity/mfa/method/totp/generate';
 
 export function OwnMfa({ session }: { readonly session: Session }): ReactElement {
@@ -52,7 +46,7 @@ function Enroll(): ReactElement {
   const clear = useCallback(() => setSecret(undefined), []);
   const id = entered || (methods[0]?.id ?? '');
   const enroll = async (): Promise<void> => {
-    const { data } = await ask('POST identity/mfa/method/totp/generate', { method_id: id });
+    const data = (await ask('POST identity/mfa/method/totp/generate', { method_id: id }))?.data;
     if (!data) throw new ApiError(409, 'You are already enrolled. An administrator can reset that');
     setSecret(data);
   };

@@ -9,12 +9,6 @@ import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import type { Session } from '../../session/session.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST auth/{userpass}/users/{username}/password': undefined;
-  }
-}
-
 export function OwnPassword({ session }: { readonly session: Session }): ReactElement {
   const [, mount = '', login = ''] = /^auth\/(.+)\/login\/([^/]+)$/.exec(session.path) ?? [];
   const username = session.meta?.username ?? login;

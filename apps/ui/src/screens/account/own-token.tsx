@@ -14,12 +14,6 @@ import type { Session } from '../../session/session.ts';
 import { lasts, moment } from '../../words/time.ts';
 import { Facts, Table } from '../admin/table.tsx';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST auth/token/renew-self': { readonly auth: { readonly lease_duration: number } } | undefined;
-  }
-}
-
 const RENEW = 'auth/token/renew-self';
 const REVOKE = 'auth/token/revoke-self';
 

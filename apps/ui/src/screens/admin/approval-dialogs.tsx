@@ -5,29 +5,10 @@ import { Question } from '../../parts/question.tsx';
 import { entityLabel } from '../../words/entity.ts';
 import { Facts } from './table.tsx';
 import { useDone } from './use-done.ts';
+import type { Data } from '../../api/responses.ts';
 
 /** A request that a control group holds. */
-export interface RequestStatus {
-  readonly approved: boolean;
-  readonly request_operation: string;
-  readonly request_path: string;
-  readonly request_entity: { readonly id: string; readonly name: string; readonly aliases?: readonly string[] };
-  readonly authorizations: readonly {
-    readonly entity_id: string;
-    readonly entity_name: string;
-    readonly entity_aliases?: readonly string[];
-  }[];
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST sys/control-group/reject': undefined;
-    'POST sys/control-group/authorize': {
-      readonly data: { readonly approved: boolean };
-      readonly warnings: readonly string[] | null;
-    };
-  }
-}
+export type RequestStatus = Data<'POST sys/control-group/request'>;
 
 interface DialogProps {
   readonly accessor: string;

@@ -17,31 +17,12 @@ import type { RequestStatus } from './approval-dialogs.tsx';
 import { Loaded } from './loaded.tsx';
 import { OwnRequests } from './own-requests.tsx';
 import { usePages } from './pages.tsx';
-import type { Listing } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
+import type { KeyInfo } from '../../api/responses.ts';
 
-interface PendingRequest extends RequestStatus {
-  readonly caller_role: 'requester' | 'approver' | 'none';
-  readonly namespace_path: string;
-  readonly creation_time: string;
-  readonly expire_time: string;
-  readonly factors: readonly {
-    readonly name: string;
-    readonly group_names: readonly string[];
-    readonly group_ids: readonly string[];
-    readonly approvals: number;
-    readonly approvals_required: number;
-  }[];
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST sys/control-group/requests': { readonly data: Listing<PendingRequest> };
-    'POST sys/control-group/request': { readonly data: RequestStatus };
-  }
-}
+type PendingRequest = KeyInfo<'LIST sys/control-group/requests'>;
 
 const { pendingRequests: PENDING, authorize: AUTHORIZE } = ADMIN_PATHS;
 const STATUS = 'sys/control-group/request';

@@ -5,12 +5,6 @@ import type { Field } from './form-field.tsx';
 import { pairsOf, segmentOf } from './form-values.ts';
 import { useDone } from './use-done.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST sys/audit/{path}': { readonly warnings: readonly string[] | null } | undefined;
-  }
-}
-
 const NEW_DEVICE = {
   type: 'file',
   name: '',

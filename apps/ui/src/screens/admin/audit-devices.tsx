@@ -14,21 +14,9 @@ import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 import { useDone } from './use-done.ts';
+import type { Data } from '../../api/responses.ts';
 
-interface AuditDevice {
-  /** With a trailing slash. */
-  readonly path: string;
-  readonly type: string;
-  readonly description: string;
-  readonly options: Readonly<Record<string, string>>;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/audit': { readonly data: Readonly<Record<string, AuditDevice>> };
-    'DELETE sys/audit/{path}': undefined;
-  }
-}
+type AuditDevice = Data<'GET sys/audit'>[string];
 
 const DEVICES = ADMIN_PATHS.auditDevices;
 

@@ -1,30 +1,7 @@
 import { namespace, trimNamespace } from '../../api/namespace.ts';
-import type { Listing } from './pages.tsx';
+import type { KeyInfo } from '../../api/responses.ts';
 
-export interface NamespaceInfo {
-  /** From the root, with a trailing slash. */
-  readonly path: string;
-  readonly custom_metadata: Readonly<Record<string, string>>;
-  readonly locked: boolean;
-  readonly tainted: boolean;
-  readonly deletion_error?: string;
-  readonly has_children?: boolean;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST sys/namespaces': { readonly data: Listing<NamespaceInfo> };
-    'SCAN sys/namespaces': { readonly data: Listing<NamespaceInfo> };
-    'GET sys/namespaces/{path}': { readonly data: NamespaceInfo };
-    'POST sys/namespaces/{path}': { readonly data: NamespaceInfo };
-    'DELETE sys/namespaces/{path}': {
-      readonly data: { readonly status: string } | null;
-      readonly warnings: readonly string[] | null;
-    };
-    'POST sys/namespaces/api-lock/lock/{path}': { readonly data: { readonly unlock_key: string } };
-    'POST sys/namespaces/api-lock/unlock/{path}': object | undefined;
-  }
-}
+export type NamespaceInfo = KeyInfo<'LIST sys/namespaces'>;
 
 /** Where a namespace is. Requests about it go to its parent. */
 export interface NamespaceLocation {

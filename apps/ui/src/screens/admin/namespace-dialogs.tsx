@@ -118,7 +118,7 @@ export function DeleteNamespace({ at, close }: DialogProps): ReactElement {
   const [typed, setTyped] = useState('');
   const remove = async (): Promise<void> => {
     const response = await ask('DELETE sys/namespaces/{path}', { path: at.name }, { namespace: fullPath(at.parent) });
-    done(response.data ? `Deleting ${at.relativePath}.` : (response.warnings ?? []).join(' '));
+    done(response?.data ? `Deleting ${at.relativePath}.` : (response?.warnings ?? []).join(' '));
   };
   return (
     <Question

@@ -1,51 +1,20 @@
 import { ask, askData, askList } from '../../api/ask.ts';
 import { positiveNumber, segmentOf, unlessMissing } from './form-values.ts';
 import type { Listing } from './pages.tsx';
+import type { Data } from '../../api/responses.ts';
 
 export type QuotaType = 'rate-limit' | 'lease-count';
 
 /** The share of a quota from which its usage is highlighted. */
 export const NEARLY_FULL = 0.9;
 
-interface Scope {
-  readonly name: string;
-  readonly path: string;
-  readonly role: string;
-  readonly inheritable: boolean;
-}
-
 const GROUPINGS = ['ip', 'none', 'entity_then_ip', 'entity_then_none'] as const;
 
-interface RateLimit extends Scope {
-  readonly type: 'rate-limit';
-  readonly rate: number;
-  /** In seconds, as is `block_interval`. */
-  readonly interval: number;
-  readonly block_interval: number;
-  readonly group_by: (typeof GROUPINGS)[number];
-  readonly secondary_rate: number;
-}
+type RateLimit = Data<'GET sys/quotas/rate-limit/{name}'>;
 
-interface LeaseCount extends Scope {
-  readonly type: 'lease-count';
-  readonly max_leases: number;
-  readonly counter: number;
-}
+type LeaseCount = Data<'GET sys/quotas/lease-count/{name}'>;
 
 export type Quota = RateLimit | LeaseCount;
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST sys/quotas/rate-limit': { readonly data: Listing<RateLimit> };
-    'GET sys/quotas/rate-limit/{name}': { readonly data: RateLimit };
-    'POST sys/quotas/rate-limit/{name}': object | undefined;
-    'DELETE sys/quotas/rate-limit/{name}': undefined;
-    'LIST sys/quotas/lease-count': { readonly data: Listing<LeaseCount> };
-    'GET sys/quotas/lease-count/{name}': { readonly data: LeaseCount };
-    'POST sys/quotas/lease-count/{name}': undefined;
-    'DELETE sys/quotas/lease-count/{name}': undefined;
-  }
-}
 
 export const NEW_QUOTA = {
   name: '',

@@ -4,20 +4,6 @@ import type { Field } from './form-field.tsx';
 import { linesOf } from './form-values.ts';
 import { Settings } from './settings.tsx';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/quotas/config': {
-      readonly data: {
-        readonly enable_rate_limit_audit_logging: boolean;
-        readonly enable_rate_limit_response_headers: boolean;
-        readonly rate_limit_exempt_paths: readonly string[] | null;
-        readonly absolute_rate_limit_exempt_paths: readonly string[] | null;
-      };
-    };
-    'POST sys/quotas/config': undefined;
-  }
-}
-
 type ConfigValues = Readonly<Record<'audit' | 'headers', boolean> & Record<'exempt' | 'absolute', string>>;
 
 const FIELDS: readonly Field<ConfigValues>[] = [

@@ -1,7 +1,7 @@
 import { ApiError } from '../../api/api-error.ts';
 import { sizeOf } from '../../words/size.ts';
 import type { Field } from './form-field.tsx';
-import type { Listing } from './pages.tsx';
+import type { Data } from '../../api/responses.ts';
 
 export const RESOURCE_LABELS = {
   storage_bytes: 'Storage',
@@ -15,28 +15,9 @@ export type Resource = keyof typeof RESOURCE_LABELS;
 export const RESOURCES = Object.keys(RESOURCE_LABELS) as readonly Resource[];
 
 /** -1 is no limit. */
-type Limits = Readonly<Record<`max_${Resource}`, number>>;
-/** Null while it is being counted. */
-type Usage = Readonly<Record<Resource, number | null>>;
+type Limits = Data<'GET sys/quotas/tenant-defaults'>;
 
-export interface TenantQuota extends Limits {
-  readonly path: string;
-  readonly usage: Usage;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST sys/quotas/tenant': { readonly data: Listing<TenantQuota> };
-    'GET sys/quotas/tenant/{path}': { readonly data: TenantQuota };
-    'POST sys/quotas/tenant/{path}': undefined;
-    'DELETE sys/quotas/tenant/{path}': undefined;
-    'GET sys/quotas/tenant-defaults': { readonly data: Limits };
-    'POST sys/quotas/tenant-defaults': undefined;
-    'GET sys/quotas/usage': {
-      readonly data: { readonly usage: Usage; readonly quotas: readonly (Limits & { readonly path: string })[] };
-    };
-  }
-}
+export type TenantQuota = Data<'GET sys/quotas/tenant/{path}'>;
 
 /** Limits in a form; an empty text is no limit. */
 export type LimitValues = Readonly<Record<Resource, string>>;

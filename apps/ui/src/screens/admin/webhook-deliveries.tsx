@@ -7,21 +7,9 @@ import { Loaded } from './loaded.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
+import type { Data } from '../../api/responses.ts';
 
-interface Delivery {
-  readonly time: string;
-  readonly event_id: string;
-  readonly event_type: string;
-  readonly path: string;
-  readonly delivered: boolean;
-  readonly error: string;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/events/webhooks/{name}/deliveries': { readonly data: { readonly deliveries: readonly Delivery[] } };
-  }
-}
+type Delivery = Data<'GET sys/events/webhooks/{name}/deliveries'>['deliveries'][number];
 
 const REFRESH_MS = 5000;
 

@@ -8,26 +8,9 @@ import { itemsOf, segmentOf, unlessMissing } from './form-values.ts';
 import { ADMIN_PATHS } from './paths.ts';
 import type { OneTimeSecret } from './shown-once.tsx';
 import { useDone } from './use-done.ts';
+import type { Data } from '../../api/responses.ts';
 
-export interface Webhook {
-  readonly name: string;
-  readonly url: string;
-  readonly event_types: readonly string[];
-  readonly namespaces: readonly string[];
-  readonly filter: string;
-  readonly ca_pem: string;
-  readonly waiting: number;
-  readonly missed: number;
-  readonly last_error: string;
-  readonly last_delivery: string | null;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/events/webhooks/{name}': { readonly data: Webhook };
-    'POST sys/events/webhooks/{name}': { readonly data: { readonly secret: string } | null } | undefined;
-  }
-}
+export type Webhook = Data<'GET sys/events/webhooks/{name}'>;
 
 const NEW_WEBHOOK = { name: '', url: '', types: '*', namespaces: '', filter: '', secret: '', caPem: '' };
 

@@ -3,13 +3,6 @@ import { ask, askData } from '../../api/ask.ts';
 import { itemsOf } from './form-values.ts';
 import { Settings } from './settings.tsx';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/events/config': { readonly data: { readonly allowed_internal_addresses: readonly string[] } };
-    'POST sys/events/config': undefined;
-  }
-}
-
 const HINT = 'IP addresses or CIDR blocks, one on each line. Webhooks of all namespaces may target them.';
 
 export const WebhookSettings = (): ReactElement => (

@@ -14,7 +14,7 @@ import { NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
 import { usePages } from './pages.tsx';
-import type { Listing, Row } from './pages.tsx';
+import type { Row } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { useShownOnce } from './shown-once.tsx';
 import type { OneTimeSecret } from './shown-once.tsx';
@@ -25,14 +25,6 @@ import { WebhookDeliveries } from './webhook-deliveries.tsx';
 import { WebhookForm } from './webhook-form.tsx';
 import type { Webhook } from './webhook-form.tsx';
 import { WebhookSettings } from './webhook-settings.tsx';
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST sys/events/webhooks': { readonly data: Listing<Webhook> };
-    'DELETE sys/events/webhooks/{name}': undefined;
-    'POST sys/events/webhooks/{name}/test': { readonly data: { readonly delivered: boolean; readonly error: string } };
-  }
-}
 
 const FOLDER = ADMIN_PATHS.webhooks;
 const REFRESH_MS = 15_000;

@@ -87,7 +87,7 @@ function EntryRow({ found, at, isOpen, choose }: EntryRowProps): ReactElement {
       <code title={request.path}>{request.path}</code>
       <span className="wide">{request.remote_address}</span>
       <span className={outcome === 'fine' ? '' : 'warn'}>
-        {outcome === 'fine' ? '' : OUTCOME_LABELS[outcome].toLowerCase()}
+        {outcome === 'fine' ? '' : OUTCOME_LABELS[outcome]?.toLowerCase()}
       </span>
     </button>
   );

@@ -6,26 +6,12 @@ import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
 import type { Option } from './fields.tsx';
-import { readEntity, readGroup } from './identity-api.ts';
+import { groupAliases, readEntity, readGroup } from './identity-api.ts';
 import type { Alias, Kind, Named } from './identity-api.ts';
 import { Section, Table } from './layout.tsx';
 import { aliasText, mountOf } from './record-list.tsx';
 import { useDraft } from './use-draft.ts';
 import type { Bound } from './use-draft.ts';
-
-/** Empty if nothing changed. */
-type Saved = { readonly data: { readonly id: string } } | undefined;
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/entity-alias': Saved;
-    'POST identity/entity-alias/id/{id}': Saved;
-    'DELETE identity/entity-alias/id/{id}': undefined;
-    'POST identity/group-alias': Saved;
-    'POST identity/group-alias/id/{id}': Saved;
-    'DELETE identity/group-alias/id/{id}': undefined;
-  }
-}
 
 interface OwnerProps {
   readonly kind: Kind;
@@ -82,8 +68,8 @@ export function Aliases({ kind, owner, aliases }: OwnerProps & { readonly aliase
 
 async function readAliases(kind: Kind, id: string): Promise<readonly Alias[]> {
   if (kind === 'entity') return (await readEntity(id))?.aliases ?? [];
-  const alias = (await readGroup(id))?.alias;
-  return alias?.id === undefined ? [] : [alias];
+  const group = await readGroup(id);
+  return group ? groupAliases(group) : [];
 }
 
 const valuesOf = (alias?: Alias) => ({

@@ -9,12 +9,6 @@ export interface AuthMount {
   readonly accessor: string;
 }
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/auth': { readonly data: Readonly<Record<string, { readonly type: string; readonly accessor: string }>> };
-  }
-}
-
 /** All auth mounts if the token may read `sys/auth`; otherwise those in which it has any capability. */
 export function useAuthMounts(): readonly AuthMount[] | undefined {
   const { may, known } = useCapabilities(['sys/auth']);

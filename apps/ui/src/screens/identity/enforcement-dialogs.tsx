@@ -10,13 +10,6 @@ import type { Enforcement } from './mfa-api.ts';
 import { Picker } from './picker.tsx';
 import { useDraft } from './use-draft.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/mfa/login-enforcement/{name}': undefined;
-    'DELETE identity/mfa/login-enforcement/{name}': undefined;
-  }
-}
-
 /** The name is a segment of the request's path. */
 const NAME = /^\w([\w.-]*\w)?$/;
 

@@ -12,18 +12,9 @@ import { Section, Status, Table } from './layout.tsx';
 import { TYPE_NAMES, methodName, useEnforcements, useMethods } from './mfa-api.ts';
 import type { Enforcement, Method } from './mfa-api.ts';
 import { mountOf } from './record-list.tsx';
+import type { Data } from '../../api/responses.ts';
 
-interface TotpSecret {
-  readonly url: string;
-  readonly barcode: string;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/mfa/method/totp/admin-generate': { readonly data: TotpSecret | null };
-    'POST identity/mfa/method/totp/admin-destroy': undefined;
-  }
-}
+type TotpSecret = Data<'POST identity/mfa/method/totp/admin-generate'>;
 
 const GENERATE = 'identity/mfa/method/totp/admin-generate';
 const DESTROY = 'identity/mfa/method/totp/admin-destroy';
@@ -107,7 +98,7 @@ function MethodRow({ entity, method, isEnrolled, requiredBy, showSecret }: Metho
   const fields = { method_id: method.id, entity_id: entity.id };
   const isTotp = method.type === 'totp';
   const enroll = async (): Promise<void> => {
-    const { data } = await ask('POST identity/mfa/method/totp/admin-generate', fields);
+    const data = (await ask('POST identity/mfa/method/totp/admin-generate', fields))?.data;
     if (!data) throw new ApiError(409, 'The entity is already enrolled');
     showSecret(data);
   };

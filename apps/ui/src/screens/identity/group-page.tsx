@@ -4,7 +4,7 @@ import { count } from '../../words/time.ts';
 import { Aliases } from './aliases.tsx';
 import { Open } from './dialogs.tsx';
 import { EffectivePolicies } from './effective-policies.tsx';
-import { readGroup, recordPath, useAccess, usePermitted } from './identity-api.ts';
+import { groupAliases, readGroup, recordPath, useAccess, usePermitted } from './identity-api.ts';
 import type { Group, Kind } from './identity-api.ts';
 import { Section } from './layout.tsx';
 import { AddMembers, RemoveMember, hasEditableMembers, membersOf } from './member-dialogs.tsx';
@@ -23,9 +23,7 @@ export function GroupPage({ id }: { readonly id: string }): ReactElement {
     <RecordPage kind="group" read={read} summary={summary}>
       {group && (
         <>
-          {isExternal && (
-            <Aliases kind="group" owner={group} aliases={group.alias.id === undefined ? [] : [group.alias]} />
-          )}
+          {isExternal && <Aliases kind="group" owner={group} aliases={groupAliases(group)} />}
           <Members kind="entity" group={group} />
           {!isExternal && <Members kind="group" group={group} />}
           <Memberships kind="group" member={group} access={access} />

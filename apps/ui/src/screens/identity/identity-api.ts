@@ -3,6 +3,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import type { Data, KeyInfo } from '../../api/responses.ts';
 
 export type Kind = 'entity' | 'group';
 export type Metadata = Readonly<Record<string, string>>;
@@ -12,61 +13,23 @@ export interface Named {
   readonly name: string;
 }
 
-export interface Alias extends Named {
-  readonly mount_accessor: string;
-  /** Absent for an issuer profile. */
-  readonly mount_path?: string;
-  readonly mount_type?: string;
-  readonly custom_metadata?: Metadata | null;
-}
+export type Alias = NonNullable<KeyInfo<'LIST identity/entity/id'>['aliases']>[number] &
+  Partial<Pick<Entity['aliases'][number], 'custom_metadata'>>;
 
 /** What entities and groups have in common. */
-export interface IdentityRecord extends Named {
-  readonly policies: readonly string[] | null;
-  readonly metadata: Metadata | null;
-  readonly creation_time: string;
-  readonly scim_client_id?: string;
-}
+export type IdentityRecord = Entity | Group;
 
-export interface Entity extends IdentityRecord {
-  readonly aliases: readonly Alias[];
-  readonly disabled: boolean;
-  readonly group_ids: readonly string[];
-  readonly merged_entity_ids: readonly string[] | null;
-}
+export type Entity = Data<'GET identity/entity/id/{id}'>;
 
-export interface Group extends IdentityRecord {
-  readonly type: 'internal' | 'external';
-  /** Empty if it has none. */
-  readonly alias: Alias | { readonly id?: undefined };
-  readonly member_entity_ids: readonly string[] | null;
-  readonly member_group_ids: readonly string[] | null;
-}
+export type Group = Data<'GET identity/group/id/{id}'>;
 
-export interface Membership extends Named {
-  readonly type: Group['type'];
-  readonly scim_client_id?: string;
-  readonly direct: boolean;
-  /** The subgroups through which it is inherited. */
-  readonly via: readonly Named[];
-}
+export type Membership = Access['groups'][number];
 
-export interface Access {
-  readonly groups: readonly Membership[];
-  readonly policies: readonly {
-    readonly name: string;
-    readonly sources: readonly (Named & { readonly type: Kind })[];
-  }[];
-  readonly namespaces?: readonly (Pick<Access, 'groups' | 'policies'> & { readonly namespace_path: string })[];
-  readonly enrolled_mfa_method_ids?: readonly string[];
-}
+export type Access = Data<'GET identity/group/id/{id}/access'> &
+  Pick<Partial<Data<'GET identity/entity/id/{id}/access'>>, 'enrolled_mfa_method_ids'>;
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET identity/entity/id/{id}/access': { readonly data: Access };
-    'GET identity/group/id/{id}/access': { readonly data: Access };
-  }
-}
+/** The API returns an empty object for a group without an alias. */
+export const groupAliases = ({ alias }: Group): readonly Alias[] => (alias.id === undefined ? [] : [alias as Alias]);
 
 export const recordPath = (kind: Kind, id: string): string => `identity/${kind}/id/${id}`;
 
@@ -82,11 +45,11 @@ export async function ifExists<T>(read: Promise<T>): Promise<T | undefined> {
 
 /** @throws ApiError */
 export const readEntity = (id: string): Promise<Entity | undefined> =>
-  ifExists(askData('GET identity/entity/id/{id}', { id }) as Promise<Entity>);
+  ifExists(askData('GET identity/entity/id/{id}', { id }));
 
 /** @throws ApiError */
 export const readGroup = (id: string): Promise<Group | undefined> =>
-  ifExists(askData('GET identity/group/id/{id}', { id }) as Promise<Group>);
+  ifExists(askData('GET identity/group/id/{id}', { id }));
 
 export interface Permitted<T> {
   readonly path: string;

@@ -11,12 +11,6 @@ import { Picker } from './picker.tsx';
 import { aliasText, mountOf } from './record-list.tsx';
 import { labelOf } from './search-api.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/entity/merge': undefined;
-  }
-}
-
 /** What the preview of a merge depends on. */
 const previewed = (entity: Entity | undefined) =>
   entity && {

@@ -1,33 +1,19 @@
 import { askList } from '../../api/ask.ts';
 import { usePermitted } from './identity-api.ts';
 import type { Permitted } from './identity-api.ts';
+import type { KeyInfo } from '../../api/responses.ts';
 
 export type MethodType = 'totp' | 'duo' | 'okta' | 'pingid';
 
 /** With the settings of its type, except credentials. */
-export interface Method extends Readonly<Record<string, string | number | boolean>> {
-  readonly id: string;
-  readonly name: string;
-  readonly type: MethodType;
-}
+export type Method = Partial<Listed> & Pick<Listed, 'id' | 'name'> & { readonly type: MethodType };
 
-export interface Enforcement {
-  readonly name: string;
-  readonly mfa_method_ids: readonly string[];
-  readonly auth_method_accessors: readonly string[];
-  readonly auth_method_types: readonly string[];
-  readonly identity_group_ids: readonly string[];
-  readonly identity_entity_ids: readonly string[];
-}
+type Listed = KeyInfo<'LIST identity/mfa/method'>;
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST identity/mfa/method': { readonly data: { readonly key_info: Readonly<Record<string, Method>> } };
-    'LIST identity/mfa/login-enforcement': {
-      readonly data: { readonly key_info: Readonly<Record<string, Enforcement>> };
-    };
-  }
-}
+export type Enforcement = Omit<
+  KeyInfo<'LIST identity/mfa/login-enforcement'>,
+  'id' | 'namespace_id' | 'namespace_path'
+>;
 
 export const METHODS = 'identity/mfa/method/';
 export const ENFORCEMENTS = 'identity/mfa/login-enforcement/';
@@ -41,7 +27,7 @@ const byName = (a: { readonly name: string }, b: { readonly name: string }): num
 
 /** All of a namespace, which the server keeps in one record. @throws ApiError */
 export const listMethods = async (): Promise<readonly Method[]> =>
-  Object.values((await askList('LIST identity/mfa/method')).key_info ?? {}).sort(byName);
+  Object.values((await askList('LIST identity/mfa/method')).key_info ?? {}).sort(byName) as readonly Method[];
 
 /** @throws ApiError */
 export const listEnforcements = async (): Promise<readonly Enforcement[]> =>

@@ -13,17 +13,6 @@ import { PLURAL } from './search-api.ts';
 import { useDraft } from './use-draft.ts';
 import type { Draft } from './use-draft.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST identity/entity': { readonly data: { readonly id: string } };
-    'POST identity/group': { readonly data: { readonly id: string } };
-    'POST identity/entity/id/{id}': { readonly data: { readonly id: string } };
-    'POST identity/group/id/{id}': undefined;
-    'DELETE identity/entity/id/{id}': undefined;
-    'DELETE identity/group/id/{id}': undefined;
-  }
-}
-
 interface Values {
   readonly name: string;
   readonly policies: string;

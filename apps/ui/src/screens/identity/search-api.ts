@@ -4,31 +4,11 @@ import { askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { entityLabel } from '../../words/entity.ts';
 import { recordPath } from './identity-api.ts';
-import type { Alias, Kind, Named } from './identity-api.ts';
+import type { Kind, Named } from './identity-api.ts';
+import type { KeyInfo } from '../../api/responses.ts';
 
 /** An entity or a group in a list. */
-export interface Row extends Named {
-  readonly aliases?: readonly Alias[];
-  /** Of a group's member from an ancestor namespace, which has no other details. */
-  readonly namespace_id?: string;
-  readonly disabled?: boolean;
-  readonly alias?: Alias;
-  readonly type?: string;
-  readonly num_member_entities?: number;
-}
-
-interface Listed {
-  readonly data: { readonly keys: readonly string[]; readonly key_info: Readonly<Record<string, Omit<Row, 'id'>>> };
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST identity/entity/id': Listed;
-    'LIST identity/group/id': Listed;
-    'LIST identity/group/id/{id}/members': Listed;
-    'LIST identity/group/id/{id}/subgroups': Listed;
-  }
-}
+export type Row = Named & Partial<KeyInfo<'LIST identity/entity/id'> & KeyInfo<'LIST identity/group/id'>>;
 
 /** All entities or groups, or those that are members of a group. */
 export interface Source {

@@ -27,7 +27,7 @@ export function ExposedSecrets(): ReactElement | null {
     staleTime: 0,
   });
   if (list.error) return <Failure error={list.error} path={EXPOSED} operation="list" retry={list.refetch} />;
-  const rows = list.data?.pages.flatMap((page) => Object.entries(page.key_info)) ?? [];
+  const rows = list.data?.pages.flatMap((page) => Object.entries(page.key_info ?? {})) ?? [];
   if (rows.length === 0) return null;
   return (
     <section aria-label="Exposed secrets">

@@ -1,14 +1,7 @@
+import type { Responses } from '../../api/responses.ts';
+
 /** One minute of `sys/metrics?format=history`. */
-export interface Sample {
-  readonly end_time: string;
-  readonly seconds: number;
-  readonly requests: number;
-  readonly client_errors: number;
-  readonly server_errors: number;
-  readonly latency_p50_ms: number | null;
-  readonly latency_p99_ms: number | null;
-  readonly leases: number | null;
-}
+export type Sample = NonNullable<Responses['GET sys/metrics']['samples']>[number];
 
 export interface Series {
   readonly name: string;

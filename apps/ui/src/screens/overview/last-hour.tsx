@@ -7,13 +7,6 @@ import { CHARTS, HEIGHT, HOUR_SECONDS, formatValue, settled, stepPath } from './
 import type { ChartSpec, Sample } from './history.ts';
 import { readInRoot } from './read-if-granted.ts';
 
-declare module '../../api/ask.ts' {
-  interface Answers {
-    /** With `format=history`. */
-    'GET sys/metrics': { readonly node_id: string; readonly samples: readonly Sample[] };
-  }
-}
-
 const METRICS = 'sys/metrics';
 
 const timeOf = (time: string | number): string =>

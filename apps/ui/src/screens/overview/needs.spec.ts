@@ -2,6 +2,10 @@ import type { RaftServer, RaftState } from '../../session/cluster.ts';
 import { needsOf, needsOfAudit, needsOfCertificates, needsOfSeal, needsOfTasks, verdictOf } from './needs.ts';
 
 const server = (name: string, healthy = true): RaftServer => ({
+  address: '',
+  last_term: 1,
+  node_type: 'voter',
+  upgrade_version: '',
   id: name,
   name,
   healthy,
@@ -15,6 +19,8 @@ const server = (name: string, healthy = true): RaftServer => ({
 const raft = (tolerance: number, ...servers: RaftServer[]): RaftState => ({
   healthy: servers.every(({ healthy }) => healthy),
   failure_tolerance: tolerance,
+  optimistic_failure_tolerance: tolerance,
+  voters: servers.map(({ id }) => id),
   leader: 'a',
   servers: Object.fromEntries(servers.map((each) => [each.id, each])),
 });

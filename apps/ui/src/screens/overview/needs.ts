@@ -5,6 +5,7 @@ import type { Certificate } from '../../certificates/use-certificates.ts';
 import type { RaftState, SealStatus } from '../../session/cluster.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { count, lasts, listed } from '../../words/time.ts';
+import type { Data } from '../../api/responses.ts';
 
 /** Something that a person has to do. */
 export interface Need {
@@ -74,10 +75,7 @@ export function needsOfAudit(devices: readonly string[] | null): readonly Need[]
 }
 
 /** `sys/tasks/failing`. */
-export interface FailingTasks {
-  readonly total: number;
-  readonly tasks: readonly { readonly mount: string; readonly type: string; readonly name: string }[];
-}
+export type FailingTasks = Data<'GET sys/tasks/failing'>;
 
 const TASKS_SHOWN_MAX = 5;
 

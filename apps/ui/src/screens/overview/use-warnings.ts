@@ -9,14 +9,8 @@ import { listPath, renewalsQuery } from '../../certificates/use-certificates.ts'
 import { nowMs } from '../../clock.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
 import { needsOfAudit, needsOfAuthorities, needsOfCertificates, needsOfTasks } from './needs.ts';
-import type { FailingTasks, Need } from './needs.ts';
+import type { Need } from './needs.ts';
 import { readIfGranted, readInRoot } from './read-if-granted.ts';
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'GET sys/tasks/failing': { readonly data: FailingTasks };
-  }
-}
 
 const REFRESH_MS = 60_000;
 const EXPOSED_NEED: Need = {

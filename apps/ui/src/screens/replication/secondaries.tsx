@@ -13,6 +13,7 @@ import { PerformanceFields } from './performance-fields.tsx';
 import type { PerformanceSettings } from './performance-fields.tsx';
 import { DR, lagText } from './replication-api.ts';
 import type { Peer, ReplicationStatus } from './replication-api.ts';
+import { required } from '../../api/required.ts';
 
 const ADD = `${DR}/primary/secondary-token`;
 const REVOKE = `${DR}/primary/revoke-secondary`;
@@ -39,7 +40,7 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
     const response = await (performance
       ? ask('POST sys/replication/performance/primary/secondary-token', { ...fields, ...performance }, options)
       : ask('POST sys/replication/dr/primary/secondary-token', fields, options));
-    setIssued({ id: id.trim(), token: response.wrap_info.token, warnings: response.warnings ?? [] });
+    setIssued({ id: id.trim(), token: required(response, 'wrap_info').token, warnings: response.warnings ?? [] });
     setId('');
     await done();
   };

@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { ask, askData, askNames } from '../../api/ask.ts';
 import { namesBelow } from '../../api/names-below.ts';
+import { required } from '../../api/required.ts';
 
 /** A session or a lease. */
 export interface Held {
@@ -52,32 +53,6 @@ async function each<T, R>(items: readonly T[], work: (item: T) => Promise<R>): P
   return results;
 }
 
-interface TokenData {
-  readonly policies: readonly string[];
-  readonly display_name: string;
-  readonly path: string;
-  readonly issue_time: string;
-  readonly expire_time: string | null;
-  readonly last_renewal_time?: number;
-}
-
-interface LeaseData {
-  readonly issue_time: string;
-  readonly expire_time: string | null;
-  readonly last_renewal: string | null;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'LIST auth/token/accessors': { readonly data: { readonly keys: readonly string[] } };
-    'POST auth/token/lookup-accessor': { readonly data: TokenData };
-    'POST auth/token/revoke-accessor': undefined;
-    'LIST sys/leases/lookup/{prefix}': { readonly data: { readonly keys: readonly string[] } };
-    'POST sys/leases/lookup': { readonly data: LeaseData };
-    'POST sys/leases/revoke': undefined;
-  }
-}
-
 async function sessions(signal: AbortSignal): Promise<HeldList> {
   const accessors = await askNames('LIST auth/token/accessors', {}, { signal });
   const held = await each(accessors.slice(0, ASKED_MAX), async (accessor): Promise<Held> => {
@@ -103,7 +78,8 @@ async function leases(signal: AbortSignal): Promise<HeldList> {
   const held = await each(all.slice(0, ASKED_MAX), async (id): Promise<Held> => {
     const told = await askData('POST sys/leases/lookup', { lease_id: id }, { signal });
     const path = id.slice(0, id.lastIndexOf('/'));
-    const { issue_time: begun, expire_time: ends, last_renewal: renewed } = told;
+    const begun = required(told, 'issue_time');
+    const { expire_time: ends, last_renewal: renewed } = told;
     return {
       kind: 'lease',
       id,

@@ -4,6 +4,8 @@ import { namespace, pageUrl } from '../../api/namespace.ts';
 import type { Responses } from '../../api/responses.ts';
 import { parseExact } from '../../secrets/exact-json.ts';
 import type { Values } from '../../secrets/store.ts';
+import { required } from '../../api/required.ts';
+import type { Responses } from '../../api/responses.ts';
 
 /** A link that opens a wrapped response once. */
 export interface OneTimeLink {
@@ -28,7 +30,7 @@ export async function createLink(values: Values, ttl: string): Promise<OneTimeLi
     headers: { 'x-vault-wrap-ttl': ttl },
     isWrapped: true,
   });
-  const { wrap_info: info } = JSON.parse(text) as { wrap_info: { token: string; ttl: number; creation_time: string } };
+  const info = required(JSON.parse(text) as NonNullable<Responses['POST sys/wrapping/wrap']>, 'wrap_info');
 
   return {
     url: `${location.origin}${pageUrl(namespace(), 'unwrap')}#${info.token}`,

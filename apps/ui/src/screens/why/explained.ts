@@ -5,38 +5,12 @@ import { commandOf, curlOf, quoted } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
 import type { Requests } from '../../api/requests.ts';
 import { namespace, signInNamespace, trimNamespace } from '../../api/namespace.ts';
+import type { Data } from '../../api/responses.ts';
 
-export interface Rule {
-  readonly policy: string;
-  readonly line: number;
-  readonly path: string;
-  readonly capabilities: readonly string[];
-  readonly decides: boolean;
-  readonly why: string;
-}
+export type Rule = Explained['rules'][number];
 
 /** `sys/internal/explain`. */
-export interface Explained {
-  readonly path: string;
-  readonly operation: string;
-  readonly allowed: boolean;
-  readonly reason: string;
-  readonly message: string;
-  readonly rules: readonly Rule[];
-  /** A policy that would grant it, tried by the server. */
-  readonly grant?: string;
-  readonly advice?: string;
-  /** The namespace of the deciding policies, if it is not the token's. */
-  readonly policy_namespace?: string;
-  /** Where the secret is, if not at the path. */
-  readonly secret_path?: string;
-}
-
-declare module '../../api/ask.ts' {
-  interface Answers {
-    'POST sys/internal/explain': { readonly data: Explained };
-  }
-}
+export type Explained = Data<'POST sys/internal/explain'>;
 
 export const OPERATIONS = ['read', 'write', 'create', 'update', 'patch', 'delete', 'list', 'scan'] as const;
 

@@ -1,11 +1,12 @@
 import { asFolder } from '@coffer/kernel';
 import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
+import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EntryFilter } from './entry-filter.ts';
 import { OUTCOMES } from './log-entry.ts';
 import type { LogAnswer, LogSearch } from './log-search.ts';
 import { searchResponse } from '../responses.ts';
+import type { entryShape } from '../responses.ts';
 
 const LIMIT_MAX = 1000;
 
@@ -118,7 +119,12 @@ function described({
   return {
     data: {
       device,
-      entries: entries.map(({ nodeId, outcome, entry }) => ({ node_id: nodeId, outcome, entry })),
+      entries: entries.map(({ nodeId, outcome, entry }) => ({
+        node_id: nodeId,
+        outcome,
+        // No device can exclude `time` or `request`.
+        entry: entry as Infer<typeof entryShape>,
+      })),
       complete: cursor === undefined && silent.length === 0 && unsearchedSites.length === 0 && rest.gaps.length === 0,
       ...(cursor === undefined ? {} : { cursor }),
       ...(searchedBackToMs === undefined ? {} : { searched_back_to: new Date(searchedBackToMs).toISOString() }),

@@ -1,4 +1,13 @@
-import { badRequest, definePath, field, listResponse, managedKeyFields, pageFields, pageOf, returns } from '@coffer/sdk';
+import {
+  badRequest,
+  definePath,
+  field,
+  listResponse,
+  managedKeyFields,
+  pageFields,
+  pageOf,
+  returns,
+} from '@coffer/sdk';
 import type { Infer, ReadableView, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
 import {
   allIssuers,

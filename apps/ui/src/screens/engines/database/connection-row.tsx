@@ -14,19 +14,6 @@ interface ConnectionRowProps {
   readonly name: string;
 }
 
-/** `database/config/NAME`. */
-interface Connection {
-  readonly plugin_name: string;
-  readonly connection_details: { readonly username?: string };
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET {database}/config/{name}': { readonly data: Connection };
-    'POST {database}/rotate-root/{name}': undefined;
-  }
-}
-
 /** A database: whether it answers, and the password of the user who makes the others. */
 export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement {
   const path = `${mount}config/${name}`;

@@ -1,16 +1,12 @@
 import { nowMs } from '../../../clock.ts';
 import { lasts, moment } from '../../../words/time.ts';
+import type { Data } from '../../../api/responses.ts';
 
 /** `database/static-roles/NAME`. */
-export interface StaticRole {
-  readonly username: string;
-  /** In seconds. */
-  readonly rotation_period?: number;
-  /** As in cron, and in UTC, in the place of a period. */
-  readonly rotation_schedule?: string;
-  /** Missing where the password was never changed. */
-  readonly last_vault_rotation?: string;
-}
+export type StaticRole = Pick<
+  Data<'GET {database}/static-roles/{name}'>,
+  'username' | 'rotation_period' | 'rotation_schedule' | 'last_vault_rotation'
+>;
 
 /** When a password changes by itself. */
 export function nextChange(role: StaticRole): string {

@@ -3,35 +3,19 @@ import type { ReactElement } from 'react';
 import { ask, askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { useThing } from '../../../engines/use-thing.ts';
-import type { Lease } from '../../../parts/lease-life.tsx';
 import { notDone } from '../../../parts/not-done.ts';
 import { say } from '../../../parts/said.tsx';
 import { lasts } from '../../../words/time.ts';
 import { Answer } from '../answer.tsx';
 import { ObjectLink } from '../settings/object-link.tsx';
+import type { Responses } from '../../../api/responses.ts';
 
 interface RoleRowProps {
   readonly mount: string;
   readonly name: string;
 }
 
-/** `database/roles/NAME`. */
-interface Role {
-  readonly db_name: string;
-  /** In seconds; 0: that of the mount. */
-  readonly default_ttl: number;
-}
-
-interface Credential extends Lease {
-  readonly data: Readonly<Record<string, unknown>>;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET {database}/roles/{name}': { readonly data: Role };
-    'GET {database}/creds/{name}': Credential;
-  }
-}
+type Credential = Responses['GET {database}/creds/{name}'];
 
 /** A name is for everybody who sees the page; the rest lies in wells. */
 const OPEN = [{ name: 'username', schema: {}, isRequired: false }];

@@ -8,20 +8,11 @@ import { Question } from '../../../parts/question.tsx';
 import { say } from '../../../parts/said.tsx';
 import { Well } from '../../../parts/well.tsx';
 import { nextChange } from './next-change.ts';
-import type { StaticRole } from './next-change.ts';
 import { ObjectLink } from '../settings/object-link.tsx';
 
 interface StaticRoleRowProps {
   readonly mount: string;
   readonly name: string;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET {database}/static-roles/{name}': { readonly data: StaticRole };
-    'GET {database}/static-creds/{name}': { readonly data: { readonly password: string } };
-    'POST {database}/rotate-role/{name}': undefined;
-  }
 }
 
 /** A user who was there before: the password is shown, and changed before its time. */

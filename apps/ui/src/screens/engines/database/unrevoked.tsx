@@ -5,16 +5,6 @@ import { useCapabilities } from '../../../api/capabilities.ts';
 import { notDone } from '../../../parts/not-done.ts';
 import { say } from '../../../parts/said.tsx';
 
-interface Told {
-  readonly leases: readonly { readonly lease_id: string; readonly error: string }[];
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET sys/leases': { readonly data: Told };
-  }
-}
-
 const [LEASES, REVOKE] = ['sys/leases', 'sys/leases/revoke'];
 
 /** Users whose time is over, and whom the database did not remove. Nothing is shown where there are none. */

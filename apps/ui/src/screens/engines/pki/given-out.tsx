@@ -11,12 +11,6 @@ import { say } from '../../../parts/said.tsx';
 import { moment } from '../../../words/time.ts';
 import { Named } from '../named.tsx';
 
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'POST {pki}/revoke': unknown;
-  }
-}
-
 /** Certificates that are good, with the way to take one back. */
 export function GivenOut({ mount }: { readonly mount: string }): ReactElement | null {
   const queries = useQueryClient();

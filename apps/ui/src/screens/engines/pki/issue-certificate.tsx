@@ -10,21 +10,10 @@ import { moment } from '../../../words/time.ts';
 import { FieldInput } from '../field-input.tsx';
 import { Leaves } from '../leaves.tsx';
 import { RoleField } from '../role-field.tsx';
+import type { Data } from '../../../api/responses.ts';
+import { required } from '../../../api/required.ts';
 
-interface Issued {
-  readonly certificate: string;
-  /** Told once, and kept nowhere. */
-  readonly private_key: string;
-  readonly ca_chain?: readonly string[];
-  /** In seconds since 1970. */
-  readonly expiration: number;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'POST {pki}/issue/{role}': { readonly data: Issued };
-  }
-}
+type Issued = Data<'POST {pki}/issue/{role}'>;
 
 const FIELDS = [
   { name: 'common_name', label: 'Common name', hint: 'For example, www.example.com.' },
@@ -73,7 +62,7 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
             </button>
           </p>
           <div className="form">
-            <Well label="the private key" read={() => Promise.resolve(issued.private_key)} />
+            <Well label="the private key" read={() => Promise.resolve(required(issued, 'private_key'))} />
           </div>
           <Leaves answer={issued} close={close} />
         </>
@@ -107,4 +96,4 @@ export const chainOf = ({
 }): string => [certificate, ...chain].map((pem) => `${pem.trim()}\n`).join('');
 
 const saveWhole = (issued: Issued & { readonly name: string }): void =>
-  saveFile(`${issued.name}-with-key.pem`, `${issued.private_key.trim()}\n${chainOf(issued)}`);
+  saveFile(`${issued.name}-with-key.pem`, `${required(issued, 'private_key').trim()}\n${chainOf(issued)}`);

@@ -9,14 +9,6 @@ import { Failure } from '../../../parts/failure.tsx';
 import { say } from '../../../parts/said.tsx';
 import { trustIn } from '../../../ssh/trust.ts';
 
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    /** A line, and no JSON. */
-    'GET {ssh}/public_key': string;
-    'POST {ssh}/config/ca': { readonly data: { readonly public_key: string } };
-  }
-}
-
 /** Null: there is no key yet. */
 async function readKey(ssh: string, signal: AbortSignal): Promise<string | null> {
   try {

@@ -10,12 +10,6 @@ import { listed, moment } from '../../../words/time.ts';
 import { FieldInput } from '../field-input.tsx';
 import { RoleField } from '../role-field.tsx';
 
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'POST {ssh}/sign/{role}': { readonly data: { readonly signed_key: string } };
-  }
-}
-
 /** Certifies a public key, and says what the certificate allows. */
 export function SignKey({ mount }: { readonly mount: string }): ReactElement {
   const [role, setRole] = useState('');

@@ -23,23 +23,6 @@ export const Totp = ({ mount, name }: OwnPageProps): ReactElement => (
   </Things>
 );
 
-/** `totp/keys/NAME`. */
-interface TotpKey {
-  readonly issuer: string;
-  readonly account_name: string;
-  readonly period: number;
-  readonly digits: number;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET {totp}/keys/{name}': { readonly data: TotpKey };
-    'DELETE {totp}/keys/{name}': undefined;
-    'GET {totp}/code/{name}': { readonly data: { readonly code: string } };
-    'POST {totp}/code/{name}': { readonly data: { readonly valid: boolean } };
-  }
-}
-
 /** What most keys have, for sessions that may not read it. */
 const USUAL_PERIOD_SECONDS = 30;
 

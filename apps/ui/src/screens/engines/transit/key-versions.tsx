@@ -16,13 +16,6 @@ interface KeyVersionsProps {
   readonly transitKey: TransitKey;
 }
 
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'POST {transit}/keys/{name}/rotate': unknown;
-    'POST {transit}/keys/{name}/config': unknown;
-  }
-}
-
 /** The versions of a key: a new one is made here, and old ones are refused. */
 export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): ReactElement {
   const queries = useQueryClient();

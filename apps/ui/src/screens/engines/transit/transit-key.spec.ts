@@ -12,7 +12,16 @@ const key: TransitKey = {
   soft_deleted: false,
   supports_encryption: true,
   supports_signing: false,
-  keys: { 3: 1_700_000_000, 4: { creation_time: '2026-12-01T00:00:00Z' } },
+  keys: {
+    3: 1_700_000_000,
+    4: {
+      creation_time: '2026-12-01T00:00:00Z',
+      name: '',
+      public_key: '',
+      hybrid_public_key: '',
+      certificate_chain: '',
+    },
+  },
 };
 
 it('lists all versions that are kept, and says which are refused', () => {

@@ -1,19 +1,20 @@
+import type { Data } from '../../../api/responses.ts';
+
 /** `transit/keys/NAME`, as far as the page uses it. */
-export interface TransitKey {
-  readonly type: string;
-  readonly latest_version: number;
-  readonly min_available_version: number;
-  readonly min_decryption_version: number;
-  /** 0: the latest version encrypts, whichever it is. */
-  readonly min_encryption_version: number;
-  readonly auto_rotate_period: number;
-  readonly derived: boolean;
-  readonly soft_deleted: boolean;
-  readonly supports_encryption: boolean;
-  readonly supports_signing: boolean;
-  /** The versions that are not refused, with the time of each in seconds, or with more. */
-  readonly keys?: Readonly<Record<string, number | { readonly creation_time: string }>>;
-}
+export type TransitKey = Pick<
+  Data<'GET {transit}/keys/{name}'>,
+  | 'type'
+  | 'latest_version'
+  | 'min_available_version'
+  | 'min_decryption_version'
+  | 'min_encryption_version'
+  | 'auto_rotate_period'
+  | 'derived'
+  | 'soft_deleted'
+  | 'supports_encryption'
+  | 'supports_signing'
+  | 'keys'
+>;
 
 export interface KeyVersion {
   readonly number: number;

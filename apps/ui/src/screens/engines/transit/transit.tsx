@@ -12,12 +12,6 @@ import { KeyVersions } from './key-versions.tsx';
 import type { TransitKey } from './transit-key.ts';
 import { UseKey } from './use-key.tsx';
 
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'GET {transit}/keys/{name}': { readonly data: TransitKey };
-  }
-}
-
 const ASKED_FIRST = ['type', 'derived', 'convergent_encryption', 'exportable', 'auto_rotate_period'];
 
 /** Keys that encrypt and sign, and never leave. */

@@ -11,22 +11,13 @@ import { fromBase64, toBase64 } from '../../../words/base64.ts';
 import { FieldInput } from '../field-input.tsx';
 import { folderOf, usesHmac, usesOf } from './transit-key.ts';
 import type { KeyUse, TransitKey } from './transit-key.ts';
+import { required } from '../../../api/required.ts';
 
 interface UseKeyProps {
   readonly mount: string;
   readonly name: string;
   /** Undefined: the session may use the key, and not read what it is. */
   readonly transitKey: TransitKey | undefined;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'POST {transit}/encrypt/{name}': { readonly data: { readonly ciphertext: string } };
-    'POST {transit}/decrypt/{name}': { readonly data: { readonly plaintext: string } };
-    'POST {transit}/sign/{name}': { readonly data: { readonly signature: string } };
-    'POST {transit}/hmac/{name}': { readonly data: { readonly hmac: string } };
-    'POST {transit}/verify/{name}': { readonly data: { readonly valid: boolean } };
-  }
 }
 
 const ALL_USES: readonly KeyUse[] = ['Encrypt', 'Decrypt', 'Sign', 'Verify'];
@@ -79,7 +70,7 @@ function Encrypt({ asked }: WorkProps): ReactElement {
   const [ciphertext, setCiphertext] = useState('');
   const encrypt = async (): Promise<void> => {
     const told = await askData('POST {transit}/encrypt/{name}', { ...asked, plaintext: toBase64(text) });
-    setCiphertext(told.ciphertext);
+    setCiphertext(required(told, 'ciphertext'));
     // It is a secret, and has become something that is none.
     setText('');
   };
@@ -96,10 +87,11 @@ function Encrypt({ asked }: WorkProps): ReactElement {
 function Decrypt({ asked }: WorkProps): ReactElement {
   const [ciphertext, setCiphertext] = useState('');
   const decrypt = async (): Promise<string> => {
-    const { plaintext } = await askData('POST {transit}/decrypt/{name}', {
+    const decrypted = await askData('POST {transit}/decrypt/{name}', {
       ...asked,
       ciphertext: ciphertext.trim(),
     });
+    const plaintext = required(decrypted, 'plaintext');
     // Bytes that are no text are shown as the API tells them.
     return fromBase64(plaintext) ?? plaintext;
   };
@@ -116,8 +108,9 @@ function Sign({ asked, signature: kind }: WorkProps): ReactElement {
   const [signature, setSignature] = useState('');
   const sign = async (): Promise<void> => {
     const input = toBase64(text);
-    if (kind === 'hmac') setSignature((await askData('POST {transit}/hmac/{name}', { ...asked, input })).hmac);
-    else setSignature((await askData('POST {transit}/sign/{name}', { ...asked, input })).signature);
+    if (kind === 'hmac')
+      setSignature(required(await askData('POST {transit}/hmac/{name}', { ...asked, input }), 'hmac'));
+    else setSignature(required(await askData('POST {transit}/sign/{name}', { ...asked, input }), 'signature'));
   };
   return (
     <>
