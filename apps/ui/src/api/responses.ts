@@ -185,6 +185,8 @@ export interface Responses {
   'POST sys/replication/performance/primary/enable': EmptyResult | undefined;
   'POST sys/replication/performance/primary/secondary-token': EnvelopeResult;
   'POST sys/replication/performance/secondary/enable': EmptyResult | undefined;
+  'POST sys/seal': EmptyResult | undefined;
+  'POST sys/secrets/move': SysWriteSecretsCopyResult;
   'POST sys/unseal': SysReadSealStatusResult;
   'POST sys/wrapping/lookup': SysReadWrappingLookupResult;
   'POST sys/wrapping/rewrap': EnvelopeResult;
@@ -2161,6 +2163,19 @@ type SysWriteReplicationDrSecondaryPromoteResult = Envelope & {
     readonly data_age_seconds: number;
     readonly data_age_known: boolean;
     readonly generation: number;
+  };
+  readonly auth: null;
+};
+
+type SysWriteSecretsCopyResult = Envelope & {
+  readonly data: {
+    readonly dry_run: boolean;
+    readonly secrets: readonly {
+      readonly from: string;
+      readonly to: string;
+      readonly versions: number;
+      readonly replaces?: number;
+    }[];
   };
   readonly auth: null;
 };

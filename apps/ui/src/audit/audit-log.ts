@@ -10,7 +10,7 @@ export const AUDIT_SEARCH = 'sys/internal/audit/search';
 export const OUTCOMES = ['fine', 'refused', 'failed'] as const;
 
 /** The outcomes as the UI names them. */
-export const OUTCOME_LABELS: Readonly<Record<string, string>> = {
+export const OUTCOME_LABELS: Readonly<Record<string, string> & Record<(typeof OUTCOMES)[number], string>> = {
   fine: 'Succeeded',
   refused: 'Denied',
   failed: 'Failed',

@@ -19,5 +19,5 @@ const STATUS_PATHS: ReadonlySet<string> = new Set([
 export const isStatusRequest = ({ outcome, entry }: AuditEntry): boolean =>
   outcome === 'fine' &&
   (entry.request.operation === 'read'
-    ? STATUS_PATHS.has(entry.request.path)
+    ? STATUS_PATHS.has(entry.request.path ?? '')
     : entry.request.path === 'sys/capabilities-self');

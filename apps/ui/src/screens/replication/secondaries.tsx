@@ -38,7 +38,11 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
     if (performance) await asConfirmed(() => ask('POST sys/replication/performance/primary/enable', {}));
     const [fields, options] = [{ id: id.trim() }, { isWrapped: true }];
     const response = await (performance
-      ? ask('POST sys/replication/performance/primary/secondary-token', { ...fields, ...performance }, options)
+      ? ask(
+          'POST sys/replication/performance/primary/secondary-token',
+          { ...fields, ...performance, local_logins: performance.local_logins.match(/[^,\s]+/g) ?? [] },
+          options,
+        )
       : ask('POST sys/replication/dr/primary/secondary-token', fields, options));
     setIssued({ id: id.trim(), token: required(response, 'wrap_info').token, warnings: response.warnings ?? [] });
     setId('');
