@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
-import { connect } from 'node:tls';
-import type { ConnectionOptions } from 'node:tls';
-import { endpointOf } from '@coffer/cluster';
+import type { TLSSocket } from 'node:tls';
 import type { Clock } from '@coffer/kernel';
 import { SILENCE_MS_MAX } from '../messages.ts';
 import type { ForwardCall, ForwardReply } from '../messages.ts';
 import { ReplicationError, rejected } from '../replication-error.ts';
 import { FORWARD_BYTES_MAX, FORWARD_PREFIX, MISDIRECTED, REJECTED } from './wire.ts';
 import { SESSION_OPTIONS, WAL_HEADER, WINDOW_BYTES, readBody } from './wire.ts';
+
+/** HTTP/2 requires one. It is never resolved, since the socket is given. */
+const AUTHORITY = 'https://primary.invalid';
 
 /** One HTTP/2 connection to a node of the primary, for forwarded calls. */
 export class ForwardSession {
@@ -18,10 +19,9 @@ export class ForwardSession {
   readonly #settled: Promise<unknown>;
   #error: unknown;
 
-  constructor(address: string, tls: ConnectionOptions, clock: Clock) {
-    const socket = connect({ ...tls, ...endpointOf(address), ALPNProtocols: ['h2'] });
+  constructor(address: string, socket: TLSSocket, clock: Clock) {
     const options = { ...SESSION_OPTIONS, createConnection: () => socket };
-    const session = process.getBuiltinModule('node:http2').connect(`https://${tls.servername ?? ''}`, options);
+    const session = process.getBuiltinModule('node:http2').connect(AUTHORITY, options);
     this.address = address;
     this.#session = session;
     this.#settled = new Promise((resolve) => session.once('remoteSettings', resolve).once('close', resolve));

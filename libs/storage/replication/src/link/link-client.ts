@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Agent } from 'node:https';
-import { createSecureContext } from 'node:tls';
+import { connect, createSecureContext } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { decodeSnapshot, endpointOf } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
@@ -82,7 +82,10 @@ export class LinkClient implements SiteLink {
   readonly forward: SiteCalls['forward'] = async (call, signal) => {
     for (let tries = 0; tries <= BALANCER_RETRIES && this.#active && this.#tls && !this.#isClosed; tries++) {
       if (this.#session?.address !== this.#active) this.#session?.close();
-      if (!this.#session?.isOpen) this.#session = new ForwardSession(this.#active, this.#tls, this.#means.clock);
+      if (!this.#session?.isOpen) {
+        const socket = connect({ ...this.#tls, ...endpointOf(this.#active), ALPNProtocols: ['h2'] });
+        this.#session = new ForwardSession(this.#active, socket, this.#means.clock);
+      }
       const session = this.#session;
       const reply = await session.call(call, signal);
       if (reply) return reply;
