@@ -60,15 +60,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       (error: unknown) => say(`Read failed. ${sentenceOf(error)}`),
     );
   }, [outline, secret.mayRead, isDeleted, learn]);
-  useEffect(() => {
-    const key = (event: KeyboardEvent): void => {
-      if (event.key !== 'e' || event.ctrlKey || event.metaKey || event.altKey || isTyped(event) || !mayEdit) return;
-      event.preventDefault();
-      edit();
-    };
-    addEventListener('keydown', key);
-    return () => removeEventListener('keydown', key);
-  }, [mayEdit, edit]);
+  useEditKey(mayEdit, edit);
   return (
     <>
       <Crumbs mount={place.mount.path} path={place.path} />
@@ -140,6 +132,19 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       )}
     </>
   );
+}
+
+/** The key `e` starts editing. */
+function useEditKey(mayEdit: boolean, edit: () => void): void {
+  useEffect(() => {
+    const key = (event: KeyboardEvent): void => {
+      if (event.key !== 'e' || event.ctrlKey || event.metaKey || event.altKey || isTyped(event) || !mayEdit) return;
+      event.preventDefault();
+      edit();
+    };
+    addEventListener('keydown', key);
+    return () => removeEventListener('keydown', key);
+  }, [mayEdit, edit]);
 }
 
 interface NowhereProps {

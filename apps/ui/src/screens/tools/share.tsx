@@ -7,7 +7,7 @@ import { Well } from '../../parts/well.tsx';
 import type { Values } from '../../secrets/store.ts';
 import { moment } from '../../words/time.ts';
 import { SelectField } from '../identity/fields.tsx';
-import { createLink, unwrap } from './wrapping.ts';
+import { createLink, lookUpWrapping, unwrap } from './wrapping.ts';
 import type { OneTimeLink } from './wrapping.ts';
 
 const TTLS = [
@@ -47,6 +47,7 @@ const focus = (element: HTMLElement | null): void => element?.focus();
 function CreatedLink({ link, close }: { readonly link: OneTimeLink; readonly close: () => void }): ReactElement {
   // Unwrapping needs no capability, unlike revoking by accessor.
   const revoke = async (): Promise<void> => {
+    await lookUpWrapping(link.token);
     await unwrap(link.token);
     say('Revoked the link. Nobody had opened it.');
     close();

@@ -53,9 +53,8 @@ async function post(action: 'lookup' | 'unwrap', token: string): Promise<unknown
     });
     return text === '' ? {} : parseExact(text);
   } catch (error) {
-    throw error instanceof ApiError && error.message.includes('wrapping token is not valid')
-      ? new ApiError(400, INVALID)
-      : error;
+    // An unwrap has other reasons for a 400, such as a missing approval.
+    throw action === 'lookup' && error instanceof ApiError && error.status === 400 ? new ApiError(400, INVALID) : error;
   }
 }
 
