@@ -1,8 +1,9 @@
 import { returns, schema } from '@coffer/sdk';
+import { PLUGIN_KINDS } from './catalog.ts';
 
 export const pinShape = {
   name: schema.string('Name of the plugin.'),
-  type: schema.enum('Its type.', ['auth', 'database', 'secret']),
+  type: schema.enum('Its type.', PLUGIN_KINDS),
   version: schema.string('Its version; empty for none.'),
 };
 

@@ -5,7 +5,6 @@ import type { Responses } from '../../api/responses.ts';
 import { parseExact } from '../../secrets/exact-json.ts';
 import type { Values } from '../../secrets/store.ts';
 import { required } from '../../api/required.ts';
-import type { Responses } from '../../api/responses.ts';
 
 /** A link that opens a wrapped response once. */
 export interface OneTimeLink {

@@ -54,6 +54,18 @@ const SETTINGS = {
 
 type Sent = FieldValues<typeof SETTINGS>;
 
+const schedulesPath = definePath('storage/raft/snapshot-auto/config', {
+  fields: {},
+  help: { synopsis: 'Lists the configurations of automatic snapshots.' },
+  sudo: true,
+  rootNamespaceOnly: true,
+  list: {
+    summary: 'List',
+    response: returns.keys,
+    handler: async (_: unknown, __, { view }) => listResponse(await view.list(SCHEDULES)),
+  },
+});
+
 const settings = schema.fields(SETTINGS, [
   'aws_secret_access_key',
   'aws_session_token',
@@ -81,17 +93,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
     },
   });
   return [
-    definePath('storage/raft/snapshot-auto/config', {
-      fields: {},
-      help: { synopsis: 'Lists the configurations of automatic snapshots.' },
-      sudo: true,
-      rootNamespaceOnly: true,
-      list: {
-        summary: 'List',
-        response: returns.keys,
-        handler: async (_: unknown, __, { view }) => listResponse(await view.list(SCHEDULES)),
-      },
-    }),
+    schedulesPath,
     definePath('storage/raft/snapshot-auto/config/:name', {
       fields: { name, ...SETTINGS },
       help: { synopsis: 'Configures automated snapshots, which are taken on a schedule, verified and pruned.' },

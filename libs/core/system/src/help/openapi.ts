@@ -198,7 +198,7 @@ export class DocumentMaker {
     return { ...responsesOf(declared, usual), ...(response && this.#responses.responses([response], words)) };
   }
 
-  /** OpenAPI has one GET for a read, a list and a scan: it returns what any of them does. An extension has each alone. */
+  /** One GET serves a read, a list and a scan, and returns what any of them does. An extension has each alone. */
   #sharedGet({ operations }: PathDeclaration<unknown>, words: (verb: string) => readonly string[]): object {
     const served = (['read', 'list', 'scan'] as const).flatMap((verb) => {
       const declared = operations[verb];
