@@ -261,7 +261,7 @@ export class RequestHandler {
   }
 
   /**
-   * @throws the refusal where the request has no token; RequestError as `Pipeline.preauthorize` where it has one that may
+   * @throws `refusal` without a token; RequestError as `Pipeline.preauthorize` where it has one that may
    * not write there
    */
   async #requireToken(exchange: Exchange, refusal: RequestError, { namespace, path }: Located): Promise<void> {
