@@ -18,6 +18,7 @@ export interface Responses {
   'POST sys/incidents/report': SysWriteIncidentsReportResult;
   'POST sys/internal/audit/policy-replay/{name}': SysWriteInternalAuditPolicyReplayByNameResult;
   'POST sys/internal/audit/policy-usage/{name}': SysWriteInternalAuditPolicyUsageByNameResult;
+  'POST sys/internal/audit/search': SysWriteInternalAuditSearchResult;
   'POST sys/internal/audit/secret-readers': SysWriteInternalAuditSecretReadersResult;
   'POST sys/internal/audit/unread-secrets': SysWriteInternalAuditUnreadSecretsResult;
   'POST sys/internal/audit/verify': SysWriteInternalAuditVerifyResult;
@@ -565,6 +566,48 @@ type SysWriteInternalAuditPolicyUsageByNameResult = Envelope & {
       readonly note: string;
     }[];
     readonly proposal: string;
+  };
+  readonly auth: null;
+};
+
+type SysWriteInternalAuditSearchResult = Envelope & {
+  readonly data: {
+    readonly device: string;
+    readonly entries: readonly {
+      readonly node_id: string;
+      readonly outcome: 'begun' | 'fine' | 'refused' | 'failed';
+      readonly entry: {
+        readonly time: string;
+        readonly type?: string;
+        readonly error?: string;
+        readonly auth?: {
+          readonly display_name?: string;
+          readonly entity_id?: string;
+          readonly token_policies?: readonly string[];
+          readonly policy_results?: {
+            readonly allowed: boolean;
+            readonly reason?: string;
+            readonly [name: string]: unknown;
+          };
+          readonly [name: string]: unknown;
+        };
+        readonly request: {
+          readonly id?: string;
+          readonly operation?: string;
+          readonly path?: string;
+          readonly remote_address?: string;
+          readonly namespace?: { readonly id?: string; readonly path?: string };
+          readonly [name: string]: unknown;
+        };
+        readonly [name: string]: unknown;
+      };
+    }[];
+    readonly complete: boolean;
+    readonly cursor?: string;
+    readonly searched_back_to?: string;
+    readonly damaged_lines: number;
+    readonly unsearched_sites?: readonly string[];
+    readonly silent_nodes: readonly string[];
   };
   readonly auth: null;
 };

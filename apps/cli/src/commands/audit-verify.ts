@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import type { Command } from '../command.ts';
+import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { timeOf } from './audit-search.ts';
 import type { Data } from '../responses.ts';
