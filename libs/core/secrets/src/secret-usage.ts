@@ -68,7 +68,7 @@ export async function readersOf(
     const version = versionOf(mount, group);
     const isOtherVersion = version !== undefined && version !== (change?.version ?? version);
     const stale = isOtherVersion || lastMs < (change?.timeMs ?? 0);
-    const key = JSON.stringify(client);
+    const key = JSON.stringify([client.entityId, client.tokenDigest, client.displayName, client.address]);
     const reader = readers.get(key) ?? {
       display_name: client.displayName,
       entity_id: client.entityId,

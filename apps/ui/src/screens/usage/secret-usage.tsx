@@ -6,7 +6,7 @@ import { Section } from '../incident/report-tables.tsx';
 import { DialogButton } from './dialog-button.tsx';
 import { UsageReport, timeText, useMayReport } from './usage-report.tsx';
 
-/** Who read a secret. @param path with its mount */
+/** The readers of a secret. @param path with its mount */
 export function SecretReaders({ path }: { readonly path: string }): ReactElement | null {
   if (!useMayReport('secret-readers')) return null;
   return (

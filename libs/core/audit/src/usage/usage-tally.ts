@@ -98,7 +98,7 @@ export class UsageTally {
     return ++row.count === 1 ? key.length : 0;
   }
 
-  /** What was added since the last call. */
+  /** The rows added since the last call. */
   take(): readonly TallyRow[] {
     const rows = [...this.#rows.values()];
     this.#rows.clear();
