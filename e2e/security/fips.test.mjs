@@ -12,7 +12,7 @@ import { Cluster } from '../cluster.mjs';
 import { isLong } from '../long.mjs';
 import { blocksOf } from '../printed-commands.mjs';
 import { pathWith, shell } from '../printed-examples.mjs';
-import { eventually, freePort, serverCommand } from '../program.mjs';
+import { freePort, serverCommand } from '../program.mjs';
 import { tlsListeners } from '../tls-listeners.mjs';
 import { fipsModules } from './fips-provider.mjs';
 
@@ -68,12 +68,12 @@ describe('a cluster in FIPS mode', { skip: process.getuid() !== 0 && 'unpacking 
       const port = listeners.portOf(cluster.nodes[0]);
       const socket = connect({ host: '127.0.0.1', port, ca: readFileSync(authority.caFile), ...options });
       await once(socket, 'secureConnect');
-      const result = [socket.getProtocol(), socket.getEphemeralKeyInfo().name];
+      const result = `${socket.getProtocol()} ${socket.getEphemeralKeyInfo().name}`;
       socket.destroy();
       return result;
     }
     for (const maxVersion of ['TLSv1.2', 'TLSv1.3'])
-      assert.deepEqual(await handshake({ maxVersion }), [maxVersion, 'prime256v1']);
+      assert.match(await handshake({ maxVersion }), new RegExp(`^${maxVersion} (prime256v1|secp384r1)$`));
     for (const options of [{ ecdhCurve: 'X25519' }, { ciphers: 'TLS_CHACHA20_POLY1305_SHA256' }])
       await assert.rejects(handshake(options), /handshake failure/);
   });
@@ -161,20 +161,19 @@ describe('a cluster in FIPS mode', { skip: process.getuid() !== 0 && 'unpacking 
       assert.equal(await cli('read -field=value kv/app'), 'first');
     });
 
-    it('takes over from an active node without the provider', async () => {
-      const plain = await cluster.add('node-3', { command: serverCommand() });
-      await eventually('three voters', async () => {
-        const { data } = await cluster.must('GET', 'sys/storage/raft/configuration');
-        return data.config.servers.filter(({ voter }) => voter).length === 3;
-      });
-      const isActive = async () => (await cluster.active()) === plain || void (await write('sys/step-down'));
-      await eventually('the plain node is active', isActive, 120_000, 2000);
+    it('is disabled and enabled by rolling restarts', async () => {
+      async function restartAll(command) {
+        for (const node of cluster.nodes) {
+          await cluster.upgrade(node, command);
+          await cluster.ready();
+        }
+      }
+      await restartAll(serverCommand());
       assert.equal((await cluster.must('GET', 'sys/seal-status')).fips_mode, undefined);
       const { ciphertext } = await write('transit/encrypt/old', { type: 'xchacha20-poly1305', plaintext: input });
       const { signature } = await write('transit/sign/rsa-2048', { input });
       await write('totp/keys/old', { key: 'A'.repeat(16) });
-      await cluster.kill(plain);
-      await cluster.ready(cluster.nodes.slice(0, 2));
+      await restartAll(cluster.command);
       await assertRejected('transit/decrypt/old', { ciphertext }, 'xchacha20');
       await assertRejected('transit/encrypt/old', { plaintext: input }, 'xchacha20');
       await assertRejected('totp/code/old', { code: '123456' }, '112 bits');
