@@ -345,16 +345,15 @@ describe('vault_managed_keys', { skip }, () => {
     workspace.setVariables({ pin: hsm.pin, google_credentials: new GoogleSigning().credentials });
     await workspace.run('init');
     await workspace.apply();
-    const [{ uuid }] = workspace.attributes('vault_managed_keys.all').pkcs;
+    const [{ uuid }] = workspace.attributes('vault_managed_keys.hsm').pkcs;
     for (const path of ['pki/key/default', 'ssh/config/ca'])
       assert.equal((await must(server, 'GET', path)).data.managed_key_id, uuid);
     assert.deepEqual(await workspace.plan(), []);
     await workspace.destroy();
-    for (const type of ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'])
-      assert.equal(
-        (await call(server.url, 'GET', `sys/managed-keys/${type}?list=true`, { token: server.token })).status,
-        404,
-      );
+    assert.equal(
+      (await call(server.url, 'GET', 'sys/managed-keys/pkcs11?list=true', { token: server.token })).status,
+      404,
+    );
   });
 });
 

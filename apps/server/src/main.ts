@@ -148,7 +148,7 @@ async function keptIn(folder: string): Promise<NonNullable<DevOptions['kept']>> 
   return { folder, storage: devStorage(folder) };
 }
 
-/** A development server reads only the `initialize` and `kms_library` blocks and `plugin_directory`. @throws ConfigError */
+/** A development server reads only `initialize`, `kms_library` and `plugin_directory`. @throws ConfigError */
 async function devConfigOf(
   paths: readonly string[],
 ): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory' | 'kmsLibraries'>> {

@@ -8,7 +8,13 @@ terraform {
 variable "pin" { type = string }
 variable "google_credentials" { type = string }
 
-resource "vault_managed_keys" "all" {
+# The provider cannot create keys of two types in one namespace in the same apply.
+resource "vault_namespace" "cloud" {
+  for_each = toset(["aws", "azure", "gcp"])
+  path     = each.key
+}
+
+resource "vault_managed_keys" "hsm" {
   pkcs {
     name               = "ca"
     library            = "hsm"
@@ -21,6 +27,10 @@ resource "vault_managed_keys" "all" {
     force_rw_session   = "true"
     allow_generate_key = true
   }
+}
+
+resource "vault_managed_keys" "aws" {
+  namespace = vault_namespace.cloud["aws"].path
   aws {
     name       = "aws"
     access_key = "id"
@@ -29,6 +39,10 @@ resource "vault_managed_keys" "all" {
     key_type   = "RSA"
     key_bits   = "2048"
   }
+}
+
+resource "vault_managed_keys" "azure" {
+  namespace = vault_namespace.cloud["azure"].path
   azure {
     name          = "azure"
     tenant_id     = "tenant"
@@ -39,6 +53,10 @@ resource "vault_managed_keys" "all" {
     key_type      = "RSA-HSM"
     key_bits      = "2048"
   }
+}
+
+resource "vault_managed_keys" "gcp" {
+  namespace = vault_namespace.cloud["gcp"].path
   gcp {
     name        = "google"
     credentials = var.google_credentials
@@ -54,7 +72,7 @@ resource "vault_mount" "engine" {
   for_each             = toset(["pki", "ssh"])
   path                 = each.key
   type                 = each.key
-  allowed_managed_keys = [one(vault_managed_keys.all.pkcs).name]
+  allowed_managed_keys = [one(vault_managed_keys.hsm.pkcs).name]
 }
 
 resource "vault_pki_secret_backend_root_cert" "root" {
