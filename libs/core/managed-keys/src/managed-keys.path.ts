@@ -11,6 +11,7 @@ import { writeKey } from './write-key.ts';
 
 type Path = PathDeclaration<ManagedKeyService>;
 
+const TYPES: readonly ManagedKeyType[] = ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'];
 const name = field.name('Name of the managed key, unique across types.', { word: true });
 const retryField = { retry_pin: field.bool('Try a PIN once more that the token has rejected.') };
 const HASHES = new Map<string, SigningHash>([
@@ -127,7 +128,7 @@ const testPath = (type: ManagedKeyType): Path =>
   });
 
 /** `sys/managed-keys`. Namespaces list `pkcs11` too, because Terraform lists every type. */
-export const managedKeyPaths: readonly Path[] = (Object.keys(KEY_TYPES) as ManagedKeyType[]).flatMap((type) => [
+export const managedKeyPaths: readonly Path[] = TYPES.flatMap((type) => [
   listPath(type),
   keyPath(type),
   testPath(type),
