@@ -34,7 +34,7 @@ async function effectiveExpiryMs(tokens: TokenService, token: TokenEntry): Promi
 
 async function read(tokens: TokenService, context: RequestContext): Promise<ResponseOf<typeof sessionResponse>> {
   const token = callerOf(context);
-  const granted = coreContext(context).acl?.capabilities(token.namespace, 'auth/token/lookup-self') ?? [];
+  const granted = coreContext(context).acl?.capabilities(context.request.namespace, 'auth/token/lookup-self') ?? [];
   if (!granted.includes('read') && !granted.includes('root')) throw new RequestError('permission-denied');
   const found: Dependent[] = [];
   for await (const dependent of tokens.uiSessions.dependents(token.saltedId))
