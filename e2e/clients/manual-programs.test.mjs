@@ -19,6 +19,8 @@ const RENEWAL = '200 /v1/auth/token/renew-self';
 /** The first wait includes downloads and compilers. */
 const WAIT_MS = 540_000;
 
+const isRunning = (child) => child.exitCode === null && child.signalCode === null;
+
 describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
   const programs = [];
   let authority, cluster, backend;
@@ -40,7 +42,7 @@ describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
 
   function stopPrograms() {
     for (const { child, balancer } of programs.splice(0)) {
-      if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid, 'SIGKILL');
+      if (isRunning(child)) process.kill(-child.pid, 'SIGKILL');
       balancer.stop();
     }
   }
@@ -52,7 +54,7 @@ describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
         const { requests } = program.balancer;
         const from = requests.length;
         const check = () => {
-          if (program.child.exitCode !== null) throw new Hopeless(`${program.name} exited: ${program.output}`);
+          if (!isRunning(program.child)) throw new Hopeless(`${program.name} exited: ${program.output}`);
           assert.ok(condition(requests.slice(from), program.output), program.output + requests.join('\n'));
           return true;
         };
