@@ -7,7 +7,9 @@ import { layoutOf } from '../../engines/layouts/index.ts';
 import { isList, nameProblem } from '../../engines/layouts/object-kind.ts';
 import type { ObjectKind } from '../../engines/layouts/object-kind.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { NotThere } from '../../shell/not-there.tsx';
@@ -81,7 +83,14 @@ function ObjectPage({ mount, type, kind, name }: ObjectPageProps): ReactElement 
   };
   return (
     <>
-      <Crumbs mount={mount} />
+      {mount === 'identity/' ? (
+        <Breadcrumb>
+          <Link {...back}>OIDC provider</Link>
+          <Icon name="right" />
+        </Breadcrumb>
+      ) : (
+        <Crumbs mount={mount} />
+      )}
       <PageHead
         title={title}
         copies={isNew ? undefined : copiesOf({ path, does: 'read' })}
