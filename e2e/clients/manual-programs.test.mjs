@@ -1,4 +1,4 @@
-/** The programs of docs/applications run as printed: over TLS, in a namespace, against three nodes. */
+/** The programs of the manual run as printed: over TLS, in a namespace, and in long runs through a failover. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
@@ -70,7 +70,7 @@ describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
   before(async () => {
     process.on('exit', stopPrograms);
     const python = pythonPrograms('e2e-python', join(import.meta.dirname, 'python/requirements.txt'));
-    [authority, cluster] = await Promise.all([TestAuthority.create(), Cluster.start()]);
+    [authority, cluster] = await Promise.all([TestAuthority.create(), Cluster.start({ nodes: isLong ? 3 : 1 })]);
     backend = await cluster.active();
     await cluster.must('POST', 'sys/namespaces/team', {});
     const common = { VAULT_NAMESPACE: 'team', VAULT_CACERT: authority.caFile, PATH: pathWith(python) };
@@ -95,13 +95,14 @@ describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
     await readsNewValue('after-revocation');
   });
 
-  it('survive the loss of the active node', async () => {
-    backend = await cluster.active();
-    await cluster.kill(backend);
-    await each('reaches the dead node', (requests) => requests.some((line) => line.startsWith('reset')));
-    backend = cluster.nodes.find((node) => node.process.alive);
-    await readsNewValue('after-failover');
-  });
+  if (isLong)
+    it('survive the loss of the active node', async () => {
+      backend = await cluster.active();
+      await cluster.kill(backend);
+      await each('reaches the dead node', (requests) => requests.some((line) => line.startsWith('reset')));
+      backend = cluster.nodes.find((node) => node.process.alive);
+      await readsNewValue('after-failover');
+    });
 
   it('renew their tokens', () => each('renews', (requests) => requests.includes(RENEWAL)));
 
