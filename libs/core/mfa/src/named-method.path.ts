@@ -140,7 +140,7 @@ const generateOwn = {
   },
 } as const;
 
-/** `sys/mfa/method`: the methods of `identity/mfa/method`, by name. */
+/** `sys/mfa/method/{totp,duo,okta,pingid}`: the methods of `identity/mfa/method`, by name. */
 export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method', {
     fields: {},
