@@ -83,6 +83,10 @@ describe('the screens of the web interface', () => {
         ({ id, nodes }) => id + ': ' + nodes.map(({ html, any }) => html.slice(0, 160) + ' ' + (any[0]?.message ?? '')).join(' | ')))`);
       assert.deepEqual(violations, [], `${name}, ${title}`);
     });
+    if (isRenewed) {
+      const names = views.map(({ marks }) => marks.map((mark) => mark.name));
+      assert.deepEqual(names.slice(0, WIDTHS.length), names.slice(WIDTHS.length), `${name} was still loading`);
+    }
     assert.deepEqual(await pictures.compare(name, views), []);
   }
 

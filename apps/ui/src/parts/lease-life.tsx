@@ -31,7 +31,7 @@ export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
       {may(REVOKE, 'update') && (
         <button
           type="button"
-          className="link"
+          className="link danger"
           onClick={() => void revoke().catch((error: unknown) => say(notDone('Not revoked.', error)))}
         >
           Revoke now

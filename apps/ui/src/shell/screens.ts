@@ -22,6 +22,8 @@ interface Situation {
 
 export interface Screen {
   readonly to: NonNullable<LinkProps['to']>;
+  /** The pages that it leads to, where their URLs are not below its own. */
+  readonly subpages?: RegExp;
   readonly icon: IconName;
   readonly name: string;
   /** Its heading in the navigation; the first screens have none. */
@@ -49,9 +51,9 @@ const PATHS = {
 
 const SCREENS: readonly Screen[] = [
   { to: '/', icon: 'overview', name: 'Overview' },
-  { to: '/secrets', icon: 'secrets', name: 'Secrets' },
+  { to: '/secrets', icon: 'secrets', name: 'Secrets', subpages: /^\/secret\// },
   { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
-  { to: '/engines', icon: 'engines', name: 'Engines and auth' },
+  { to: '/engines', icon: 'engines', name: 'Engines and auth', subpages: /^\/(?:engine|configure|settings|setup)\b/ },
   { to: '/tools', icon: 'tools', name: 'Tools' },
   {
     group: 'Access',

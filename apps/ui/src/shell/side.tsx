@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { Link } from '@tanstack/react-router';
+import { Link, useLocation } from '@tanstack/react-router';
 import { Icon } from '../parts/icon.tsx';
 import { IDLE_MS_MAX, SESSION_MS_MAX } from '../session/auto-lock.ts';
 import { useRaft, useSeal } from '../session/cluster.ts';
@@ -21,6 +21,7 @@ interface SideProps {
 export function Side({ session, lock, find }: SideProps): ReactElement {
   const [isUnfolded, setUnfolded] = useState(false);
   const screens = useScreens();
+  const { pathname } = useLocation();
   return (
     <header className={isUnfolded ? 'side unfolded' : 'side'}>
       <div className="side-top">
@@ -48,10 +49,11 @@ export function Side({ session, lock, find }: SideProps): ReactElement {
           {[...Map.groupBy(screens, ({ group }) => group ?? '')].map(([group, members]) => (
             <div key={group} {...(group !== '' && { role: 'group', 'aria-labelledby': `nav-${group}` })}>
               {group !== '' && <p id={`nav-${group}`}>{group}</p>}
-              {members.map(({ to, icon, name }) => (
+              {members.map(({ to, icon, name, subpages }) => (
                 <Link
                   key={to}
                   to={to}
+                  aria-current={subpages?.test(pathname) ? 'true' : undefined}
                   activeOptions={{ exact: to === '/' }}
                   activeProps={{ 'aria-current': 'page' }}
                   onClick={() => setUnfolded(false)}

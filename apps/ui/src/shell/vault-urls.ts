@@ -25,7 +25,7 @@ const PAGES: readonly (readonly [RegExp, Target])[] = [
   [/^access\/(identity|mfa|namespaces)(?:\/|$)/, (page) => page],
   [/^access\/leases(?:\/|$)/, 'sessions'],
   [/^access\/control-groups(?:\/|$)/, 'approvals'],
-  [/^access\/oidc(?:$|\/(?:clients|keys|assignments|providers|scopes))/, 'engine/identity/oidc'],
+  [/^access\/oidc(?:$|\/(?:clients|keys|assignments|providers|scopes))/, 'oidc-provider'],
   [/^(?:access|settings\/auth\/configure)\/([^/]+)/, (mount) => `engine/auth/${joined(mount)}`],
   [/^(?:secrets|access|settings)(?:\/|$)/, 'engines'],
   [/^replication/, 'replication'],

@@ -144,7 +144,7 @@ function MountRow({ mount: { path, type, description }, may, disable }: MountRow
               <TryService path={`${path}check`} name={path} found={setFinding} />
             )}
             {disable && (
-              <button type="button" className="link" aria-label={`Disable ${path}`} onClick={disable}>
+              <button type="button" className="link danger" aria-label={`Disable ${path}`} onClick={disable}>
                 Disable
               </button>
             )}

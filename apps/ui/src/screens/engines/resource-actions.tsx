@@ -73,7 +73,7 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
           </button>
         )}
         {resource.canDelete && may('delete') && (
-          <button type="button" className="link" onClick={() => setLeaving(true)}>
+          <button type="button" className="link danger" onClick={() => setLeaving(true)}>
             Delete
           </button>
         )}

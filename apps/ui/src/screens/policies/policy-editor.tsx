@@ -100,7 +100,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
               Discard changes
             </button>
             {may(path, 'delete') && saved.version !== -1 && name !== 'default' && (
-              <button type="button" className="link" onClick={() => setLeaving(true)}>
+              <button type="button" className="link danger" onClick={() => setLeaving(true)}>
                 Delete
               </button>
             )}

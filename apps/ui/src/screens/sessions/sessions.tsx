@@ -152,7 +152,12 @@ const HeldTable = ({ held, own, mayEnd, end }: HeldTableProps): ReactElement => 
           </td>
           <td className="n">
             {mayEnd(each) && (
-              <button type="button" className="link" aria-label={`Revoke, ${each.holder}`} onClick={() => end(each)}>
+              <button
+                type="button"
+                className="link danger"
+                aria-label={`Revoke, ${each.holder}`}
+                onClick={() => end(each)}
+              >
                 Revoke
               </button>
             )}

@@ -61,7 +61,7 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
                   {may(anyone, 'delete') && (
                     <button
                       type="button"
-                      className="link"
+                      className="link danger"
                       aria-label={`Remove ${schedule.name}`}
                       onClick={() => setLeaving(schedule.name)}
                     >

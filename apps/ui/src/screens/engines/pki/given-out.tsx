@@ -60,7 +60,7 @@ export function GivenOut({ mount }: { readonly mount: string }): ReactElement | 
                   {mayRevoke && isRevocable(serial) && (
                     <button
                       type="button"
-                      className="link"
+                      className="link danger"
                       aria-label={`Revoke ${nameOf(serial)}, ${serial}`}
                       onClick={() => setLeaving(serial)}
                     >

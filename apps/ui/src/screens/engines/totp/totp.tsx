@@ -51,7 +51,7 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       <h2>
         {name} <small>{[data?.issuer, data?.account_name].filter(Boolean).join(', ')}</small>
         {may(path, 'delete') && (
-          <button type="button" className="link" onClick={() => setLeaving(true)}>
+          <button type="button" className="link danger" onClick={() => setLeaving(true)}>
             Remove
           </button>
         )}
