@@ -139,8 +139,8 @@ export function decide(
 }
 
 /**
- * `decide` with control groups and MFA, for many paths without `sudo` in a namespace for which the principal has just been
- * authorized, such as the secrets of a search.
+ * `decide` with control groups and MFA, for many paths without `sudo` in a namespace for which the principal has
+ * just been authorized, such as the secrets of a search.
  */
 export const permits = (principal: Principal, access: Access): boolean => isGranted(decide(principal, access), access);
 
