@@ -157,6 +157,8 @@ describe('managed keys in SoftHSM', () => {
     assert.doesNotMatch(site.cluster.logs(1_000_000), /canary/);
   });
 
+  if (!isLong) return;
+
   it('a DR secondary is ready only while it can sign, and signs after a switchover', async () => {
     secondary = await Site.start({ settings: hsm.kmsLibrary });
     hsm.unplug();
