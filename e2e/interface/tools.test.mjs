@@ -215,6 +215,7 @@ describe('daily tasks in the web UI', () => {
   it('edits mount and KV settings, starting from the stored ones', async () => {
     await api('POST', 'secret/config', { max_versions: 7, delete_version_after: '900h' });
     await open('settings/secret/');
+    await see('Max lease TTL');
     await press('Edit KV settings');
     assert.equal(await field('Max versions').inputValue(), '7');
     await field('Max versions').fill('20');
