@@ -143,6 +143,8 @@ describe('the Replication page', () => {
   it('links a performance secondary, works there, and shows until when a revoked one may serve', async () => {
     sites.push(await Cluster.start({ nodes: 1, settings: 'ui = true\n' }));
     [a, b] = [b, await open(sites[2])];
+    await a.mouse.press('Enable as primary');
+    await a.mouse.press('Enable');
     await a.mouse.press(/^Performance secondary/);
     await a.page.getByLabel(/^Maximum staleness/).fill('1h');
     await enableSecondary(await activationToken('eu'));
