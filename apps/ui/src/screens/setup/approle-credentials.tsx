@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { asConfirmed } from '../../api/consequences.ts';
 import { send, sendForData } from '../../engines/stored-object.ts';
 import { tryLogin } from '../../engines/trial.ts';
 import { Failure } from '../../parts/failure.tsx';
@@ -21,7 +22,7 @@ async function testLogin(mount: string, role: string, roleId: string): Promise<s
     const { policies } = await tryLogin(`${mount}login`, { role_id: roleId, secret_id: secretId });
     return `Login succeeded, with the policies ${listed(policies)}.`;
   } finally {
-    await send('POST', `${role}/secret-id/destroy`, { secret_id: secretId });
+    await asConfirmed(() => send('POST', `${role}/secret-id/destroy`, { secret_id: secretId }));
   }
 }
 
