@@ -94,7 +94,7 @@ describe('the screens of the web interface', () => {
     const routes = globSync('apps/ui/src/{router.tsx,screens/*/routes.ts}', { cwd: root }).flatMap((file) => [
       ...readFileSync(join(root, file), 'utf8').matchAll(/\bpath: '(\/[^']*)'/g),
     ]);
-    const covered = Object.values(SCREENS).map(({ at }) => `/${at}`.replace(/\?.*/, ''));
+    const covered = Object.values(SCREENS).map(({ at }) => `/${at}`.replace(/[?#].*/, ''));
     const isCovered = (route) =>
       covered.some((at) => (route.endsWith('$') ? at.startsWith(route.slice(0, -1)) : at === route));
     assert.ok(routes.length > 5);
