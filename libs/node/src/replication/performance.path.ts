@@ -3,6 +3,7 @@ import { DEFAULT_PERFORMANCE, performanceOf } from '@coffer/replication';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
+import { authorizeDrCounterpart, isDrSite } from './dr-counterpart.ts';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operationPath, supported } from './operation-path.ts';
@@ -33,11 +34,10 @@ function servicesOf({ deps }: NodeReplication): NodeServices {
   return services;
 }
 
-/** These paths are no way around a policy that denies their DR counterparts, nor do they act on a DR-only site. */
-function admit(replication: NodeReplication, { caller, relativePath }: RequestContext): void {
-  const counterpart = relativePath.replace('/performance/', '/dr/');
-  if (caller?.isDenied?.(counterpart, 'update'))
-    throw new RequestError('permission-denied', `permission denied: a policy denies sys/${counterpart}`);
+/** These paths are no way around a policy for their DR counterparts, nor do they act on a DR-only cluster. */
+function admit(replication: NodeReplication, context: RequestContext, id: unknown): void {
+  const { relativePath } = context;
+  authorizeDrCounterpart(context, servicesOf(replication).router, isDrSite(replication.records, id));
   const isDrOnly = replication.performanceMode === 'disabled' && replication.records.set !== undefined;
   if (isDrOnly && !BEFORE_ENABLING.test(relativePath))
     throw badRequest('performance replication is not enabled on this cluster');
@@ -48,7 +48,7 @@ function guarded(available: Available, path: Path | undefined, synopsis?: string
   const update = path?.operations.update;
   assert(path !== undefined && update !== undefined, 'a replication operation is an update');
   const handler: typeof update.handler = (engine, fields, context) => {
-    admit(supported(available), context);
+    admit(supported(available), context, fields.id);
     return update.handler(engine, fields, context);
   };
   return {
