@@ -1,9 +1,10 @@
-import { coreContext, countsFor } from '@coffer/core-authorizer';
+import { coreContext, countsFor, isRestricted, narrowingAcl } from '@coffer/core-authorizer';
 import type { Decision, HeldRequest, RequiredMfa, StepUpMfa, TokenEntry } from '@coffer/core-api';
 import { assert } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { namespaceIdOf } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
 import { approverOf, isDelegated } from './valid-approvals.ts';
@@ -27,14 +28,16 @@ interface Found {
   readonly wrapped: WrappedRequest;
 }
 
-const decisionOn = (context: RequestContext, namespace: NamespaceRef, path: string): Decision | undefined =>
-  coreContext(context).acl?.decide(
-    namespace,
-    path,
-    'update',
-    path === AUTHORIZE ? context.request.data : {},
-    undefined,
-  );
+/** By the rule for `path`. A rule for the request's own path grants nothing, but its restrictions hold. */
+function decisionOn(context: RequestContext, namespace: NamespaceRef, path: string): Decision | undefined {
+  const { acl, token, request } = coreContext(context);
+  if (!acl || !token) return undefined;
+  const decision = acl.decide(namespace, path, 'update', path === AUTHORIZE ? request.data : {}, undefined);
+  const narrowing = narrowingAcl(acl, token, decision.policyNamespace);
+  const { mfaMethods } = narrowing.decide(namespace, request.path, 'update', request.data, request.wrapTtlSeconds);
+  if (isRestricted(narrowing, { ...request, namespace }, request.path, 'update', mfaMethods)) return undefined;
+  return mfaMethods ? { ...decision, mfaMethods: [...(decision.mfaMethods ?? []), ...mfaMethods] } : decision;
+}
 
 /** Apart from MFA, which `requireMfa` validates. */
 function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: string): boolean {
@@ -56,7 +59,8 @@ async function requireMfa(
 
 async function find(deps: ResolveDeps, accessor: string | undefined, context: RequestContext): Promise<Found> {
   const { token: caller, transaction, request } = coreContext(context);
-  if (!caller || ![AUTHORIZE, UNWRAP].some((path) => mayUpdate(context, request.namespace, path)))
+  if (!caller || !isWithin(request.namespace, caller.namespace)) throw new RequestError('permission-denied');
+  if (!mayUpdate(context, request.namespace, AUTHORIZE) && !mayUpdate(context, caller.namespace, UNWRAP))
     throw new RequestError('permission-denied');
   const entry = await holderOf(deps.tokens, accessor, context);
   const { wrapped } = await deps.wrapping.heldBy(transaction, entry);
@@ -99,16 +103,13 @@ export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
       response: returns.empty,
       handler: async (deps: ResolveDeps, { accessor }, context): Promise<undefined> => {
         const found = await find(deps, accessor, context);
-        if (!isRequester(found.caller, found.wrapped.held, context)) {
-          if (!(await isApprover(deps, found, context)))
-            throw new RequestError('permission-denied', 'only an approver of the request can reject it');
-          await requireMfa(
-            deps,
-            found.caller,
-            context,
-            decisionOn(context, context.request.namespace, AUTHORIZE)?.mfaMethods,
-          );
-        }
+        const isOwn = isRequester(found.caller, found.wrapped.held, context);
+        if (!isOwn && !(await isApprover(deps, found, context)))
+          throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+        const decision = isOwn
+          ? decisionOn(context, found.caller.namespace, UNWRAP)
+          : decisionOn(context, context.request.namespace, AUTHORIZE);
+        await requireMfa(deps, found.caller, context, decision?.mfaMethods);
         deps.wrapping.discard(coreContext(context).transaction, found);
       },
     },
