@@ -111,8 +111,9 @@ export class LayeredAcl implements Acl {
 
   maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
     for (const { acl } of this.#layersAt(namespace, path)) {
-      if (acl.maySubscribe(namespace, path, eventType)) return true;
-      if (acl.denies(namespace, path, 'read')) return false;
+      const rules = permissionsOf(acl.deciding(namespace, path, 'read'));
+      if (rules.some(({ denied, capabilities }) => denied || capabilities.has('subscribe')))
+        return acl.maySubscribe(namespace, path, eventType);
     }
     return false;
   }
