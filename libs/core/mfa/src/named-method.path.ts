@@ -8,7 +8,7 @@ import { providerMethodOf } from './provider-method.ts';
 import type { Provider } from './providers/provider.ts';
 import { PROVIDERS } from './providers/providers.ts';
 import { allMethods, typeOf } from './records.ts';
-import type { Method, TotpMethod } from './records.ts';
+import type { Method, MfaConfig, TotpMethod } from './records.ts';
 import { HEADER_NAME, nearestMethod } from './step-up.ts';
 import { entityField, generate, methodOf } from './totp-key.path.ts';
 import { totpSettingFields, totpMethodOf } from './totp-method.ts';
@@ -22,12 +22,13 @@ const nameField = field.name('Name of the MFA method, as in mfa_methods of a pol
  * @param below the rest of that path, after the type
  */
 function denialOf(
+  { rules }: MfaConfig,
   method: Method,
   operation: Operation,
   context: RequestContext,
   below = method.id,
 ): string | undefined {
-  if (method.isStepUp) return undefined;
+  if (method.isStepUp && !rules.some(({ methodIds }) => methodIds.includes(method.id))) return undefined;
   const { namespace, data, wrapTtlSeconds } = context.request;
   const path = `identity/mfa/method/${typeOf(method)}/${below}`;
   const parameters = below === method.id ? data : { ...data, method_id: method.id };
@@ -42,8 +43,9 @@ function authorize(...args: Parameters<typeof denialOf>): void {
 
 /** @throws RequestError `permission-denied`; `bad-request` for a method of another type */
 async function find(type: string, name: string, context: RequestContext): Promise<Method | undefined> {
-  const method = allMethods(await configOf(context)).find((known) => known.name === name);
-  if (method) authorize(method, context.operation, context);
+  const config = await configOf(context);
+  const method = allMethods(config).find((known) => known.name === name);
+  if (method) authorize(config, method, context.operation, context);
   requireType(method, type);
   return method;
 }
@@ -125,7 +127,7 @@ async function totpMethod(
   const config = await service.inForce(coreContext(context).transaction, context.request.namespace);
   const method = nearestMethod(config, name);
   if (!method) throw badRequest(`name: the MFA method "${name}" does not exist`);
-  authorize(method, 'update', context, action);
+  authorize(config, method, 'update', context, action);
   requireType(method, OTPAUTH_TYPE);
   return methodOf(service, method.id, context);
 }
@@ -149,8 +151,9 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
       summary: 'List named MFA methods',
       response: namedMethodsResponse,
       handler: async (_: MfaService, _fields, context) => {
-        const methods = allMethods(await configOf(context))
-          .filter((method) => method.name !== '' && denialOf(method, 'read', context) === undefined)
+        const config = await configOf(context);
+        const methods = allMethods(config)
+          .filter((method) => method.name !== '' && denialOf(config, method, 'read', context) === undefined)
           .map((method) => [method.name, { id: method.id, type: typeOf(method) }] as const);
         return listResponse(methods.map(([name]) => name).sort(), Object.fromEntries(methods));
       },

@@ -11,7 +11,7 @@ export interface TotpMethod extends PasscodeSettings {
   readonly name: string;
   /** Of its namespace, unless that is the root. Not stored: `configInForce` adds it. */
   readonly namespacePath?: string;
-  /** Created at `sys/mfa/method`: policies for that path alone give access to it. */
+  /** Created at `sys/mfa/method`: policies for that path alone give access, unless a login enforcement uses it. */
   readonly isStepUp?: boolean;
   readonly issuer: string;
   readonly keyBytes: number;

@@ -24,14 +24,13 @@ export const mfaRequired = (methods: readonly Method[]): RequestError =>
 export const mfaFailed = (reason: string): RequestError =>
   new RequestError('permission-denied', `permission denied: MFA failed: ${reason}`);
 
-/** By ID or name. Of several methods with one name, that of the nearest namespace counts. */
+/** By ID, or else by name. Of several methods with one name, that of the nearest namespace counts. */
 export function nearestMethod(inForce: MfaConfig, wanted: string): Method | undefined {
-  const isWanted = ({ id, name, namespacePath = '' }: Method): boolean =>
-    id === wanted || (name !== '' && [name, namespacePath + name].includes(wanted));
+  const isWanted = ({ name, namespacePath = '' }: Method): boolean =>
+    name !== '' && [name, namespacePath + name].includes(wanted);
   const depthOf = ({ namespacePath = '' }: Method): number => namespacePath.length;
-  return allMethods(inForce)
-    .filter(isWanted)
-    .sort((a, b) => depthOf(b) - depthOf(a))[0];
+  const methods = allMethods(inForce);
+  return methods.find(({ id }) => id === wanted) ?? methods.filter(isWanted).sort((a, b) => depthOf(b) - depthOf(a))[0];
 }
 
 /**
