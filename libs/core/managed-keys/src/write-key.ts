@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { parseTruth } from '@coffer/kernel';
 import { KeyConfigurationError, ROOT_NAMESPACE, RequestError, badRequest, credentialGuard } from '@coffer/sdk';
 import type { FieldValues, ManagedKeySettings, ManagedKeyType, Request, RequestContext } from '@coffer/sdk';
@@ -47,6 +47,10 @@ export async function writeKey(
   const moved = addresses.find((address) => before?.settings[address] !== settings[address]);
   if (moved && settings[credential] && !changes[credential])
     (await credentialGuard(context))({ credential, change: `${moved} changes` });
+  // The server's access token may also open the seal's key.
+  const custom = ['endpoint', 'resource'].find((address) => settings[address]);
+  if (custom && !settings[credential] && id === ROOT_NAMESPACE.id && !hasSudo(context))
+    throw new RequestError('permission-denied', `${custom}: requires sudo, unless ${credential} is set`);
   const identity = before ?? { id: random.uuid(), name, namespace: { id, path }, type };
   const key = { ...identity, settings, options, revision: random.uuid() };
   const retriesPin = sent.retry_pin === true && !retried.has(context.request);
