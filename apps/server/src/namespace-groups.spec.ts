@@ -253,6 +253,22 @@ describe('groups of one name', () => {
   });
 });
 
+it("does not confuse an ancestor's entity with the tenant's of the same name", async () => {
+  const policy = rule('kv/{{identity.entity.name}}', 'read') + rule('identity/oidc/token/name', 'read');
+  const ann = await member('namesake', { red: policy, blue: policy });
+  await made('', `identity/entity/id/${ann.id}`, { name: 'a' });
+  await made('red', 'identity/oidc/key/name', { algorithm: 'ES256', allowed_client_ids: '*' });
+  await made('red', 'identity/oidc/role/name', { key: 'name', template: '{"name": {{identity.entity.name}}}' });
+  const seen = async () => {
+    const [, claims = ''] = String((await ann.data('read', 'red/identity/oidc/token/name'))?.token).split('.');
+    const { name } = JSON.parse(Buffer.from(claims, 'base64url').toString()) as Data;
+    return [await ann.status('read', 'red/kv/a'), await ann.status('read', 'blue/kv/a'), name];
+  };
+  expect(await seen()).toEqual([200, 200, 'a']);
+  await made('red', 'identity/entity', { name: 'a' });
+  expect(await seen()).toEqual([403, 200, ann.id]);
+});
+
 it('reports access through groups of other namespaces', async () => {
   const ann = await member('shown', { 'blue/dev': rule('kv/a', 'read') });
   const { id } = await read('blue', 'sys/namespaces/dev');

@@ -1,5 +1,8 @@
 import type { TokenIdentity } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { EntityView } from '@coffer/sdk';
+import { entityRegister } from './entities.ts';
 import type { Membership } from './group/membership.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { membershipIn, membershipOf } from './group/membership.ts';
@@ -36,7 +39,15 @@ export function viewOf(
   };
 }
 
-/** The same with the groups that a namespace sees, uncached. */
+/** As for groups: an ancestor's entity goes by its ID in a namespace that has an entity of the same name. */
+export function namedIn(reader: ParsedReader, entity: StoredEntity, namespaceId: string): MaybePromise<StoredEntity> {
+  if (entity.namespaceId === namespaceId) return entity;
+  return whenReady(entityRegister.idByName(reader, namespaceId, entity.name), (localId) =>
+    localId === undefined ? entity : { ...entity, name: entity.id },
+  );
+}
+
+/** `viewOf` with the name and the groups that a namespace sees, uncached. */
 export async function viewIn(
   reader: ParsedReader,
   entity: StoredEntity,
@@ -44,5 +55,6 @@ export async function viewIn(
   metadataOf: (alias: StoredAlias) => StoredAlias['metadata'],
 ): Promise<EntityView> {
   const whole = await membershipOf(reader, entity);
-  return viewOf(entity, await membershipIn(reader, whole, entity, namespaceId), metadataOf);
+  const named = await namedIn(reader, entity, namespaceId);
+  return viewOf(named, await membershipIn(reader, whole, entity, namespaceId), metadataOf);
 }

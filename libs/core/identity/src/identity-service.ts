@@ -32,7 +32,7 @@ import {
   putEntity,
   putLoginMetadata,
 } from './entities.ts';
-import { saidTo, viewIn, viewOf } from './entity-view.ts';
+import { namedIn, saidTo, viewIn, viewOf } from './entity-view.ts';
 import { markGone } from './gone.ts';
 import { groupById } from './group/groups.ts';
 import { KnownMemberships } from './group/known-memberships.ts';
@@ -290,7 +290,9 @@ export class IdentityService implements Identity {
 
   async entityOf(token: TokenIdentity, namespace: NamespaceRef): Promise<EntityView | undefined> {
     const entity = await this.#entity(token.entityId);
-    return entity && viewOf(entity, await this.#memberships.in(entity, namespace.id), saidTo(token));
+    if (!entity) return undefined;
+    const named = await namedIn(this.#deps.backend, entity, namespace.id);
+    return viewOf(named, await this.#memberships.in(entity, namespace.id), saidTo(token));
   }
 
   #entity(entityId: string): MaybePromise<StoredEntity | undefined> {
@@ -355,7 +357,8 @@ export class IdentityService implements Identity {
     const entity = await this.#entity(entityId);
     if (!entity) return '';
     const { version } = await this.#memberships.in(entity, namespace.id);
-    return `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}`;
+    const renamed = (await namedIn(this.#deps.backend, entity, namespace.id)) === entity ? '' : ':id';
+    return `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}${renamed}`;
   }
 
   /** Names of the directories that bring users, by the ids of the entities by whose tokens they come. */

@@ -66,6 +66,14 @@ interface Resolved {
   readonly set: WeakRef<PolicySet>;
 }
 
+interface ResolvedLayers {
+  /** The login alias that filled their templates. */
+  readonly login: string;
+  /** Of the entity, as each namespace with templates saw it. */
+  readonly versions: ReadonlyMap<NamespaceRef, string>;
+  readonly layers: WeakRef<Layers>;
+}
+
 export interface PolicyWrite {
   readonly text: string;
   /** Undefined: not checked. -1: there is none yet. */
@@ -90,8 +98,8 @@ export class PolicyService implements PolicyStore {
    * it.
    */
   #resolved = new WeakMap<readonly string[], Resolved>();
-  /** The same for the policies of descendant namespaces, and the login alias that filled their templates. */
-  #layers = new WeakMap<readonly NamespacePolicies[], { readonly login: string; readonly layers: WeakRef<Layers> }>();
+  /** The same for the policies of descendant namespaces. */
+  #layers = new WeakMap<readonly NamespacePolicies[], ResolvedLayers>();
   readonly #tokenRules = new TokenRules();
   readonly #unsubscribe: () => void;
 
@@ -226,16 +234,25 @@ export class PolicyService implements PolicyStore {
     const login = JSON.stringify([entry.loginAlias]);
     const known = cache.get(sources);
     const cached = known?.login === login && known.layers.deref();
-    if (cached) return cached;
+    if (known && cached && (await this.#isCurrent(entry, known))) return cached;
     const layers = new Map<string, Layer>();
+    const versions = new Map<NamespaceRef, string>();
     for (const source of sources) {
       await loopShare();
       const { namespace, policies } = source;
-      const acl = await this.#compile(namespace, await this.#loadAll(namespace, policies), entry);
-      layers.set(namespace.path, { acl, source });
+      const loaded = await this.#loadAll(namespace, policies);
+      if (loaded.some((policy) => policy !== undefined && policy.templatedRules.length > 0))
+        versions.set(namespace, await this.#deps.identity.versionOf(entry.entityId, namespace));
+      layers.set(namespace.path, { acl: await this.#compile(namespace, loaded, entry), source });
     }
-    cache.set(sources, { login, layers: new WeakRef(layers) });
+    cache.set(sources, { login, versions, layers: new WeakRef(layers) });
     return layers;
+  }
+
+  async #isCurrent({ entityId }: TokenEntry, { versions }: ResolvedLayers): Promise<boolean> {
+    for (const [namespace, version] of versions)
+      if ((await this.#deps.identity.versionOf(entityId, namespace)) !== version) return false;
+    return true;
   }
 
   /** @throws RequestError `permission-denied` for rules that cannot be read */
