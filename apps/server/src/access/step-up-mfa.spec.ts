@@ -82,6 +82,7 @@ it('holds on the other routes to a secret', async () => {
   for (const action of ['copy', 'move'])
     expect((await send(`sys/secrets/${action}`, '', { from: 'kv/prod/db', to: 'kv/out' })).status).toBe(403);
   expect((await send('kv/import/prod/new', '', {})).status).toBe(403);
+  expect(await send('kv/metadata/prod?list=true')).toMatchObject(rejection('MFA required'));
   for (const path of ['sys/secrets/search?text=db', 'kv/metadata/?scan=true']) {
     const { text } = await send(path);
     expect([text.includes('dev/db'), text.includes('prod/db')]).toEqual([true, false]);

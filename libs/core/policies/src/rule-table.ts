@@ -146,8 +146,12 @@ export class RuleTable {
   }
 }
 
-const denyOrFirst = (first: Permission | undefined, second: Permission | undefined): Permission | undefined =>
-  second?.denied && !first?.denied ? second : (first ?? second);
+/** The MFA of either holds as well: a rule for `prod/*` protects the list of `prod/` from a wider rule. */
+function denyOrFirst(first: Permission | undefined, second: Permission | undefined): Permission | undefined {
+  if (!first || !second || first === second || first.denied) return first ?? second;
+  if (second.denied) return second;
+  return second.requiredMfa ? { ...first, requiredMfa: [...(first.requiredMfa ?? []), ...second.requiredMfa] } : first;
+}
 
 const asWritten = (path: string): string => path;
 
