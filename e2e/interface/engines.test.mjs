@@ -168,7 +168,6 @@ describe('the pages of engines', () => {
     assert.match(readFileSync(file, 'utf8'), /PRIVATE KEY[^]*BEGIN CERTIFICATE/);
     assert.match(execFileSync('openssl', ['verify', '-CAfile', root, file], { encoding: 'utf8' }), /OK/);
     await button('Clear it now').click();
-    await confirm('Revoke');
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).waitFor();
     assert.equal(await page.getByRole('button', { name: /^Revoke Example CA/ }).count(), 0);
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).click();
@@ -218,6 +217,7 @@ describe('the pages of engines', () => {
       const password = await revealed('password');
       assert.equal(await letsIn(user, password), true);
       await button('Revoke now').click();
+      await confirm('Revoke');
       await said('Lease revoked.');
       assert.equal(await letsIn(user, password), false);
       await assertNowhere(page, user);

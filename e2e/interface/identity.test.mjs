@@ -107,7 +107,7 @@ const TASKS = {
     await submit('Add');
     await press('Edit');
     await type('Policies', 'a, b');
-    await press('Use it anyway');
+    await press('Use it anyway', 'checkbox');
     await submit('Save');
     const { name, metadata, policies } = await read('entity', (await logIn(own)).entity_id);
     assert.deepEqual([name, metadata, policies], [own + MARKUP, { team: MARKUP }, ['a', 'b']]);
