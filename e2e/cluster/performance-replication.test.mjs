@@ -135,6 +135,14 @@ describe('performance replication', () => {
     await a.refuses('POST', TOKEN, { id: 'd' }, 403, /denies/, { token: await newToken(a, { policies: ['no-dr'] }) });
   });
 
+  it('says that it cannot validate MFA for its own paths', async () => {
+    const policy = 'path "sys/*" { capabilities = ["update", "sudo"] mfa_methods = ["phone"] }';
+    const token = await newToken(a, { policies: ['step-up'] });
+    await a.must('PUT', 'sys/policies/acl/step-up', { policy });
+    await caughtUp(a, c);
+    await c.refuses('POST', `${PERFORMANCE}/secondary/promote`, {}, 403, /secondary cannot validate MFA/, { token });
+  });
+
   it("says that audit searches and incident reports lack the secondaries' entries", async () => {
     await a.must('PUT', 'sys/audit/file', { type: 'file', options: { file_path: join(auditFolder, 'audit.log') } });
     const token = await newToken(c);

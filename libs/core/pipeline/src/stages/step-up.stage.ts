@@ -21,6 +21,11 @@ export async function stepUp(run: CallerRun, decision: Decision, { node }: Stage
   const { request, token, services } = run;
   // What the audit log records if anything below fails.
   run.decision = { ...decision, allowed: false, grantingPolicies: [], reason: 'the rule requires MFA' };
+  if (run.onSecondary)
+    throw new RequestError(
+      'permission-denied',
+      'permission denied: a secondary cannot validate MFA for its own paths: use a token whose rule requires none',
+    );
   if (!isActive || !token)
     throw new RequestError('permission-denied', 'permission denied: only the active node can validate MFA');
   await services.mfa.stepUp({
