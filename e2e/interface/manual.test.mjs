@@ -34,7 +34,8 @@ describe('the manual', () => {
     await page.getByRole('heading', { level: 1, name: 'Coffer manual' }).waitFor();
     assert.equal(
       (await page.locator('nav summary').allTextContents()).join(),
-      'Getting started,Concepts,Secrets engines,Auth methods,Clients,Operations,Kubernetes,Reference,Security,Internals',
+      'Getting started,Applications,Concepts,Secrets engines,Auth methods,' +
+        'Clients,Operations,Kubernetes,Reference,Security,Internals',
     );
     for (const [query, name] of [
       ['python', 'python'],
