@@ -7,14 +7,16 @@ import type { Request } from '@coffer/sdk';
 
 type Deps = Pick<HandlerDeps, 'pipeline' | 'random' | 'log'>;
 
+const SESSION_FORMAT = 5;
+
 /** Keeps the cluster's record of a login's session, through requests that are audited and forwarded like others. */
 export class SessionTracker {
   readonly #deps: Deps;
-  readonly #node: Pick<CofferNode, 'services'>;
+  readonly #node: Pick<CofferNode, 'services' | 'formats'>;
   /** Salted token IDs. A page sends several requests with a cookie that is due for renewal. */
   readonly #extending = new Set<string>();
 
-  constructor(deps: Deps, node: Pick<CofferNode, 'services'>) {
+  constructor(deps: Deps, node: Pick<CofferNode, 'services' | 'formats'>) {
     this.#deps = deps;
     this.#node = node;
   }
@@ -31,6 +33,8 @@ export class SessionTracker {
     if (saltedId === undefined || this.#extending.has(saltedId)) return;
     this.#extending.add(saltedId);
     try {
+      // The request would raise the format, which a login must not do.
+      if ((await this.#node.formats.current()) < SESSION_FORMAT) return;
       const { status } = await this.#send(request, token, 'update');
       // 403: the token has expired or was revoked.
       if (status >= 300 && status !== 403) this.#deps.log.warn('failed to extend a web UI session', { status });

@@ -96,6 +96,8 @@ export interface ReplicationGate {
 export interface FormatGate {
   /** False once the cluster is known to use this program's format. */
   readonly isUpgrading: boolean;
+  /** The cluster's format, from this node's storage. @throws BarrierError `sealed` */
+  current(): Promise<number>;
   /** Whether all members are known to support a format, without asking them. */
   isSupported(format: number): boolean;
   /** @throws RequestError `bad-request`, which names the feature and the members that do not support its format */
