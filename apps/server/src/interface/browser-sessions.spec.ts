@@ -133,6 +133,27 @@ describe('a web UI session', () => {
     const { auth: child } = await server.write('auth/token/create', { ttl: '5h' }, parent.client_token);
     const { data } = await server.must({ path: 'sys/internal/ui/session', token: child.client_token });
     expect(Date.parse(data.expire_time ?? '') - systemClock.nowMs()).toBeLessThanOrEqual(3_600_000);
+    await server.write('auth/token/create', { ttl: '9h' }, child.client_token);
+    const { expire_time } = data;
+    const listed = await server.must({ path: 'sys/internal/ui/session', token: parent.client_token });
+    expect(listed.data.dependents).toMatchObject([{ expire_time }, { expire_time }]);
+  });
+
+  it('does not raise the data format, and neither does a policy write', async () => {
+    const { formats } = server.node;
+    const spies = [
+      jest.spyOn(formats, 'current').mockResolvedValue(4),
+      jest.spyOn(formats, 'isUpgrading', 'get').mockReturnValue(true),
+    ];
+    const raise = jest.spyOn(formats, 'require').mockResolvedValue(undefined);
+    try {
+      const { send, lock } = await signIn('ann');
+      expect([(await send(SELF)).status, (await lock()).status]).toEqual([200, 204]);
+      await server.write('sys/policies/acl/ordinary', { policy: POLICIES.developer });
+      expect(raise).not.toHaveBeenCalled();
+    } finally {
+      for (const spy of [...spies, raise]) spy.mockRestore();
+    }
   });
 });
 

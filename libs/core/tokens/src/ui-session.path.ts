@@ -36,12 +36,13 @@ async function read(tokens: TokenService, context: RequestContext): Promise<Resp
   const token = callerOf(context);
   const granted = coreContext(context).acl?.capabilities(context.request.namespace, 'auth/token/lookup-self') ?? [];
   if (!granted.includes('read') && !granted.includes('root')) throw new RequestError('permission-denied');
+  const untilMs = await effectiveExpiryMs(tokens, token);
   const found: Dependent[] = [];
-  for await (const dependent of tokens.uiSessions.dependents(token.saltedId))
+  for await (const dependent of tokens.uiSessions.dependents(token.saltedId, untilMs))
     if (found.push(dependent) > LISTED_MAX) break;
   return {
     data: {
-      expire_time: timeOf(await effectiveExpiryMs(tokens, token)),
+      expire_time: timeOf(untilMs),
       dependents: found
         .slice(0, LISTED_MAX)
         .map(({ type, name, expiresMs }) => ({ type, name, expire_time: timeOf(expiresMs) })),

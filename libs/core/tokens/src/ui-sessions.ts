@@ -24,7 +24,7 @@ export interface Dependent {
   readonly type: 'lease' | 'token';
   /** The path of a lease, or the display name of a token. */
   readonly name: string;
-  /** 0: never. */
+  /** Its own expiry or that of an ancestor, whichever is first. Infinity: never. */
   readonly expiresMs: number;
 }
 
@@ -87,17 +87,18 @@ export class UiSessions {
     if (entry) this.#tokens.consume(tx, entry);
   }
 
-  /** The leases and the child service tokens of a token and of its descendants. */
-  async *dependents(saltedId: string): AsyncGenerator<Dependent> {
+  /** The leases and the child service tokens of a token and of its descendants. @param untilMs its expiry */
+  async *dependents(saltedId: string, untilMs = Infinity): AsyncGenerator<Dependent> {
     for await (const { namespace, path, expiresMs } of this.#deps.leases().ofToken(saltedId))
-      yield { type: 'lease', name: namespace.path + path, expiresMs };
+      yield { type: 'lease', name: namespace.path + path, expiresMs: Math.min(expiresMs || Infinity, untilMs) };
     const prefix = childrenOf(saltedId);
     for await (const keys of keyPages(this.#deps.backend, prefix, PAGE))
       for (const key of keys) {
         const child = await this.#tokens.bySaltedId(key.slice(prefix.length));
         if (!child) continue;
-        yield { type: 'token', name: child.displayName, expiresMs: child.expiresMs };
-        yield* this.dependents(child.saltedId);
+        const expiresMs = Math.min(child.expiresMs || Infinity, untilMs);
+        yield { type: 'token', name: child.displayName, expiresMs };
+        yield* this.dependents(child.saltedId, expiresMs);
       }
   }
 
