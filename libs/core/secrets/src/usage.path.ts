@@ -129,15 +129,17 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
       const { path, after, limit } = fields;
       if (limit < 1 || limit > ROWS_MAX) throw badRequest(`limit must be from 1 to ${String(ROWS_MAX)}`);
       const core = coreContext(context);
-      const wanted =
-        path === ''
-          ? service.router.all(context.request.namespace)
-          : [(await placeOf(service, core, 'path', path)).mount];
+      const place = path === '' ? undefined : await placeOf(service, core, 'path', path);
+      const wanted = place ? [place.mount] : service.router.all(context.request.namespace);
       const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
       const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
       const selector = { type: 'secrets', mountAccessors: [...mounts.keys()] } as const;
       return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
         const found = await unreadSecrets(service, core, page, mounts, groups);
+        // A misspelt path must not look like a folder whose secrets are all in use.
+        const first = { folder: page.folder, after: '', limit: 1, text: '', customMetadata: {} };
+        if (place?.name && found.length === 0 && (await search(service, core, first)).length === 0)
+          throw badRequest(`path: "${path}" is not a folder with secrets that you may list or read`);
         const next = found.length > limit ? found[limit - 1]?.path : undefined;
         return { data: { ...coverage, secrets: found.slice(0, limit), next: next ?? null } };
       });
