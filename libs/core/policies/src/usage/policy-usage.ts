@@ -62,7 +62,18 @@ export class PolicyUsage {
       const isAttributed = usage.#uses.add(await usage.#aclOf(group, usage.#uses.policy), group);
       if (!isAttributed && group.wasGranted) usage.unattributed += group.count;
     }
+    if (groups.some(({ path }) => path.startsWith('sys/secrets/'))) usage.#keepSecretLists();
     return usage;
+  }
+
+  /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that the log does not name. */
+  #keepSecretLists(): void {
+    for (const use of this.#uses.uses) {
+      const mount = this.#deps.router.mount(this.#request.namespace, use.rule.path);
+      if (!use.rule.capabilities.has('list') || (mount && !mount.type.secrets)) continue;
+      use.needed.add('list');
+      use.paths = undefined;
+    }
   }
 
   /** @throws RequestError `bad-request` for a stored text that no longer parses */
