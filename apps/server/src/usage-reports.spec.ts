@@ -60,6 +60,24 @@ describe('secrets', () => {
     });
   });
 
+  it.each([{}, { 'x-vault-wrap-ttl': '1h' }])('counts no request that awaits approval, with %j', async (headers) => {
+    const name = `held${String(Object.keys(headers).length)}`;
+    const path = `kv/data/${name}/db`;
+    const approval = 'control_group = { factor "f" { identity { group_names = ["managers"] } } }';
+    await post(`sys/policies/acl/${name}`, { policy: rule(path, 'read', approval) });
+    await post(`sys/auth/${name}`, { type: 'userpass' });
+    await post(`auth/${name}/users/ann`, { password: 'p', token_policies: name });
+    const { auth } = await server.write(`auth/${name}/login/ann`, { password: 'p' }, '');
+    await put(path);
+    await server.must({ path, token: auth.client_token, headers });
+    expect((await post(READERS, { path: `kv/${name}/db` })).readers).toEqual([]);
+    expect((await post(UNREAD, { path: `kv/${name}` })).secrets).toHaveLength(1);
+    // A wrapped read counts, also if it draws a warning.
+    await server.must({ path: `${path}?unknown=1`, headers: { 'x-vault-wrap-ttl': '1h' } });
+    expect((await post(READERS, { path: `kv/${name}/db` })).readers).toMatchObject([{ reads: 1 }]);
+    expect((await post(UNREAD, { path: `kv/${name}` })).secrets).toEqual([]);
+  });
+
   it('follows an unversioned secret through a move of its mount', async () => {
     await post('sys/mounts/one', { type: 'kv' });
     await put('one/a');
@@ -126,6 +144,13 @@ describe('policies', () => {
     await get(`${HISTORY}default`, await tokenWith('acts', policy));
     await post('sys/policies/acl/acts', { policy, ttl: '24h' });
     expect((await post(`${USAGE}acts`)).proposal?.match(/expiration/g)).toHaveLength(2);
+  });
+
+  it('keeps the list capability that a search, as in the web UI, may have used', async () => {
+    const token = await tokenWith('browse', rule('kv/metadata/*', 'list delete') + rule('sys/policy/*', 'list'));
+    await get('sys/secrets/search', token);
+    for (const exact_paths of [false, true])
+      expect((await post(`${USAGE}browse`, { exact_paths })).proposal).toBe(rule('kv/metadata/*', 'list'));
   });
 
   it("replays requests with the token's other policies", async () => {
@@ -227,6 +252,8 @@ describe('every report', () => {
     [READERS, { path: 'kv/' }, 'found a folder'],
     [READERS, { path: 'kv/data/a' }, 'there is no secret'],
     [UNREAD, { path: 'sys' }, 'not in a KV mount'],
+    [UNREAD, { path: 'kv/misspelt' }, 'is not a folder'],
+    [UNREAD, { path: 'kv/a' }, 'is not a folder'],
     [UNREAD, { limit: 0 }, 'limit must'],
     [UNREAD, { start_time: 9, end_time: 8 }, 'start_time must'],
     [UNREAD, { device: 'none' }, 'expected an audit device'],

@@ -61,10 +61,16 @@ function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): 
   };
 }
 
+/** A request that awaits approval gets a warning, and a wrapping token with a TTL that it did not ask for. */
+function isHeld({ request, response }: LogEntry): boolean {
+  const wrap = response?.wrap_info as { readonly ttl?: unknown } | null | undefined;
+  return wrap?.ttl !== undefined && wrap.ttl !== request?.wrap_ttl && response?.warnings !== undefined;
+}
+
 function secretKey(entry: LogEntry, { mountAccessors, paths, mayLackData }: Selector<'secrets'>): GroupKey | undefined {
   const operation = WITH_DATA.find((known) => known === entry.request?.operation);
   const mountAccessor = mountAccessors.find((known) => known === entry.request?.mount_accessor);
-  if (!operation || mountAccessor === undefined || entry.error !== undefined) return undefined;
+  if (!operation || mountAccessor === undefined || entry.error !== undefined || isHeld(entry)) return undefined;
   const { namespace, mountPoint = '', hasData, version, caller, ...request } = tracedOf(entry);
   const path = request.path.slice(mountPoint.length);
   const foundNothing = operation === 'read' && !hasData && !request.isIndirect && !mayLackData;
