@@ -41,7 +41,7 @@ export function discardHeldReads(): void {
 /** Sends a request, and takes the user through its approval and MFA. @throws ApiError */
 export async function sendAuthorized(request: Outgoing): Promise<Response> {
   const { key, isBackground, isRead, isReusable } = request;
-  if (!isRead && !isBackground) reusable.clear();
+  if (!isRead && !isBackground) return sendWrite(request);
   const kept = isReusable ? reusable.get(key) : undefined;
   if (kept) return kept.clone();
   if (!isBackground) return sendWithPrompts(request);
@@ -51,6 +51,18 @@ export async function sendAuthorized(request: Outgoing): Promise<Response> {
     const others = blockedReads.get();
     if (requirementOf(error) && others.length < BLOCKED_MAX && !others.some((other) => other.key === key))
       blockedReads.set([...others, { ...request, error }]);
+    throw error;
+  }
+}
+
+/** A write outdates the kept responses, unless it has not run: repeating it then needs no new approval to read. */
+async function sendWrite(request: Outgoing): Promise<Response> {
+  try {
+    const response = await sendWithPrompts(request);
+    reusable.clear();
+    return response;
+  } catch (error) {
+    if (!(error instanceof Cancelled)) reusable.clear();
     throw error;
   }
 }

@@ -73,7 +73,7 @@ export async function readOutline(place: Place, signal: AbortSignal): Promise<Ou
   return { names: Object.keys(subkeys ?? {}), version: metadata.version };
 }
 
-/** One approval or MFA code shows all keys of a secret. Not for a read that a write is based on. */
+/** One approval or MFA code shows all keys of a secret. A write that is based on it needs check-and-set. */
 export const FOR_DISPLAY = { isReusable: true } as const;
 
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
@@ -102,9 +102,12 @@ export async function readValues(
 }
 
 /** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
-export async function readLatest(place: Place): Promise<{ readonly values: Values; readonly version: number }> {
-  if (!keepsVersions(place.mount)) return { values: await readValues(place), version: 0 };
-  const text = await askText('GET {kv}/data/{path}', versioned(place));
+export async function readLatest(
+  place: Place,
+  options: Partial<typeof FOR_DISPLAY> = {},
+): Promise<{ readonly values: Values; readonly version: number }> {
+  if (!keepsVersions(place.mount)) return { values: await readValues(place, 0, options), version: 0 };
+  const text = await askText('GET {kv}/data/{path}', versioned(place), options);
   const { data } = parseExact(text) as { readonly data: Responses['GET {kv}/data/{path}']['data'] | null };
   if (!data) throw new ApiError(202, 'The request requires approval first');
   return { values: data.data ?? {}, version: data.metadata.version };
@@ -123,12 +126,13 @@ export async function patchSecret(place: Place, changes: Changes, cas: number, m
         data: Object.fromEntries(changes),
       }),
     );
-  return writeSecret(place, await withChanges(place, changes), cas);
+  const { values, version } = await readLatest(place, FOR_DISPLAY);
+  return writeSecret(place, await withChanges(place, changes, version === cas ? values : undefined), cas);
 }
 
-/** The whole secret as it is now, with some changes, as JSON. @throws ApiError */
-export async function withChanges(place: Place, changes: Changes): Promise<string> {
-  const values = new Map<string, unknown>(Object.entries(await readValues(place)));
+/** The whole secret as it is now, with some changes, as JSON. @param known saves the read @throws ApiError */
+export async function withChanges(place: Place, changes: Changes, known?: Values): Promise<string> {
+  const values = new Map<string, unknown>(Object.entries(known ?? (await readValues(place))));
   for (const [name, value] of changes) {
     if (value === null) values.delete(name);
     else values.set(name, value);

@@ -2,9 +2,9 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { keepsVersions } from '../../api/mounts.ts';
 import { textOf } from '../../secrets/exact-json.ts';
-import { readValues } from '../../secrets/store.ts';
+import { FOR_DISPLAY, readLatest, readValues } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
-import { sentenceOf } from '../../api/api-error.ts';
+import { readFailure } from '../../api/api-error.ts';
 import { CodeEditor } from '../../editor/code-editor.tsx';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { say } from '../../parts/said.tsx';
@@ -44,7 +44,8 @@ export function EditForm({ place, secret, names, version, isDeleted, close }: Ed
   const [begun] = useState(version);
   const showJson = async (): Promise<void> => {
     if (!whole) {
-      const before = await readValues(place, begun);
+      const latest = await readLatest(place, FOR_DISPLAY);
+      const before = latest.version === begun ? latest.values : await readValues(place, begun);
       setWhole({ before, json: textOf(withForm(before, before, new Map(), changes)) });
     }
     setJson(true);
@@ -61,9 +62,7 @@ export function EditForm({ place, secret, names, version, isDeleted, close }: Ed
         choices={secret.mayRead && !isDeleted ? ['Form', 'JSON (shows values)'] : ['Form']}
         chosen={isJson ? 'JSON (shows values)' : 'Form'}
         choose={(form) =>
-          form === 'Form'
-            ? showForm()
-            : void showJson().catch((error: unknown) => say(`Read failed. ${sentenceOf(error)}`))
+          form === 'Form' ? showForm() : void showJson().catch((error: unknown) => say(readFailure(error)))
         }
       />
       {whole && isJson ? (

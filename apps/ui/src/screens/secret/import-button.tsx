@@ -1,8 +1,8 @@
 import { Suspense, lazy, useState } from 'react';
 import type { ReactElement } from 'react';
-import { sentenceOf } from '../../api/api-error.ts';
+import { readFailure } from '../../api/api-error.ts';
 import { say } from '../../parts/said.tsx';
-import { readLatest } from '../../secrets/store.ts';
+import { FOR_DISPLAY, readLatest } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
 
 // The YAML parser is large, and loads with the dialog.
@@ -12,9 +12,9 @@ const ImportKeys = lazy(async () => ({ default: (await import('./import-keys.tsx
 export function ImportButton({ place, saved }: { readonly place: Place; readonly saved: () => void }): ReactElement {
   const [original, setOriginal] = useState<Values>();
   const open = (): void =>
-    void readLatest(place).then(
+    void readLatest(place, FOR_DISPLAY).then(
       ({ values }) => setOriginal(values),
-      (error: unknown) => say(`Read failed. ${sentenceOf(error)}`),
+      (error: unknown) => say(readFailure(error)),
     );
   return (
     <>

@@ -5,7 +5,7 @@ import { assertUnchanged } from '../../api/conflict.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
-import { forgetSecret, overwriteSecret, readLatest, writeSecret } from '../../secrets/store.ts';
+import { FOR_DISPLAY, forgetSecret, overwriteSecret, readLatest, writeSecret } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 import { useImportFields } from './import-fields.tsx';
@@ -25,7 +25,7 @@ export function ImportKeys({ place, original, saved, close }: ImportKeysProps): 
   const { values, fields } = useImportFields(stored);
   const save = async (): Promise<void> => {
     const keys = Object.keys(values ?? {});
-    const latest = await readLatest(place);
+    const latest = await readLatest(place, keepsVersions(place.mount) ? FOR_DISPLAY : {});
     // After a conflict the preview compares with the other user's values, and the next attempt may replace them.
     setStored(latest.values);
     assertUnchanged(stored, latest.values, keys);
