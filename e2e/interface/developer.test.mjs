@@ -12,6 +12,7 @@ const POLICIES = {
   ann: `
     path "secret/data/dev" { capabilities = ["read"] }
     path "secret/data/prod" { capabilities = ["read", "patch"], ${HELD} }
+    path "secret/data/shop" { capabilities = ["read", "update"], ${HELD} }
     path "secret/subkeys/audit" { capabilities = ["read"], ${HELD} }
     path "secret/data/bank" { capabilities = ["read"], mfa_methods = ["phone"] }
     path "ssh/creds/app" { capabilities = ["update"] }
@@ -61,7 +62,7 @@ describe('a developer in a namespace', () => {
     await must(server, 'POST', 'secret/data/dev', { data: { key: 'value-of-root' } });
     await must(server, 'POST', 'sys/namespaces/team', {});
     await write('sys/mounts/secret', { type: 'kv-v2' });
-    for (const name of ['dev', 'prod', 'audit', 'bank'])
+    for (const name of ['dev', 'prod', 'shop', 'audit', 'bank'])
       await write(`secret/data/${name}`, { data: { key: `value-of-${name}` } });
     await write('sys/mounts/ssh', { type: 'ssh' });
     await write('ssh/roles/app', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
@@ -143,13 +144,36 @@ describe('a developer in a namespace', () => {
     assert.equal((await ended).status(), 204);
     await assertNowhere(ann, 'approved-value');
     await decide('Approve');
-    await signIn(ann, urlOf(''), 'ann', 'p');
+    const tab = await ann.context().newPage();
+    await signIn(tab, urlOf(''), 'ann', 'p');
+    await tab.close();
+    await ann.evaluate(() => dispatchEvent(new Event('focus')));
     await ann.getByRole('link', { name: 'Approvals' }).click();
     await press(ann, 'Run patch team/secret/data/prod');
     await press(ann, 'Run');
     await see(ann, 'The request has run.');
     assert.equal((await must(server, 'GET', 'team/secret/data/prod')).data.data.key, 'approved-value');
     assert.equal((await list('sys/leases/lookup/ssh/creds/app')).length, 1);
+  });
+
+  it('edits without the patch capability after one approval to read and one to write', async () => {
+    await ann.goto(urlOf('secret/secret/shop'));
+    await press(ann, 'Import keys');
+    await press(ann, 'Request access');
+    await see(ann, 'Waiting for approval.');
+    await decide('Approve');
+    await press(ann, 'Open');
+    await press(ann.getByRole('dialog', { name: 'Import keys' }), 'Cancel');
+    await press(ann, 'Edit');
+    await ann.getByLabel('New value of key').fill('edited');
+    await press(ann, 'Save');
+    await press(ann, 'Request approval');
+    await press(ann, 'Close');
+    await decide('Approve');
+    await press(ann, 'Save');
+    await press(ann, 'Run');
+    await see(ann, 'Saved as version 2.');
+    assert.deepEqual((await must(server, 'GET', 'team/secret/data/shop')).data.data, { key: 'edited' });
   });
 
   it('files no request by opening a page, and loads the page after approval', async () => {

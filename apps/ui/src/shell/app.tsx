@@ -3,6 +3,7 @@ import type { ReactElement, RefObject } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { isPageWithinSignIn, pageUrl, pinNamespace, setSigningIn, signInNamespace } from '../api/namespace.ts';
 import { setRequester } from '../api/own-requests.ts';
+import { sessionHalf } from '../api/session-half.ts';
 import { Gate } from '../screens/gate/gate.tsx';
 import { NewCluster } from '../screens/gate/new-cluster.tsx';
 import { SignIn } from '../screens/gate/sign-in.tsx';
@@ -44,6 +45,16 @@ export function App(): ReactElement {
   }, []);
   useEffect(() => {
     if (isLocked) void endSession(queries);
+  }, [isLocked, queries]);
+  useEffect(() => {
+    // The user returns to a locked tab after signing in again in another one.
+    const resume = (): void => {
+      if (!isLocked || isEnding() || sessionHalf() === '') return;
+      void queries.resetQueries();
+      setLocked(false);
+    };
+    addEventListener('focus', resume);
+    return () => removeEventListener('focus', resume);
   }, [isLocked, queries]);
   useEffect(
     () =>
