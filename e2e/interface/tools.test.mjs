@@ -95,6 +95,10 @@ describe('daily tasks in the web UI', () => {
     await press('Share', developer);
     await field('other', developer).uncheck();
     await press('Create link', developer);
+    // Another action leaves the link on the page.
+    await button('Revoke link', developer).waitFor();
+    await press('Export', developer);
+    await press('Cancel', developer);
     const link = await reveal('the link', developer);
     const token = new URL(link).hash.slice(1);
     await api('POST', 'team/auth/token/revoke', { token: developerToken });
@@ -198,11 +202,15 @@ describe('daily tasks in the web UI', () => {
     };
     await open('secret/secret/old/a');
     await press('Move');
+    await review('c');
+    await see('begin with a mount');
     await review('secret/old/b');
     await see(/Nothing was changed.*exist/);
     await review('secret/old/c');
     await press('Move', page.getByRole('dialog'));
     await page.getByRole('heading', { name: 'c', exact: true }).waitFor();
+    await page.goBack();
+    await see('No secret exists at');
     await follow('old');
     await press('Move folder');
     await review('secret/new');

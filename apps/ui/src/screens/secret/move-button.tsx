@@ -4,6 +4,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { mountOf, mountsQuery } from '../../api/mounts.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { count } from '../../words/time.ts';
@@ -35,6 +36,8 @@ export function MoveButton({ from }: { readonly from: string }): ReactElement | 
     const typed = path.trim().replace(/^\/+/, '');
     const name = from.slice(from.lastIndexOf('/') + 1);
     const to = typed.endsWith('/') ? typed + name : isFolder ? `${typed}/` : typed;
+    if (!mountOf(await queries.fetchQuery({ ...mountsQuery, staleTime: 0 }), to))
+      throw new ApiError(400, `New path: begin with a mount that you have access to, as in ${from}`);
     const { data, warnings } = await ask('POST sys/secrets/move', { from, to, dry_run: true });
     const taken = data.secrets.find(({ replaces }) => replaces !== undefined);
     if (taken) throw new ApiError(400, `New path: a secret already exists at ${taken.to}`);

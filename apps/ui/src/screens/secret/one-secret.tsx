@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'react';
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
-import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { ApiError, readFailure } from '../../api/api-error.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
@@ -57,7 +57,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   const edit = useCallback((): void => {
     (outline === undefined && secret.mayRead && !isDeleted ? learn() : Promise.resolve(true)).then(
       setEditing,
-      (error: unknown) => say(`Read failed. ${sentenceOf(error)}`),
+      (error: unknown) => say(readFailure(error)),
     );
   }, [outline, secret.mayRead, isDeleted, learn]);
   useEditKey(mayEdit, edit);
@@ -90,7 +90,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       {secret.error !== undefined && <Failure error={secret.error} path={dataPath(place)} retry={secret.retry} />}
       {secret.isPending ? (
         <Wait />
-      ) : secret.isMissing || isNowhere ? (
+      ) : (secret.isMissing && !isEditing) || isNowhere ? (
         <Nowhere place={place} mayMake={secret.mayMake} looked={() => setNowhere(false)} />
       ) : (
         <div className="one">

@@ -57,8 +57,8 @@ export function useSecret(place: Place): Known {
     outline: outline.data,
     isPending: !known || metadata.isLoading || outline.isLoading,
     error: errors.find((error) => ![403, 404].includes(statusOf(error))),
-    // A deleted version has no keys, and is still there.
-    isMissing: metadata.data === undefined && errors.some((error) => statusOf(error) === 404),
+    // A deleted version has no keys, and is still there. A query keeps its last data after an error.
+    isMissing: statusOf(metadata.error) === 404 || (metadata.data === undefined && statusOf(outline.error) === 404),
     mayRead: may(data, 'read'),
     mayWrite: (isVersioned && may(data, 'patch')) || (may(data, 'update') && may(data, 'read')),
     mayPatch: may(data, 'patch'),
