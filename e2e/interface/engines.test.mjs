@@ -229,7 +229,7 @@ describe('the pages of engines', () => {
       await page.getByLabel('Name', { exact: true }).fill('clerk');
       await button('Choose shop').click();
       await page.getByText('CREATE ROLE').waitFor();
-      await page.getByLabel('Creation statements').fill(`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'
+      await page.getByLabel(/^Creation statements/).fill(`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'
         VALID UNTIL '{{expiration}}';
         GRANT SELECT, INSERT ON orders TO "{{name}}";`);
       await button('Review changes').click();

@@ -107,7 +107,6 @@ const TASKS = {
     await submit('Add');
     await press('Edit');
     await type('Policies', 'a, b');
-    await press('Use it anyway', 'checkbox');
     await submit('Save');
     const { name, metadata, policies } = await read('entity', (await logIn(own)).entity_id);
     assert.deepEqual([name, metadata, policies], [own + MARKUP, { team: MARKUP }, ['a', 'b']]);
@@ -253,7 +252,6 @@ describe('identity and MFA in the web UI', () => {
       it(`${device}: ${name}`, () => task(userAt(page, hands), `${device}${at}`));
 
   it('keeps what was typed after a rejected save, a conflict and an expired session', async () => {
-    await api('POST', 'sys/policies/acl/mine', { policy: POLICIES.viewer });
     const id = await create('entity', { name: 'shared', policies: 'old' });
     await user.go(`identity?entity=${id}`);
     await user.press('Edit');
