@@ -1,7 +1,7 @@
 /** A primary and two performance secondaries, 80 ms apart. In a long run, one of those has standbys. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
@@ -154,6 +154,14 @@ describe('performance replication', () => {
     const { gaps } = (await c.must('POST', 'sys/internal/audit/unread-secrets', {})).data;
     assert.match(gaps.join(), /"b" served clients as a performance secondary/);
     await a.must('DELETE', 'sys/audit/file');
+  });
+
+  it('audits a read right after a filtered device was enabled', async () => {
+    const options = { file_path: join(auditFolder, 'filtered.log'), filter: 'mount_type == "kv"' };
+    await a.must('PUT', 'sys/audit/filtered', { type: 'file', options });
+    await read(c);
+    await a.must('DELETE', 'sys/audit/filtered');
+    assert.match(readFileSync(options.file_path, 'utf8'), /"kv\/app"/);
   });
 
   it('serves without the link until max_staleness and not after, also across a restart', async () => {

@@ -55,6 +55,8 @@ export interface AuditBroker {
   readonly enabled: boolean;
   /** Whether something that is asked now can be recorded, as far as known: a device works, or none is enabled. */
   readonly works: boolean;
+  /** The stored devices have changed, and this node has not opened them yet. */
+  readonly isReloading?: boolean;
   request(event: AuditEvent): MaybePromise<void>;
   response(event: AuditEvent): MaybePromise<void>;
 }

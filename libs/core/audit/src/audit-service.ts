@@ -97,6 +97,7 @@ export class AuditService implements AuditBroker, AuditLogs {
   /** By `AuditEvent.notes`: resolves when the request entry of a large request is hashed. */
   readonly #hashing = new WeakMap<object, Promise<void>>();
   #stopped = false;
+  #pendingReloads = 0;
   readonly #chainKey: ChainKey;
   readonly #coverage: CoverageStore;
   readonly #registration: ChainRegistration;
@@ -117,6 +118,10 @@ export class AuditService implements AuditBroker, AuditLogs {
     const devices = [...this.#devices.values()];
     const usesFallback = devices.every(({ record }) => record.routed);
     return devices.length === 0 || devices.some(({ works, record }) => works && (usesFallback || !isFallback(record)));
+  }
+
+  get isReloading(): boolean {
+    return this.#pendingReloads > 0;
   }
 
   /** About the filters and the fallback of the enabled devices. */
@@ -359,9 +364,10 @@ export class AuditService implements AuditBroker, AuditLogs {
   #applied({ everything, keys }: AppliedBatch): void {
     if (!everything && this.enabled && concernCoverage(keys)) void this.#registration.sync();
     if (everything || !concernAudit(keys)) return;
+    this.#pendingReloads++;
     this.#turns
       .take(async () => {
-        await this.#reload();
+        await this.#reload().finally(() => this.#pendingReloads--);
         await this.#mendRecords();
       })
       .catch((error: unknown) => this.#deps.log.error('failed to apply an audit device change', { error }));
