@@ -50,7 +50,7 @@ export function runToEnd(command: string, args: readonly string[], user: User | 
 }
 
 /** Some take seven seconds of a processor that they share with twenty others. */
-const START_MS_MAX = 120_000;
+const START_MS_MAX = 300_000;
 
 const running = new Set<ChildProcess>();
 process.on('exit', () => {
