@@ -56,7 +56,7 @@ const COLUMNS: readonly Column<AuditDevice>[] = [
       </>
     ),
   },
-  { title: 'Type', cell: ({ type }) => type },
+  { title: 'Type', isWide: true, cell: ({ type }) => type },
   {
     title: 'Options',
     cell: ({ options }) =>
