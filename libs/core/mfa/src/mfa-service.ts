@@ -122,7 +122,7 @@ export class MfaService implements SecondFactor, StepUpMfa {
     const attempt = async (tx: Transaction): Promise<void> => {
       const ids = await this.#deps.identity().idsOf(tx, entityId);
       if (ids.own.length === 0) throw mfaFailed('the token has no entity: log in with an auth method');
-      const methods = await requiredMethods(tx, this.#deps.namespaces(), required);
+      const methods = await requiredMethods(tx, this.#deps.namespaces(), required, namespace);
       await this.#factorCheck(tx, namespace, ids, { requestId, shown, enrolling: {} }).passAll(methods);
     };
     for (;;) {

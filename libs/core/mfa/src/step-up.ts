@@ -1,8 +1,9 @@
 import type { Namespaces, RequiredMfa } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { configInForce } from './in-force.ts';
-import { allMethods, typeOf } from './records.ts';
+import { allMethods, isTotp, typeOf } from './records.ts';
 import type { Method, MfaConfig } from './records.ts';
 
 /** What `X-Vault-MFA` can carry as a name. */
@@ -34,19 +35,35 @@ export function nearestMethod(inForce: MfaConfig, wanted: string): Method | unde
 }
 
 /**
+ * A namespace chooses the names of its entities, so with an ancestor's provider it can send pushes to any user there,
+ * and block their logins. A login method is therefore shared only by an enforcement that applies in child namespaces.
+ */
+function isAvailableIn(home: NamespaceRef, method: Method, { rules }: MfaConfig): boolean {
+  const { id, isStepUp, namespacePath = '' } = method;
+  if (isTotp(method) || namespacePath.startsWith(home.path)) return true;
+  const enforcements = rules.filter(({ methodIds }) => methodIds.includes(id));
+  return enforcements.length === 0 ? isStepUp === true : enforcements.some(({ mountTypes }) => mountTypes.length > 0);
+}
+
+/**
  * The methods that policies name, each once.
  *
- * @throws RequestError `permission-denied` for one that does not exist
+ * @param home the token's namespace
+ * @throws RequestError `permission-denied` for one that does not exist, or is not available there
  */
 export async function requiredMethods(
   tx: Transaction,
   namespaces: Namespaces,
   required: readonly RequiredMfa[],
+  home: NamespaceRef,
 ): Promise<readonly Method[]> {
   const methods = new Map<string, Method>();
   for (const { namespace, name: wanted } of required) {
-    const method = nearestMethod(await configInForce(tx, namespaces, namespace), wanted);
+    const config = await configInForce(tx, namespaces, namespace);
+    const method = nearestMethod(config, wanted);
     if (!method) throw mfaFailed(`mfa_methods: the method "${wanted}" does not exist`);
+    if (!isAvailableIn(home, method, config))
+      throw mfaFailed(`mfa_methods: "${wanted}" is a login method of an ancestor, and is not enforced here`);
     methods.set(method.id, method);
   }
   return [...methods.values()];
