@@ -33,12 +33,17 @@ export class ManagedKeyService implements ManagedKeyRegistry {
     };
   }
 
-  async checkMove({ namespace, uuid }: MountEntry, to: NamespaceRef): Promise<void> {
+  async checkMove({ namespace, uuid, tuning }: MountEntry, to: NamespaceRef): Promise<void> {
     const { barrier } = this.context;
     if (namespace.id === to.id) return;
     for (const key of await allKeys(readRegistry(barrier, namespace)))
       if (await findUse(barrier, key, uuid))
         throw badRequest(`the mount uses the managed key "${key.name}", so it cannot leave its namespace`);
+    // The list was written by the administrators of another namespace, for its keys.
+    const { allowedManagedKeys = [] } = tuning;
+    for (const { id, name } of await allKeys(readRegistry(barrier, to)))
+      if (allowedManagedKeys.includes(name) || allowedManagedKeys.includes(id))
+        throw badRequest(`allowed_managed_keys: remove "${name}" first: it is a key of the destination namespace`);
   }
 
   async #bind(
