@@ -300,7 +300,7 @@ it('reports access through groups of other namespaces', async () => {
     ],
   });
   expect(await made('blue/dev', 'sys/policies/trial/acl/shown', { policy: '# nothing' })).toMatchObject({
-    holders: [{ name: 'shown', changes: [{ path: 'kv/a', lost: ['read'] }] }],
+    holders: [{ name: 'members from ancestor namespaces', changes: [{ path: 'kv/a', lost: ['read'] }] }],
   });
 });
 

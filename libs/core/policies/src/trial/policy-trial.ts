@@ -55,6 +55,8 @@ const CHANGES_MAX = 10_000;
 const PLACES_MAX = 100_000;
 /** What it takes to compile another set, in places. */
 const PLACES_FOR_RULES = 10;
+/** A namespace may not list the members of an ancestor's groups. An ID would let it look up the name. */
+const ANCESTOR_MEMBERS = 'members from ancestor namespaces';
 
 /** What changes for tokens of the same policies. */
 interface Compared {
@@ -130,7 +132,8 @@ export class PolicyTrial {
       const { changes, text } = compared;
       if (changes.length === 0) continue;
       const entity = entry.entityId === '' ? undefined : await identity.entity(entry.entityId);
-      const who = entity ? nameOf(entity) : entry.displayName;
+      const ownName = entity ? nameOf(entity) : entry.displayName;
+      const who = entry.namespace.id === namespace.id ? ownName : ANCESTOR_MEMBERS;
       const key = JSON.stringify([who, text]);
       const known = holders.get(key);
       if (known) {
