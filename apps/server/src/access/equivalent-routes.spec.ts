@@ -1,4 +1,7 @@
 /* Routes that do what another route does, or borrow its rule, are no way around a policy. */
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { TestServer, until } from './test-server.fixture.ts';
 
 const server = await TestServer.start();
@@ -110,6 +113,69 @@ it("needs sudo to send the server's cloud identity to a custom address", async (
   expect(await writer.post(path, { client_secret: '' })).toBe(403);
   expect(await administrator.post(path, { client_secret: '' })).toBe(204);
   expect(await writer.post(path, { usages: 'verify' })).toBe(204);
+});
+
+describe('a tenant', () => {
+  it("reaches the root's provider of login MFA only once an enforcement shares it", async () => {
+    let calls = 0;
+    const provider = createServer((socket) => {
+      calls++;
+      socket.destroy();
+    });
+    await once(provider.listen(0, '127.0.0.1'), 'listening');
+    try {
+      const host = `127.0.0.1:${String((provider.address() as AddressInfo).port)}`;
+      const duo = { method_name: 'push', integration_key: 'i', secret_key: 's', api_hostname: host };
+      const { method_id: id } = (await server.write('identity/mfa/method/duo', duo)).data;
+      const policy = rule('kv/app', 'read', 'mfa_methods = ["push"]');
+      await server.write('team/sys/policies/acl/push', { policy });
+      await server.write('team/auth/token/roles/user', { allowed_entity_aliases: '*' });
+      const { auth } = await server.write('team/auth/token/create/user', { entity_alias: 'ann', policies: ['push'] });
+      const isCalledFor = async (token: string) => {
+        const before = calls;
+        const reply = await server.call({ path: 'team/kv/app', token, headers: { 'x-vault-mfa': 'push' } });
+        expect(reply.status).toBe(403);
+        return calls > before;
+      };
+      expect(await isCalledFor(auth.client_token)).toBe(false);
+      const member = await user(rule('other', 'read'));
+      await server.write('team/identity/group', { policies: ['push'], member_entity_ids: [member.id] });
+      expect(await isCalledFor(member.token)).toBe(true);
+      await server.write('sys/auth/approle', { type: 'approle' });
+      await server.write('identity/mfa/login-enforcement/push', { mfa_method_ids: [id], auth_method_types: 'approle' });
+      expect(await isCalledFor(auth.client_token)).toBe(true);
+    } finally {
+      provider.close();
+    }
+  });
+
+  it("does not see the members of a root group in a policy's trial", async () => {
+    const { id } = await user(rule('other', 'read'));
+    const group = await server.write('identity/group', { member_entity_ids: [id] });
+    await server.write('team/identity/group', { policies: ['tried'], member_group_ids: [group.data.id] });
+    const { data } = await server.write('team/sys/policies/trial/acl/tried', { policy: rule('kv/app', 'read') });
+    expect(data).toMatchObject({ holders: [{ name: 'members from ancestor namespaces', tokens: 1 }] });
+  });
+
+  it("does not give its mount another namespace's managed key ahead of a move", async () => {
+    const key = { kms_key: 'ca', key_type: 'RSA', access_key: 'a', secret_key: 's', region: 'eu-west-1' };
+    await server.write('sys/managed-keys/awskms/ca', key);
+    await server.write('team/sys/mounts/signer', { type: 'transit', config: { allowed_managed_keys: ['ca'] } });
+    const move = { method: 'POST', path: 'sys/remount', body: { from: 'team/signer', to: 'signer' } };
+    expect((await server.call(move)).text).toContain('allowed_managed_keys');
+    await server.write('team/sys/mounts/signer/tune', { allowed_managed_keys: [] });
+    expect((await server.call(move)).status).toBe(200);
+  });
+});
+
+it.each([
+  ['team/kv/prod/*', 200],
+  ['team/kv/prod/', 403],
+])('holds a list beside a wider rule only by a rule for the folder itself: %s', async (path, status) => {
+  await server.write('team/kv/prod/app', { password: 'hidden' });
+  const { token } = await user(rule('team/kv/*', 'list') + rule(path, 'list', APPROVAL));
+  const headers = { 'x-coffer-approval': 'check' };
+  expect((await server.call({ path: 'team/kv/prod?list=true', token, headers })).status).toBe(status);
 });
 
 describe('performance replication', () => {
