@@ -34,6 +34,8 @@ const INCOMPLETE_IMPORTER = new Set([
   'ldap_secret_backend_dynamic_role',
   'ldap_secret_backend_library_set',
   'ldap_secret_backend_static_role',
+  'mfa_okta',
+  'mfa_pingid',
   'pki_secret_backend_crl_config',
   'pki_secret_backend_key',
   'ssh_secret_backend_ca',
@@ -64,6 +66,7 @@ const PROVIDER_ONLY =
 const NOT_READ = {
   vault_generic_endpoint: ['data_json'],
   vault_kv_secret_v2: ['data_json'],
+  vault_mfa_duo: ['name'],
   vault_transit_secret_backend_key: ['key_size', 'parameter_set'],
   vault_rabbitmq_secret_backend: ['connection_uri', 'password_policy', 'username'],
 };

@@ -53,8 +53,14 @@ export function providerMethodOf(
 }
 
 export function describeProviderMethod(method: ProviderMethod, namespace: NamespaceRef): DataOf<typeof methodResponse> {
-  const { id, name, type, settings, usernameFormat } = method;
+  const { id, name, type, settings, usernameFormat, mountAccessor } = method;
   const own = providerOf(method).describe(settings, usernameFormat);
-  const mount = method.mountAccessor ? { mount_accessor: method.mountAccessor } : {};
-  return { ...own, ...mount, id, name, namespace_id: namespace.id, namespace_path: namespace.path, type };
+  const named = mountAccessor
+    ? {
+        ...providerOf(method).describeNamed?.(settings),
+        mount_accessor: mountAccessor,
+        username_format: usernameFormat,
+      }
+    : {};
+  return { ...own, ...named, id, name, namespace_id: namespace.id, namespace_path: namespace.path, type };
 }

@@ -59,6 +59,7 @@ export const okta = defineProvider({
     org_name: organization,
     username_format: usernameFormat,
   }),
+  describeNamed: ({ matchesPrimaryEmail }) => ({ primary_email: matchesPrimaryEmail }),
   usesPasscode: () => false,
   verify,
 });

@@ -28,6 +28,8 @@ export interface Provider<F extends Fields = Fields, S extends object = object> 
   settingsOf(sent: FieldValues<F>): S;
   /** What a read returns: no credentials. */
   describe(settings: S, usernameFormat: string): Readonly<Record<string, unknown>>;
+  /** What a method of `sys/mfa/method` returns besides. Terraform replaces one whose settings it cannot read. */
+  describeNamed?(settings: S): Readonly<Record<string, unknown>>;
   /** Whether clients should prompt for a passcode. */
   usesPasscode(settings: S): boolean;
   /**
