@@ -49,23 +49,49 @@ const ALONE = {
 
 /** What a whole run includes only in its long form. Each also runs by name. */
 const LONG_ONLY = [
-  // load, repeated faults and fuzzing
+  // load, repeated faults, response times and fuzzing
   'chaos/harness',
   'cluster/floods',
   'cluster/killed-makers',
   'cluster/large-requests',
+  'cluster/steady-writes',
+  'interface/crowd',
   'kubernetes/load',
+  'releases/upgrades',
+  'security/directory-logins',
   'security/schemathesis',
+  // sweeps over every screen or request
+  'interface/copies',
+  'interface/looks',
+  'vault/second-run',
+  'vault/surface',
+  // further topologies
+  'cluster/autopilot-zones',
+  'cluster/lost-members',
+  'cluster/trial-replication',
+  'kubernetes/operator',
+  'kubernetes/replication',
+  'kubernetes/rights',
+  'operations/production-cluster',
   // clusters on further storage backends, whose contract the specs check
   'storage/consul',
   'storage/dynamodb',
+  'storage/etcd',
   'storage/etcd-cluster',
+  'storage/migrate',
   'storage/rounds-on-etcd',
   'storage/rounds-on-postgresql',
+  // further counterparts
+  'security/active-directory',
+  'vault/cloud-logins',
+  'vault/import-catch-up',
+  'vault/import-sources',
+  'vault/plugins',
   // further builds of the workspace
   'kit/generator',
   'kit/writing-an-engine',
   'operations/install',
+  'vault/typescript-plugin',
 ];
 
 /** What takes longest begins first, so that no lane is left with it at the end. */
