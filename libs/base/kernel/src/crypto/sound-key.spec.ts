@@ -5,7 +5,7 @@ import { isSoundKey } from './sound-key.ts';
 const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 });
 const onCurve = (namedCurve: string) => generateKeyPairSync('ec', { namedCurve });
 const changed = (key: KeyObject, members: JsonWebKey): KeyObject =>
-  (key.type === 'private' ? createPrivateKey : createPublicKey)({
+  createPublicKey({
     key: { ...key.export({ format: 'jwk' }), ...members },
     format: 'jwk',
   });
@@ -18,8 +18,11 @@ describe('isSoundKey', () => {
 
   it.each(['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'])('refuses a secret RSA key with another %s', (name) => {
     const bytes = Buffer.from(String(rsa.privateKey.export({ format: 'jwk' })[name]), 'base64url');
-    bytes.writeUInt8(bytes.readUInt8(1) ^ 1, 1);
-    expect(isSoundKey(changed(rsa.privateKey, { [name]: bytes.toString('base64url') }))).toBe(false);
+    // As DER, since Node itself rejects some of these as a JWK.
+    const key = rsa.privateKey.export({ format: 'der', type: 'pkcs1' });
+    const at = key.indexOf(bytes) + 1;
+    key.writeUInt8(key.readUInt8(at) ^ 1, at);
+    expect(isSoundKey(createPrivateKey({ key, format: 'der', type: 'pkcs1' }))).toBe(false);
   });
 
   it.each(['AA', 'AQ', 'BA'])('refuses the public exponent %s', (e) => {

@@ -131,8 +131,11 @@ describe('credentials other than passwords', () => {
     expect(JSON.stringify(data)).not.toContain('PRIVATE KEY');
     const other = await TestAuthority.create();
     other.remove();
-    const [own, others] = [authority, other].map((one) => createPrivateKey(one.privateKey).export({ format: 'jwk' }));
-    const mixed = createPrivateKey({ key: { ...own, d: String(others?.d) }, format: 'jwk' });
+    const encoding = { format: 'der', type: 'sec1' } as const;
+    const key = createPrivateKey(authority.privateKey).export(encoding);
+    // Within the private scalar. Node rejects such a key as a JWK, but not as DER.
+    key.fill(1, 12, 28);
+    const mixed = createPrivateKey({ key, ...encoding });
     const unsound = mixed.export({ format: 'pem', type: 'pkcs8' });
     for (const [type, settings, message] of [
       ['words', {}, 'invalid credential_type "words"'],
