@@ -38,7 +38,8 @@ async function logIn(name) {
 /** A user at a page. Each step waits for its control, which appears once the token's capabilities are known. */
 function userAt(page, hands) {
   const hand = hands(page);
-  const front = async () => ((await page.getByRole('dialog').isVisible()) ? page.getByRole('dialog') : page);
+  const dialog = page.getByRole('dialog').last();
+  const front = async () => ((await dialog.isVisible()) ? dialog : page);
   const role = async (kind, name) => (await front()).getByRole(kind, { name, exact: true }).first();
   const press = async (name, kind = 'button') => {
     await (await role(kind, name)).and(page.locator(':not(:disabled)')).waitFor();
