@@ -82,7 +82,9 @@ const LONG_ONLY = [
   'storage/rounds-on-etcd',
   'storage/rounds-on-postgresql',
   // further counterparts
+  'interface/import',
   'security/active-directory',
+  'security/fips',
   'vault/cloud-logins',
   'vault/import-catch-up',
   'vault/import-sources',
