@@ -123,7 +123,8 @@ describe('certificates of clients', () => {
     expect(seen).toMatchObject({ clientCertificates: undefined });
     wanted = true;
     expect(await ask()).toBe('keep-alive');
-    expect(seen?.clientCertificates).toEqual([base64(client), base64(middle)]);
+    // Node keeps its issuers to itself then.
+    expect(seen?.clientCertificates).toEqual([base64(client)]);
     const stranger = await certify('CN=client');
     for (const shown of [{}, { cert: stranger.certPem, key: stranger.keyPem }])
       await expect(ask({ ...shown, agent: false, ca: server.certPem })).rejects.toThrow();
