@@ -160,7 +160,7 @@ describe('strangers at one node', () => {
     for (const path of ['internal/ui/mounts', 'internal/ui/namespaces', 'internal/specs/openapi', 'seal-status']) {
       for (const token of ['', wrapping]) {
         const { body } = await rawRequest(server.url, 'GET', `/v1/sys/${path}`, { token, headers });
-        assert.doesNotMatch(body, /"wrap_info":\{/, path);
+        assert.equal(JSON.parse(body).wrap_info ?? null, null, path);
       }
     }
     const body = JSON.stringify({ a: 'x'.repeat(200_000) });

@@ -157,6 +157,7 @@ describe('login MFA by Duo, Okta and PingID', { skip: skipWithout(vault) }, () =
     await put(subject, 'auth/token/revoke', { token });
     providers.isHeld = false;
     await assert.rejects(result, /invalid token/);
+    await put(subject, `identity/entity/id/${entity}`, { policies: [] });
   });
 
   it('sends one push for a single-phase login, also for the first of a user', async () => {
