@@ -55,8 +55,7 @@ describe('managed keys in SoftHSM', () => {
 
   before(async () => {
     process.env.SOFTHSM2_CONF = hsm.settings;
-    // No test here wants an election, which a busy machine would otherwise cause.
-    site = await Site.start({ nodes: 3, settings: hsm.kmsLibrary, storageLines: () => 'performance_multiplier = 5' });
+    site = await Site.start({ nodes: 3, settings: hsm.kmsLibrary });
     await write('sys/mounts/transit', { type: 'transit', config: { allowed_managed_keys: ['root', 'issuing'] } });
     for (const [name, type] of Object.entries({ root: 'rsa', issuing: 'ec' })) {
       await write(`${KEYS}/${name}`, hsm.managedKey(name, type));
