@@ -162,7 +162,7 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     help: { synopsis: 'Lists the recorded requests that a policy change would deny.', description: RIGHTS },
     sudo: true,
     effect: 'ordinary',
-    auditPublicFields: ['name', 'policy'],
+    auditPublicFields: ['name'],
     actsAs,
     update: {
       summary: 'Replay recorded requests under an edited policy',
