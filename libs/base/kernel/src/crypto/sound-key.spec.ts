@@ -18,7 +18,7 @@ describe('isSoundKey', () => {
 
   it.each(['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'])('refuses a secret RSA key with another %s', (name) => {
     const bytes = Buffer.from(String(rsa.privateKey.export({ format: 'jwk' })[name]), 'base64url');
-    // As DER, since later versions of Node reject some of these as a JWK.
+    // As DER, since Node itself rejects some of these as a JWK.
     const key = rsa.privateKey.export({ format: 'der', type: 'pkcs1' });
     const at = key.indexOf(bytes) + 1;
     key.writeUInt8(key.readUInt8(at) ^ 1, at);

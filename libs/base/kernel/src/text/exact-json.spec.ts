@@ -1,6 +1,11 @@
 import { isRawJson, jsonObjectIn, parseExactJson } from './exact-json.ts';
 
 describe('parseExactJson', () => {
+  it('keeps keys apart that differ only in an escape, which Node 24.21 confuses', () => {
+    const texts = ['a\\', 'a"', 'a\n'].map((key) => `{"escaped":1,${JSON.stringify(key)}:2}`);
+    expect(texts.map((text) => JSON.stringify(parseExactJson(text)))).toEqual(texts);
+  });
+
   it.each(['12345678901234567890', '9007199254740993', '1.50', '1e3', '-0', '-0.0', '1E400', '-1234567890123456789'])(
     'keeps the number %s, wherever it stands',
     (number) => {

@@ -44,7 +44,7 @@ describe('identity/oidc/import', () => {
     [{ signing_key: undefined }, 'signing_key: expected a JWK with its id, kid'],
     [{ signing_key: signs.publicKey }, 'signing_key: expected a JWK of an RSA, EC or Ed25519 key'],
     [{ next_signing_key: pair('b', 'P-384').privateKey }, 'next_signing_key: expected a key for ES256'],
-    [{ signing_key: unsound }, 'signing_key: expected a private key whose numbers fit each other'],
+    [{ signing_key: unsound }, 'signing_key: expected a JWK of an RSA, EC or Ed25519 key'],
     [{ former_keys: [{ key: former.publicKey }] }, 'former_keys: expected key and expire_time'],
     [{ verification_ttl: '30h' }, 'verification_ttl cannot be longer than 10x rotation_period'],
   ])('refuses a key with %j', async (own, text) => {

@@ -123,8 +123,7 @@ describe('certificates of clients', () => {
     expect(seen).toMatchObject({ clientCertificates: undefined });
     wanted = true;
     expect(await ask()).toBe('keep-alive');
-    // Node keeps its issuers to itself then.
-    expect(seen?.clientCertificates).toEqual([base64(client)]);
+    expect(seen?.clientCertificates).toEqual([base64(client), base64(middle)]);
     const stranger = await certify('CN=client');
     for (const shown of [{}, { cert: stranger.certPem, key: stranger.keyPem }])
       await expect(ask({ ...shown, agent: false, ca: server.certPem })).rejects.toThrow();

@@ -133,7 +133,7 @@ describe('credentials other than passwords', () => {
     other.remove();
     const encoding = { format: 'der', type: 'sec1' } as const;
     const key = createPrivateKey(authority.privateKey).export(encoding);
-    // Within the private scalar. Later versions of Node reject such a key as a JWK, but not as DER.
+    // Within the private scalar. Node rejects such a key as a JWK, but not as DER.
     key.fill(1, 12, 28);
     const mixed = createPrivateKey({ key, ...encoding });
     const unsound = mixed.export({ format: 'pem', type: 'pkcs8' });
