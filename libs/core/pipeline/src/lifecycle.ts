@@ -73,6 +73,9 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 6 state
     const behind = await awaitState(run, context);
     if (behind) return behind;
+    // What was applied meanwhile, such as a new audit device, may be a reason to forward after all.
+    const forwardedLate = toActiveNode(run, context);
+    if (forwardedLate) return forwardedLate;
     restrictSecondary(run, context);
     const forPrimary = routeOnSecondary(run, context);
     if (forPrimary) return forPrimary;

@@ -62,6 +62,8 @@ export function world() {
     knowsTime: true,
     /** What is known beforehand of the devices. */
     auditWorks: true,
+    /** The read barrier brings an audit device that is not open yet. */
+    gainsAuditDevice: false,
     handler: (() => ({ data: { value: 'v' } })) as (context: RequestContext) => MaybePromise<Response | undefined>,
     haChange: (waitMs: number): Promise<void> => Promise.resolve(void (state.nowMs += waitMs)),
     forward: (): Promise<Rendered> => Promise.resolve({ status: 200, headers: {}, body: 'forwarded' }),
@@ -248,6 +250,9 @@ export function world() {
       enabled: true,
       get works() {
         return state.auditWorks;
+      },
+      get isReloading() {
+        return state.gainsAuditDevice && order.includes('barrier');
       },
       request: audited('request'),
       response: audited('response'),

@@ -36,6 +36,13 @@ describe('Pipeline on a standby', () => {
     expect(order).not.toContain('forwarded');
   });
 
+  it('forwards a read until it has opened an audit device that was enabled before it', async () => {
+    const { ask, order, state } = world();
+    Object.assign(state, { role: 'standby', gainsAuditDevice: true });
+    expect((await ask()).text).toBe('forwarded');
+    expect(order).toEqual(['barrier', 'forwarded']);
+  });
+
   it('forwards what it cannot open, as the active node may; that one says so', async () => {
     const { ask, state } = world();
     state.handler = () => {

@@ -39,6 +39,7 @@ export function reasonToForward(run: UnsealedRun, node: NodeStatus): string | un
   if (request.wrapTtlSeconds !== undefined) return 'its answer is to be wrapped';
   // A standby that can record nothing would refuse what the active node may serve.
   if (!services.audit.works) return 'no audit device works here';
+  if (services.audit.isReloading) return 'a new audit device may not be open here yet';
   if (request.toActive === true) return 'its client wants that';
   if (node.knowsCompatibility?.() === false) return 'this node has not detected the previous release yet';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;

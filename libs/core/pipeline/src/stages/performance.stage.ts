@@ -34,7 +34,6 @@ export function routeOnSecondary(run: UnsealedRun, { node }: StageContext): Forw
   }
   const reason = performance.notServingReason() ?? reasonToForward(run, node);
   if (reason !== undefined) return forward(reason);
-  if (services.audit.isReloading) return forward('a new audit device may not be open here yet');
   if (run.route?.mount.entry.external) return forward('external plugins run on the primary');
   if (request.headers['x-vault-mfa'] !== undefined) return forward('used MFA codes are stored');
   const { requiredState, whenBehind } = request;
