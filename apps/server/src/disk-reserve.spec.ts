@@ -95,3 +95,19 @@ it.each([
   await must('auth/token/renew-self', {}, { token });
   await must('cubbyhole/a', {}, { token, ...keyedDelete() });
 });
+
+it('rations the deny list of batch tokens, and still revokes those of an entity', async () => {
+  const role = { role_id: 'job', bind_secret_id: false, token_bound_cidrs: '127.0.0.0/8', token_type: 'batch' };
+  await must('auth/approle/role/job', role);
+  const login = async () => (await must('auth/approle/login', { role_id: 'job' }, { token: '' })).auth.client_token;
+  const token = await login();
+  const { data } = await must('auth/token/lookup', { token });
+  reserveLeft = 0.7;
+  const revokeOne = async () => (await ask('auth/token/revoke-self', { batch: true }, { token: await login() })).status;
+  let count = 0;
+  while (count < 500 && (await revokeOne()) === 204) count++;
+  expect(count).toBeGreaterThan(100);
+  expect(await revokeOne()).toBe(507);
+  await must('auth/token/revoke-batch', { entity_id: data.entity_id });
+  expect((await ask('auth/token/lookup-self', {}, { token, operation: 'read' })).status).toBe(403);
+});

@@ -144,6 +144,22 @@ describe('tenant quotas', () => {
     await expectSameAfterRecount('a');
   });
 
+  it('limit revocations of made-up batch tokens to the reserve', async () => {
+    const { admin } = await tenant('denials');
+    const entityId = String((await ok(admin('denials/identity/entity'))).data.id);
+    await limit('denials', { max_storage_bytes: 1 });
+    const revoke = (data: Data) => statusOf(admin('denials/auth/token/revoke-batch', data));
+    const byId = (count: number) =>
+      revoke({ id: String(count).padStart(64, '0'), expire_time: '2100-01-01T00:00:00Z' });
+    let count = 0;
+    while (count < 3000 && (await byId(count)) === 204) count++;
+    expect(count).toBeGreaterThan(500);
+    expect(await byId(count)).toBe(429);
+    expect(await byId(0)).toBe(204);
+    expect(await revoke({ entity_id: 'x'.repeat(80) + entityId })).toBe(429);
+    expect(await revoke({ entity_id: entityId })).toBe(204);
+  });
+
   it('count wrapped responses, wherever they are wrapped again', async () => {
     const { token, admin } = await tenant('wraps');
     const wrapping = clientOf(token, 600);

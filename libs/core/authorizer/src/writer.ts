@@ -36,3 +36,15 @@ export function setPluginMount(tx: Transaction, mount: MountEntry): void {
 }
 
 export const pluginMountOf = (tx: Transaction): MountEntry | undefined => pluginMounts.get(tx);
+
+const rationed = new WeakSet<Transaction>();
+
+/**
+ * Marks a revocation of something that is not stored, such as a batch token. A client can make up any number of those,
+ * so unlike other revocations they are limited to the reserve of a quota or disk.
+ */
+export function rationRevocation(tx: Transaction): void {
+  rationed.add(tx);
+}
+
+export const isRationedRevocation = (tx: Transaction): boolean => rationed.has(tx);

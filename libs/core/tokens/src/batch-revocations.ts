@@ -1,3 +1,4 @@
+import { rationRevocation } from '@coffer/core-authorizer';
 import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
 import type { BatchLeaseScope, BatchTokenFacts } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
@@ -73,6 +74,7 @@ export class BatchRevocations {
   async revoke(tx: Transaction, namespace: NamespaceRef, saltedId: string, expiresMs: number): Promise<RunTask> {
     const key = idKey(namespace, saltedId);
     if (expiresMs > ((await tx.getParsed(key, parseExpiry)) ?? 0)) {
+      rationRevocation(tx);
       tx.put(key, encodeJson({ expiresMs }));
       this.#tasks.schedule(tx, 'prune-denial', key, expiresMs + RETENTION_MS);
     }

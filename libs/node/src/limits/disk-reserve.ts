@@ -1,5 +1,5 @@
 import { POLICY_HISTORY, TOKEN_KEYS, isRecordOf, tenantOf } from '@coffer/core-records';
-import { pluginMountOf, writerOf } from '@coffer/core-authorizer';
+import { isRationedRevocation, pluginMountOf, writerOf } from '@coffer/core-authorizer';
 import type { MountEntry } from '@coffer/core-api';
 import type { Writer } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
@@ -57,10 +57,11 @@ export function diskReserve({ backend, clock, meter }: DiskReserveDeps): CommitG
     if (!shortage) return undefined;
     const writer = writerOf(tx);
     const mount = pluginMountOf(tx) ?? writer?.mount.entry;
-    if (!mount || (writer && isAlwaysServed(writer))) return undefined;
+    const mayBeExempt = writer && !isRationedRevocation(tx);
+    if (!mount || (mayBeExempt && isAlwaysServed(writer))) return undefined;
     return measure(tx).then((change) => {
       const { writtenBytes, addedBytes, receiptBytes } = change;
-      if (freesSpace(change) || (writer && isUnrationed(writer, change))) return undefined;
+      if (freesSpace(change) || (mayBeExempt && isUnrationed(writer, change))) return undefined;
       if (!mayUseReserve(writer, change)) throw rejection(shortage, writer);
       // A large value that is overwritten takes its space again until the next compaction.
       const bytes = (writtenBytes > SMALL_BYTES ? writtenBytes : addedBytes) + receiptBytes;

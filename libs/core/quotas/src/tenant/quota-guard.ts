@@ -1,5 +1,5 @@
 import { POLICY_HISTORY, isRecordOf } from '@coffer/core-records';
-import { writerOf } from '@coffer/core-authorizer';
+import { isRationedRevocation, writerOf } from '@coffer/core-authorizer';
 import type { GraceLogin, Mounts, NamespaceTree, PartContext, QuotaNamespace } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -136,7 +136,7 @@ export class QuotaGuard {
 
   #boundOf(tx: Transaction, growth: Growth, isOfPlugin: boolean): StorageBound {
     if (growth.mounts > 0 || growth.namespaces > 0) return 'limit';
-    if (this.#logins.has(tx)) return 'reserve';
+    if (this.#logins.has(tx) || isRationedRevocation(tx)) return 'reserve';
     const writer = writerOf(tx);
     if (writer) return storageBoundOf(writer, growth);
     // A plugin does not say which request it writes for. Background work, such as a rotation, must be able to finish.

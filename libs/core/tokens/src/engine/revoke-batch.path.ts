@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, rationRevocation } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
@@ -60,6 +60,7 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
         const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps.tokens(), sent, context);
         if (sent.entity_id === '' || (await deps.identity().entityCreatedMs(sent.entity_id)) !== undefined)
           return { afterCommit };
+        rationRevocation(coreContext(context).transaction);
         const warnings = ['entity_id: no entity has this ID: unless it was deleted or merged, no token was revoked'];
         return { afterCommit: () => afterCommit().then(() => ({ warnings })) };
       },
