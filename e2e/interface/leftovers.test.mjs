@@ -89,6 +89,14 @@ describe('a page of the web interface', () => {
     await page.context().close();
   });
 
+  it('shows the entries of a path that can only be listed', async () => {
+    await ask('POST', 'sys/mounts/pki', { type: 'pki' });
+    const { data } = await ask('POST', 'pki/root/generate/internal', { common_name: 'ca', key_type: 'ec' });
+    const page = await open('engine/pki?at=certs', server.token);
+    await page.getByText(data.serial_number).waitFor();
+    await page.context().close();
+  });
+
   it('makes a secret where an address led to none', async () => {
     const page = await open('secret/secret/led/to/none', server.token);
     await page.getByRole('definition').filter({ hasText: 'expires after 15 min idle' }).waitFor();

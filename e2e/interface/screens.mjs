@@ -79,7 +79,7 @@ export const SCREENS = {
     },
   },
   import: { at: 'import', there: /Choose the source/ },
-  engine: { at: 'engine/pki/?at=certs', there: /Copy as/ },
+  engine: { at: 'engine/pki/?at=certs', there: /Existing entries/ },
   'engine-path': { at: 'engine/pki/?at=roles%2F%7Bname%7D', there: /Existing entries/ },
   transit: { at: 'engine/transit/', there: /Disable older versions/ },
   totp: { at: 'engine/totp/', there: /Changes in/ },

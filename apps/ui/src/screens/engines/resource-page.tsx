@@ -64,6 +64,9 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
           }
         />
       )}
+      {path !== undefined && one === undefined && resource.canList && !resource.canRead && (
+        <There folder={`${path}/`} />
+      )}
       {path !== undefined && known && (
         <>
           <ResourceActions
@@ -87,7 +90,8 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
 interface ThereProps {
   /** With a slash at its end. */
   readonly folder: string;
-  readonly choose: (name: string) => void;
+  /** Undefined: the entries have no page below this path. */
+  readonly choose?: (name: string) => void;
 }
 
 /** What there is of a kind, to choose from. */
@@ -99,11 +103,15 @@ function There({ folder, choose }: ThereProps): ReactElement | null {
       <h2>Existing entries</h2>
       <Names
         names={names}
-        row={(name) => (
-          <button type="button" className="link" onClick={() => choose(name)}>
-            {name}
-          </button>
-        )}
+        row={(name) =>
+          choose ? (
+            <button type="button" className="link" onClick={() => choose(name)}>
+              {name}
+            </button>
+          ) : (
+            <span className="mono">{name}</span>
+          )
+        }
       />
     </>
   );
