@@ -90,6 +90,19 @@ test('beside 59bc3c2b, its own fields and rules stay, also while its last node i
   const toStderr = ['sys/audit/file', { type: 'file', options: { file_path: '/dev/stderr' } }];
   assertRejected(await write(first, toStderr), 'options.file_path', old);
   assertAccepted(await write(first, ['sys/config/control-group', { max_ttl: '1h' }]));
+  await cluster.must('POST', 'sys/namespaces/a');
+  const groupWithMemberOf = async (namespace) => {
+    const { id } = (await cluster.must('POST', `${namespace}identity/group`)).data;
+    return ['a/identity/group', { member_group_ids: [id] }];
+  };
+  assertAccepted(await write(first, await groupWithMemberOf('a/')));
+  const enterprise = {
+    member_group_ids: await groupWithMemberOf(''),
+    'options.filter': ['sys/audit/kv', { type: 'file', options: { file_path: 'discard', filter: 'path == "a"' } }],
+    'this endpoint': ['sys/mfa/method/totp/phone', { issuer: 'bank' }],
+  };
+  for (const [feature, request] of Object.entries(enterprise))
+    assertRejected(await write(first, request), feature, old);
 
   await upgrade(second);
   assertAccepted(await write(second, FORMAT_4_FIELD));
@@ -99,6 +112,8 @@ test('beside 59bc3c2b, its own fields and rules stay, also while its last node i
   await cluster.must('POST', 'sys/mounts/directory', { type: 'openldap' });
   assertRejected(await write(first, ['directory/config', { self_managed: 'true' }]), 'self_managed', old);
   assertRejected(await write(second, FORMAT_5_ROUTE), 'this endpoint', old);
+  for (const [feature, request] of Object.entries(enterprise))
+    assertRejected(await write(first, request), feature, old);
 
   await cluster.restart(old);
   await cluster.ready();

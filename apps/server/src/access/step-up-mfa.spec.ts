@@ -40,7 +40,7 @@ async function user(texts: readonly string[], namespace = '') {
     const key = decodeBase32(new URL(url).searchParams.get('secret') ?? '') ?? new Uint8Array();
     return `${method}:${passcodeAt(stepAt(Date.now(), { periodSeconds: 30 }), key, { digits: 6, algorithm: 'SHA1' })}`;
   };
-  return { name, send, enroll, policies, entityId: auth.entity_id };
+  return { name, send, enroll, policies, entityId: auth.entity_id, token: auth.client_token };
 }
 
 const rejection = (text: string, status = 403) => ({ status, text: expect.stringContaining(text) as string });
@@ -98,6 +98,26 @@ it('validates MFA when a request is filed for approval, and not again', async ()
   const held = JSON.parse((await send(SECRET, await enroll())).text) as { wrap_info: Record<string, string> };
   await approver.send('sys/control-group/authorize', '', { accessor: held.wrap_info.accessor });
   expect((await send('sys/wrapping/unwrap', '', { token: held.wrap_info.token })).text).toContain('hidden');
+});
+
+it.each([
+  ['without', ''],
+  ['with', guarded('sys/wrapping/unwrap')],
+])('runs an approved write once of 30 concurrent attempts, %s MFA', async (name, unwrap) => {
+  const approver = await user([open('sys/control-group/authorize')]);
+  await server.write('identity/group/name/managers', { member_entity_ids: [approver.entityId] });
+  const group = 'control_group = { factor "m" { identity { group_names = ["managers"] } } }';
+  const path = `kv/data/${name}`;
+  const { send, enroll, token } = await user([`path "${path}" { ${ALL} ${group} }\n${unwrap}`]);
+  const headers = { 'x-coffer-approval': 'request' };
+  const { accessor } = (await server.must({ method: 'POST', path, token, headers, body: { data: {} } })).wrap_info;
+  await approver.send('sys/control-group/authorize', '', { accessor });
+  const code = await enroll();
+  const replies = await Promise.all(
+    Array.from({ length: 30 }, () => send('sys/control-group/run', code, { accessor })),
+  );
+  expect(replies.filter(({ status }) => status !== 400 && status !== 403)).toMatchObject([{ status: 200 }]);
+  expect((await server.must({ path: `kv/metadata/${name}` })).data.current_version).toBe(1);
 });
 
 it("looks a method up in the policy's namespace, then in its ancestors", async () => {
