@@ -1,8 +1,9 @@
 // The rows of stalls.mjs. `run` returns the size that it reached; `needs` names its data in data.mjs.
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { rootCertificates } from 'node:tls';
 import { eventually } from '../../program.mjs';
-import { range } from './client.mjs';
+import { range, send } from './client.mjs';
 import {
   batch,
   crl,
@@ -52,6 +53,25 @@ async function rebuildCrl(site, revoked) {
   return `${revoked.length} entries`;
 }
 
+async function largePolicy(site) {
+  const name = randomBytes(6).toString('hex');
+  const rules = range(site.size(6000)).map(
+    (at) => `path "flat/${name}/app-${at}/*" { capabilities = ["create", "read", "update", "delete", "list"] }`,
+  );
+  await site.send('PUT', `sys/policies/acl/${name}`, { policy: rules.join('\n') });
+  const token = (await site.json('POST', 'auth/token/create', { policies: [name] })).auth.client_token;
+  await send({ ...site.root, token }, 'PUT', `flat/${name}/app-0/a`, { a: 'b' });
+  await send({ ...site.root, token }, 'GET', `flat/${name}/app-0/a`);
+  return `${rules.length} rules`;
+}
+
+async function importCas(site) {
+  const mount = `trust-${randomBytes(6).toString('hex')}`;
+  await site.send('POST', `sys/mounts/${mount}`, { type: 'pki' });
+  const { data } = await site.json('POST', `${mount}/issuers/import/cert`, { pem_bundle: rootCertificates.join('\n') });
+  return `${data.imported_issuers.length} CAs`;
+}
+
 export const CASES = {
   control: { run: () => sleep(1000, 'no requests') },
   openapi: { run: openApi },
@@ -60,6 +80,8 @@ export const CASES = {
   'four-batches': { run: fourBatches },
   value: { run: largeValue },
   hash: { run: largeInput },
+  policy: { run: largePolicy },
+  'import-cas': { run: importCas },
   'resign-crls': { run: (site) => crl(site, 15_000) },
   'rebuild-crl': { run: rebuildCrl, needs: 'revoked' },
   group: { run: group, needs: 'entities' },

@@ -3,6 +3,7 @@ import { ROOT_NAMESPACE, foldName, policyNames } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
 import { InmemBackend, OptimisticTransactor } from '@coffer/storage';
 import type { ParsingBackend } from '@coffer/storage';
+import { loopIterationsDuring } from '@coffer/testing';
 import { PolicyService } from './policy-service.ts';
 import type { PolicyWrite } from './policy-service.ts';
 
@@ -411,4 +412,13 @@ describe('the ACL of a token with an entity', () => {
     await loading;
     expect(await can(policies, token, 'a')).toEqual(['deny']);
   });
+});
+
+it('yields before it parses or compiles a large policy, but not once that is compiled', async () => {
+  const { policies, write } = world();
+  const rules = Array.from({ length: 4000 }, (_, at) => `path "kv/${String(at)}" { capabilities = ["read"] }`);
+  const compile = () => policies.aclOf(ROOT_NAMESPACE, ['large']);
+  expect(await loopIterationsDuring(() => write('large', rules.join('\n')))).toBeGreaterThan(0);
+  expect(await loopIterationsDuring(compile)).toBeGreaterThan(0);
+  expect(await loopIterationsDuring(compile)).toBe(0);
 });

@@ -1,4 +1,4 @@
-import { BoundedCache, loopShare } from '@coffer/kernel';
+import { BoundedCache, loopShare, ownTurn } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -50,6 +50,9 @@ export interface PolicyServiceDeps {
 
 /** Compiled rules that are remembered, in bytes. */
 const COMPILED_BYTES_MAX = 2 ** 27;
+
+/** For `ownTurn`: parsing or compiling a policy takes as long as several passes over its text. */
+const PASSES = 8;
 
 /** Per write of a policy. */
 const WARNINGS_MAX = 20;
@@ -168,6 +171,7 @@ export class PolicyService implements PolicyStore {
     if (IMMUTABLE.has(name)) throw badRequest(`cannot update "${name}" policy`);
     // Lists of policies are read without such space: no token would ever have this one.
     if (policyName(name) !== name) throw badRequest(`policy name "${name}" cannot have leading or trailing whitespace`);
+    await ownTurn(PASSES * write.text.length);
     const { rules } = parsePolicy(name, write.text);
     if (write.expiresMs && write.expiresMs <= this.#deps.clock.nowMs())
       throw badRequest('refusing to update policy as expiration time has already elapsed');
@@ -279,7 +283,7 @@ export class PolicyService implements PolicyStore {
     // Taken first: if a policy changes while they are loaded, the result goes into a map that nobody reads any more.
     const resolved = this.#resolved;
     const loaded = await this.#loadAll(namespace, names);
-    const set = this.#setOf(namespace, loaded);
+    const set = await this.#setOf(namespace, loaded);
     resolved.set(policies, { ofEntity, set: new WeakRef(set) });
     return this.#aclIn(set, entry);
   }
@@ -302,17 +306,19 @@ export class PolicyService implements PolicyStore {
     return Promise.all(loaded);
   }
 
-  #compile(
+  async #compile(
     namespace: NamespaceRef,
     loaded: readonly (LoadedPolicy | undefined)[],
     token: TokenIdentity,
   ): Promise<CompiledAcl> {
-    return this.#aclIn(this.#setOf(namespace, loaded), token);
+    return this.#aclIn(await this.#setOf(namespace, loaded), token);
   }
 
-  #setOf(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): PolicySet {
+  async #setOf(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): Promise<PolicySet> {
     const live = loaded.filter((policy) => policy !== undefined);
-    return this.#sets.get(PolicySet.keyOf(namespace, live)) ?? new PolicySet(namespace, live, this.#deps);
+    const key = PolicySet.keyOf(namespace, live);
+    if (!this.#sets.get(key)) await ownTurn(PASSES * live.reduce((sum, { stored }) => sum + stored.text.length, 0));
+    return this.#sets.get(key) ?? new PolicySet(namespace, live, this.#deps);
   }
 
   async #aclIn(set: PolicySet, token: TokenIdentity): Promise<CompiledAcl> {
@@ -323,7 +329,8 @@ export class PolicyService implements PolicyStore {
   }
 
   /** What is hardly meant in a policy. @throws RequestError `bad-request` for one that cannot be parsed */
-  lint(namespace: NamespaceRef, text: string, author: Acl): Promise<readonly Finding[]> {
+  async lint(namespace: NamespaceRef, text: string, author: Acl): Promise<readonly Finding[]> {
+    await ownTurn(PASSES * text.length);
     return lintPolicy(this.#deps.router, namespace, text, author);
   }
 
