@@ -1,9 +1,9 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from './alias-index.ts';
 import { indexExternalId } from './external-ids.ts';
 import { dropMember } from './group/members.ts';
-import { mapInSlices } from './map-in-slices.ts';
 import type { ParsedReader } from './reader.ts';
 import { encodeEntity, encodeId, entityKey, mergedKey, parseEntity, parseId, rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';

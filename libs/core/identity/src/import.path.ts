@@ -1,5 +1,5 @@
 import { needRootToken } from '@coffer/core-authorizer';
-import { UUID } from '@coffer/kernel';
+import { UUID, mapInSlices } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idIn } from '@coffer/core-records';
@@ -33,7 +33,6 @@ import {
 } from './import-replace.ts';
 import type { StoredAlias } from './records.ts';
 import { describeGroup } from './group/describe-group.ts';
-import { mapInSlices } from './map-in-slices.ts';
 import { refuseOwned } from './scim/records.ts';
 
 /** An id brings the rights of all tokens that name it. @throws RequestError */

@@ -1,7 +1,7 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { listResponse } from '@coffer/sdk';
 import type { ListData, ResponseWith } from '@coffer/sdk';
-import { mapInSlices } from './map-in-slices.ts';
 
 /**
  * A list of ids with what is told of each. What went since the ids were read is left out.

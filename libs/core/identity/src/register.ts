@@ -1,3 +1,4 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { placeOf } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
@@ -6,7 +7,6 @@ import type { Page } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { encodeId, parseId, segment } from './records.ts';
 import { addToTally, readTally } from './tally.ts';
-import { mapInSlices } from './map-in-slices.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 
 /** What has an id, and a name of its own in its namespace. */

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { badRequest, field, foldName, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, ListData, RequestContext, ResponseWith } from '@coffer/sdk';
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { mapInSlices } from './map-in-slices.ts';
 import type { IndexReader } from './reader.ts';
 import { segment } from './records.ts';
 import type { Register, Registered } from './register.ts';

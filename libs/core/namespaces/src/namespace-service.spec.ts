@@ -4,7 +4,7 @@ import { isNowhere } from '@coffer/core-router';
 import type { Mounts } from '@coffer/core-api';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { ManualClock, TestStore } from '@coffer/testing';
+import { ManualClock, TestStore, loopIterationsDuring } from '@coffer/testing';
 import { NamespaceService } from './namespace-service.ts';
 
 /** Namespaces beside a mount `kv/` of the root. */
@@ -235,4 +235,11 @@ describe('a namespace that ends', () => {
     await clock.advance(1);
     expect(await namespaces.get(ROOT_NAMESPACE, 'team')).toBeUndefined();
   });
+});
+
+it('yields while it lists many namespaces', async () => {
+  const { namespaces, put } = world();
+  for (let at = 0; at < 600; at++) await put(`n${String(at)}`);
+  expect(await loopIterationsDuring(() => namespaces.list(ROOT_NAMESPACE))).toBeGreaterThan(0);
+  expect(await namespaces.list(ROOT_NAMESPACE)).toHaveLength(600);
 });

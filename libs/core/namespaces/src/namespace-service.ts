@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { equalInConstantTime, withoutEndSlashes } from '@coffer/kernel';
+import { equalInConstantTime, mapInSlices, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { NAMESPACE_ID_LENGTH, readDataFormat } from '@coffer/core-records';
 import { isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-router';
@@ -195,7 +195,7 @@ export class NamespaceService implements NamespaceTree {
     // Lists name them with a slash at the end, and they are stored without one.
     const after = page.after && encodeURIComponent(withoutEndSlashes(page.after));
     const names = await backend.list(prefix, { ...page, ...(after ? { after } : {}) });
-    const found = await Promise.all(names.map((name) => backend.getParsed(prefix + name, parseNamespace)));
+    const found = await mapInSlices(names, (name) => backend.getParsed(prefix + name, parseNamespace));
     return found.filter((namespace) => namespace !== undefined);
   }
 

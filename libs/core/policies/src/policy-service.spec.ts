@@ -422,3 +422,10 @@ it('yields before it parses or compiles a large policy, but not once that is com
   expect(await loopIterationsDuring(compile)).toBeGreaterThan(0);
   expect(await loopIterationsDuring(compile)).toBe(0);
 });
+
+it('yields while it lists many policies', async () => {
+  const { policies, write } = world();
+  for (let at = 0; at < 100; at++) await write(`p${String(at)}`, 'path "a" { capabilities = ["read"] }');
+  expect(await loopIterationsDuring(() => policies.list(ROOT_NAMESPACE))).toBeGreaterThan(0);
+  expect(await policies.list(ROOT_NAMESPACE)).toHaveLength(102);
+});

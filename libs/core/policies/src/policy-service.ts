@@ -1,4 +1,4 @@
-import { BoundedCache, loopShare, ownTurn } from '@coffer/kernel';
+import { BoundedCache, loopShare, mapInSlices, ownTurn } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -53,6 +53,8 @@ const COMPILED_BYTES_MAX = 2 ** 27;
 
 /** For `ownTurn`: parsing or compiling a policy takes as long as several passes over its text. */
 const PASSES = 8;
+/** A list parses each policy that is not cached. */
+const LISTED_AT_ONCE = 32;
 
 /** Per write of a policy. */
 const WARNINGS_MAX = 20;
@@ -145,7 +147,7 @@ export class PolicyService implements PolicyStore {
    */
   async list(namespace: NamespaceRef): Promise<readonly string[]> {
     const names = (await this.#deps.backend.list(recordsOf(namespace.id))).flatMap(nameOfRecord);
-    const live = await Promise.all(names.map((name) => this.#isListed(namespace.id, name)));
+    const live = await mapInSlices(names, (name) => this.#isListed(namespace.id, name), LISTED_AT_ONCE);
     const shown = names.filter((name, index) => live[index] && !HIDDEN.has(name));
     const known = [...new Set([...shown, 'default'])].sort(plainFirst);
     return namespace.id === 'root' ? [...known, 'root'] : known;

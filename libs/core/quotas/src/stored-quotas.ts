@@ -1,3 +1,4 @@
+import { mapInSlices } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -33,7 +34,7 @@ export class StoredQuotas<Q extends QuotaPlace> {
   /** Also those of mounts that are gone. */
   async all(reader: Reader): Promise<readonly Q[]> {
     const names = await reader.list(this.#prefix);
-    const stored = await Promise.all(names.map((name) => reader.getParsed(this.#prefix + name, this.#parse)));
+    const stored = await mapInSlices(names, (name) => reader.getParsed(this.#prefix + name, this.#parse));
     return stored.filter((quota) => quota !== undefined);
   }
 

@@ -43,6 +43,20 @@ export function forEachSharing<T>(items: Iterable<T>, step: (item: T) => unknown
   return resume();
 }
 
+/** Maps items concurrently, a slice at a time, yielding to the event loop between slices. For reads of many records. */
+export async function mapInSlices<T, R>(
+  items: readonly T[],
+  map: (item: T) => MaybePromise<R>,
+  sliceLength = 256,
+): Promise<readonly R[]> {
+  const mapped: R[] = [];
+  for (let at = 0; at < items.length; at += sliceLength) {
+    if (at > 0) await setImmediate();
+    mapped.push(...(await Promise.all(items.slice(at, at + sliceLength).map(map))));
+  }
+  return mapped;
+}
+
 let lastTurn: Promise<void> = Promise.resolve();
 
 /**

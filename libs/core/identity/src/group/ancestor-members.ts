@@ -1,10 +1,10 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { NamespaceTree } from '@coffer/core-api';
 import { namespaceIdOf, readDataFormat } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
-import { mapInSlices } from '../map-in-slices.ts';
 import type { IndexReader } from '../reader.ts';
 import type { Registered } from '../register.ts';
 import { groupRegister, groupsById } from './groups.ts';

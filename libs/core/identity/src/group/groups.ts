@@ -1,7 +1,7 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from '../alias-index.ts';
-import { mapInSlices } from '../map-in-slices.ts';
 import type { ParsedReader } from '../reader.ts';
 import { markGone } from '../gone.ts';
 import { Register } from '../register.ts';

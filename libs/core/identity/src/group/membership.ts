@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
+import { mapInSlices } from '@coffer/kernel';
 import { policyNames } from '@coffer/sdk';
 import type { NamespacePolicies, NamespaceTree } from '@coffer/core-api';
 import type { ParsedReader } from '../reader.ts';
 import type { StoredEntity } from '../records.ts';
 import { groupRegister, groupsById } from './groups.ts';
 import type { StoredGroup } from './records.ts';
-import { mapInSlices } from '../map-in-slices.ts';
 
 /** What an entity gets by its groups. */
 export interface Membership {

@@ -1,3 +1,4 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { RequestContext } from '@coffer/sdk';
 import { groupByName } from '../group/groups.ts';
 import { memberIds } from '../group/members.ts';
@@ -5,7 +6,6 @@ import type { StoredGroup } from '../group/records.ts';
 import { saveGroup } from '../group/save-group.ts';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
-import { mapInSlices } from '../map-in-slices.ts';
 import type { IndexReader } from '../reader.ts';
 import { GROUP, selected } from './attributes.ts';
 import type { Resource, Wanted } from './attributes.ts';

@@ -1,8 +1,8 @@
+import { mapInSlices } from '@coffer/kernel';
 import type { Fields, FieldValues, RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
-import { mapInSlices } from '../map-in-slices.ts';
 import type { IndexReader } from '../reader.ts';
 import { wantedBy } from './attributes.ts';
 import type { Resource, Selection, Wanted } from './attributes.ts';

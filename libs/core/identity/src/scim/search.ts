@@ -1,8 +1,8 @@
 import { namespaceIdOf } from '@coffer/core-records';
 import { field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
+import { mapInSlices } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { mapInSlices } from '../map-in-slices.ts';
 import type { IndexReader, ParsedReader } from '../reader.ts';
 import { pathIn } from './attributes.ts';
 import type { Marked, OwnedIndex } from './records.ts';
