@@ -73,7 +73,7 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 6 state
     const behind = await awaitState(run, context);
     if (behind) return behind;
-    // What was applied meanwhile, such as a new audit device, may be a reason to forward after all.
+    // The read barrier may have applied a reason to forward, such as a new audit device.
     const forwardedLate = toActiveNode(run, context);
     if (forwardedLate) return forwardedLate;
     restrictSecondary(run, context);
