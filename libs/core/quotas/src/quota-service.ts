@@ -89,6 +89,8 @@ export class QuotaService implements Quotas {
   #rules = rulesOf(DEFAULT_CONFIG, new QuotaTable([]), []);
   /** Rules that were written and are not read yet: requests wait for them. */
   #reading: Promise<void> | undefined;
+  /** Something was written since the last reading began. */
+  #isOutdated = false;
   #unsubscribe: (() => void) | undefined;
   #cancelRetry: (() => void) | undefined;
 
@@ -118,26 +120,27 @@ export class QuotaService implements Quotas {
     this.#cancelRetry?.();
   }
 
-  /** Reads what was written. Of several the last one counts: it sees the newest state. */
+  /** Reads what was written. One reading runs at a time, so that a failure keeps the result of the one before. */
   #follow(): void {
-    this.#cancelRetry?.();
-    const reading: Promise<void> = this.#read().then(
-      (rules) => {
-        if (this.#reading !== reading) return;
-        this.#rules = rules;
-        this.#reading = undefined;
-      },
-      (error: unknown) => {
-        if (this.#reading !== reading) return;
-        this.#reading = undefined;
-        if (this.#unsubscribe === undefined) return;
+    this.#isOutdated = true;
+    this.#reading ??= this.#readUntilCurrent();
+  }
+
+  async #readUntilCurrent(): Promise<void> {
+    while (this.#isOutdated) {
+      this.#isOutdated = false;
+      this.#cancelRetry?.();
+      try {
+        this.#rules = await this.#read();
+      } catch (error) {
+        if (this.#unsubscribe === undefined) break;
         // A restore can seal the node just before this service stops; the seal is logged by itself.
         const level = (error as { readonly code?: unknown }).code === 'sealed' ? 'debug' : 'warn';
         this.#deps.log[level]('failed to load rate limit quotas; the previous ones stay in effect', { error });
         this.#cancelRetry = this.#deps.clock.after(RETRY_MS, () => this.#follow());
-      },
-    );
-    this.#reading = reading;
+      }
+    }
+    this.#reading = undefined;
   }
 
   async #read(): Promise<Rules> {
