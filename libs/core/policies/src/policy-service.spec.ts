@@ -429,3 +429,25 @@ it('yields while it lists many policies', async () => {
   expect(await loopIterationsDuring(() => policies.list(ROOT_NAMESPACE))).toBeGreaterThan(0);
   expect(await policies.list(ROOT_NAMESPACE)).toHaveLength(102);
 });
+
+describe('a large policy that waits to be compiled', () => {
+  const text = Array.from({ length: 4000 }, (_, at) => grant(`kv/${String(at)}`)).join('\n');
+
+  it('grants nothing if it is deleted meanwhile', async () => {
+    const { policies, remove, write } = world();
+    await write('p', text);
+    const byToken = can(policies, entry(), 'kv/0');
+    const byName = policies.aclOf(ROOT_NAMESPACE, ['p']);
+    await remove('p');
+    expect(await byToken).toEqual(['deny']);
+    expect((await byName).capabilities(ROOT_NAMESPACE, 'kv/0')).toEqual(['deny']);
+  });
+
+  it('is compiled once, in one turn, for all requests that wait', async () => {
+    const { policies, write } = world();
+    await write('p', text);
+    const all = Promise.all(Array.from({ length: 20 }, () => policies.aclFor(entry())));
+    expect(await loopIterationsDuring(() => all)).toBeLessThan(5);
+    expect(new Set(await all).size).toBe(1);
+  });
+});

@@ -1,4 +1,4 @@
-import { BoundedCache, loopShare, mapInSlices, ownTurn } from '@coffer/kernel';
+import { BoundedCache, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -105,6 +105,8 @@ export class PolicyService implements PolicyStore {
   #resolved = new WeakMap<readonly string[], Resolved>();
   /** The same for the policies of descendant namespaces. */
   #layers = new WeakMap<readonly NamespacePolicies[], ResolvedLayers>();
+  /** By the key of a set that waits to be compiled. */
+  readonly #turns = new Map<string, Promise<void>>();
   readonly #tokenRules = new TokenRules();
   readonly #unsubscribe: () => void;
 
@@ -264,7 +266,8 @@ export class PolicyService implements PolicyStore {
   /** @throws RequestError `permission-denied` for rules that cannot be read */
   #limit({ namespace }: TokenEntry, limit: TokenLimit): MaybePromise<Acl> {
     if (limit.text === undefined) return this.aclOf(namespace, limit.policies, limit);
-    return this.#compile(namespace, [this.#tokenRules.in(namespace, limit.text)], limit);
+    const loaded = [this.#tokenRules.in(namespace, limit.text)];
+    return whenReady(this.#turnFor(namespace, loaded), () => this.#compile(namespace, loaded, limit));
   }
 
   async #aclFor(entry: TokenEntry): Promise<Acl> {
@@ -285,7 +288,7 @@ export class PolicyService implements PolicyStore {
     // Taken first: if a policy changes while they are loaded, the result goes into a map that nobody reads any more.
     const resolved = this.#resolved;
     const loaded = await this.#loadAll(namespace, names);
-    const set = await this.#setOf(namespace, loaded);
+    const set = this.#setOf(namespace, loaded);
     resolved.set(policies, { ofEntity, set: new WeakRef(set) });
     return this.#aclIn(set, entry);
   }
@@ -303,24 +306,42 @@ export class PolicyService implements PolicyStore {
     return this.#compile(namespace, loaded, token);
   }
 
-  #loadAll(namespace: NamespaceRef, names: readonly string[]): Promise<readonly (LoadedPolicy | undefined)[]> {
-    const loaded = [...new Set(names)].sort().map((name) => this.#load(namespace.id, name));
-    return Promise.all(loaded);
+  /** Waits for the turn that compiling them needs, and then loads them again: one may have been changed or deleted. */
+  async #loadAll(namespace: NamespaceRef, names: readonly string[]): Promise<readonly (LoadedPolicy | undefined)[]> {
+    const sorted = [...new Set(names)].sort();
+    const loadEach = (): Promise<(LoadedPolicy | undefined)[]> =>
+      Promise.all(sorted.map((name) => this.#load(namespace.id, name)));
+    const loaded = await loadEach();
+    const turn = this.#turnFor(namespace, loaded);
+    return isPromise(turn) ? turn.then(loadEach) : loaded;
   }
 
-  async #compile(
+  /** Precedes `#compile`. Requests that need the same large set share one turn of the event loop. */
+  #turnFor(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): MaybePromise<void> {
+    const live = loaded.filter((policy) => policy !== undefined);
+    const key = PolicySet.keyOf(namespace, live);
+    if (this.#sets.get(key)) return undefined;
+    const turn =
+      this.#turns.get(key) ?? ownTurn(PASSES * live.reduce((sum, { stored }) => sum + stored.text.length, 0));
+    if (!isPromise(turn)) return undefined;
+    this.#turns.set(key, turn);
+    return turn.finally(() => this.#turns.delete(key));
+  }
+
+  #compile(
     namespace: NamespaceRef,
     loaded: readonly (LoadedPolicy | undefined)[],
     token: TokenIdentity,
   ): Promise<CompiledAcl> {
-    return this.#aclIn(await this.#setOf(namespace, loaded), token);
+    return this.#aclIn(this.#setOf(namespace, loaded), token);
   }
 
-  async #setOf(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): Promise<PolicySet> {
+  #setOf(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): PolicySet {
     const live = loaded.filter((policy) => policy !== undefined);
-    const key = PolicySet.keyOf(namespace, live);
-    if (!this.#sets.get(key)) await ownTurn(PASSES * live.reduce((sum, { stored }) => sum + stored.text.length, 0));
-    return this.#sets.get(key) ?? new PolicySet(namespace, live, this.#deps);
+    const set = this.#sets.get(PolicySet.keyOf(namespace, live)) ?? new PolicySet(namespace, live, this.#deps);
+    // At once, for the other requests of this turn.
+    this.#sets.set(set.key, set);
+    return set;
   }
 
   async #aclIn(set: PolicySet, token: TokenIdentity): Promise<CompiledAcl> {
@@ -357,8 +378,9 @@ export class PolicyService implements PolicyStore {
       const now = await this.aclFor(entry, address);
       if (!(now instanceof CompiledAcl || now instanceof LayeredAcl)) return now;
       const names = [...(await this.namesOf(entry, namespace))].sort();
-      const loaded = names.map((one) => (one === name ? changed : this.#load(namespace.id, one)));
-      const acl = (await this.#compile(namespace, await Promise.all(loaded), entry)).at(address);
+      const loaded = await Promise.all(names.map((one) => (one === name ? changed : this.#load(namespace.id, one))));
+      await this.#turnFor(namespace, loaded);
+      const acl = (await this.#compile(namespace, loaded, entry)).at(address);
       return now instanceof LayeredAcl ? now.replacing(namespace, acl) : acl;
     };
   }
