@@ -65,17 +65,13 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 4 folder
     refuseWriteToFolder(run);
     // 5 forward
-    const forwarded = toActiveNode(run, context);
+    // 6 state
+    // The read barrier may apply a reason to forward, such as a new audit device.
+    const forwarded = toActiveNode(run, context) ?? (await awaitState(run, context)) ?? toActiveNode(run, context);
     if (forwarded) {
       await requireDataFormatToForward(run, context);
       return forwarded;
     }
-    // 6 state
-    const behind = await awaitState(run, context);
-    if (behind) return behind;
-    // The read barrier may have applied a reason to forward, such as a new audit device.
-    const forwardedLate = toActiveNode(run, context);
-    if (forwardedLate) return forwardedLate;
     restrictSecondary(run, context);
     const forPrimary = routeOnSecondary(run, context);
     if (forPrimary) return forPrimary;

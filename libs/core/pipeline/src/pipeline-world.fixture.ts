@@ -309,6 +309,7 @@ export function world() {
     slots: new ForwardSlots('n1', clock, systemRandom),
     clock,
     log: silentLog,
+    features: [{ format: 5, path: /^item\//, fields: ['new_field'] }],
   });
   const request = (more: Partial<Request> = {}): Request => ({
     id: 'r1',

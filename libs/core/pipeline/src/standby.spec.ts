@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 import { BarrierError } from '@coffer/barrier';
 import { nowhere } from '@coffer/core-router';
+import { badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { ForwardFailure } from './forward-failure.ts';
 import { StateTokens } from './state-tokens.ts';
@@ -41,6 +42,17 @@ describe('Pipeline on a standby', () => {
     Object.assign(state, { role: 'standby', gainsAuditDevice: true });
     expect((await ask()).text).toBe('forwarded');
     expect(order).toEqual(['barrier', 'forwarded']);
+  });
+
+  it('does not forward a new field to an older leader after losing leadership in the read barrier', async () => {
+    const { acl, ask, node, order, services, state } = world();
+    Object.assign(acl, { capabilities: () => ['update'] });
+    Object.assign(services.barrier, { readBarrier: () => void (state.role = 'standby') });
+    const require = jest.fn(() => Promise.reject(badRequest('a member is older')));
+    Object.assign(node, { formats: { isUpgrading: true, isSupported: () => false, require } });
+    expect((await ask({ operation: 'update', data: { new_field: 'x' } })).status).toBe(400);
+    expect(require).toHaveBeenCalledTimes(1);
+    expect(order).not.toContain('forwarded');
   });
 
   it('forwards what it cannot open, as the active node may; that one says so', async () => {
