@@ -183,6 +183,20 @@ describe('a lease count quota', () => {
     expect(store.keys(counts)).toEqual([]);
   });
 
+  it('counts existing leases later if it could not be read at first', async () => {
+    const { begin, clock, counter, limitLeases, quotas, store } = await world();
+    quotas.leaseQuotas.activate();
+    for (let count = 0; count < 3; count++) await begin('kv/a');
+    const { all } = quotas.rateLimits;
+    quotas.rateLimits.all = () => Promise.reject(new Error('no disk'));
+    await expect(limitLeases('kv', { path: 'kv/', max_leases: 3 })).rejects.toThrow('no disk');
+    quotas.rateLimits.all = all;
+    await clock.advance(5000);
+    while (store.get('sys/quotas/lease-uncounted')) await clock.advance(1);
+    expect(await counter('kv')).toMatchObject({ counter: 3 });
+    expect(await begin('kv/a')).toBeDefined();
+  });
+
   it('is counted to the end by the next active node', async () => {
     const { begin, counter, leases, limitLeases, quotas } = await world();
     for (let count = 0; count < 3; count++) await begin('kv/a');

@@ -46,6 +46,8 @@ export interface LeaseQuotasDeps {
   readonly stored: StoredQuotas<LeaseLimit>;
   /** The quotas as they are, or as soon as they are read. */
   readonly table: () => MaybePromise<QuotaTable<{ readonly limit: LeaseLimit }>>;
+  /** Rejects if `table` is outdated because the quotas could not be read. */
+  readonly requireCurrent: () => Promise<void>;
 }
 
 /** Limits how many leases there are at a time. */
@@ -75,7 +77,7 @@ export class LeaseQuotas {
   /** A former active node may have left leases uncounted. */
   activate(): void {
     this.#isActive = true;
-    this.#countInBackground();
+    void this.counted();
   }
 
   deactivate(): void {
@@ -183,20 +185,19 @@ export class LeaseQuotas {
 
   // ---- counting what is there
 
-  /** Resolves when each lease is counted by the quota that is for it now. */
+  /** Resolves when each lease is counted by the quota that is for it now. After a failure, the active node retries. */
   counted(): Promise<void> {
-    const counting = (this.#counting ??= this.#count().finally(() => {
+    if (this.#counting) return this.#counting;
+    this.#cancelRetry?.();
+    this.#counting = this.#count().finally(() => {
       this.#counting = undefined;
-    }));
-    return counting;
-  }
-
-  #countInBackground(): void {
-    this.counted().catch((error: unknown) => {
+    });
+    this.#counting.catch((error: unknown) => {
       if (!this.#isActive) return;
       this.#deps.log.warn('failed to count leases for quotas; retrying', { error });
-      this.#cancelRetry = this.#deps.clock.after(RETRY_MS, () => this.#countInBackground());
+      this.#cancelRetry = this.#deps.clock.after(RETRY_MS, () => void this.counted());
     });
+    return this.#counting;
   }
 
   async #count(): Promise<void> {
@@ -204,6 +205,7 @@ export class LeaseQuotas {
     for (;;) {
       const revision = await backend.getParsed(UNCOUNTED, parseRevision);
       if (revision === undefined) return;
+      await this.#deps.requireCurrent();
       await leases().each((tx, lease) => this.#countAgain(tx, lease));
       await transactor.run(async (tx) => {
         if ((await tx.getParsed(UNCOUNTED, parseRevision)) === revision) tx.delete(UNCOUNTED);

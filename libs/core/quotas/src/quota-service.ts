@@ -91,6 +91,8 @@ export class QuotaService implements Quotas {
   #reading: Promise<void> | undefined;
   /** Something was written since the last reading began. */
   #isOutdated = false;
+  /** Of the last reading. */
+  #failure: { readonly error: unknown } | undefined;
   #unsubscribe: (() => void) | undefined;
   #cancelRetry: (() => void) | undefined;
 
@@ -102,7 +104,12 @@ export class QuotaService implements Quotas {
     this.leaseLimits = new StoredQuotas(this.places, `${QUOTAS}lease-count/`, parseLeaseLimit, (tx, limit) => {
       this.leaseQuotas.drop(tx, limit);
     });
-    this.leaseQuotas = new LeaseQuotas({ ...deps, stored: this.leaseLimits, table: () => this.#leaseTable() });
+    this.leaseQuotas = new LeaseQuotas({
+      ...deps,
+      stored: this.leaseLimits,
+      table: () => this.#leaseTable(),
+      requireCurrent: () => this.#requireCurrent(),
+    });
   }
 
   async start(): Promise<void> {
@@ -132,7 +139,9 @@ export class QuotaService implements Quotas {
       this.#cancelRetry?.();
       try {
         this.#rules = await this.#read();
+        this.#failure = undefined;
       } catch (error) {
+        this.#failure = { error };
         if (this.#unsubscribe === undefined) break;
         // A restore can seal the node just before this service stops; the seal is logged by itself.
         const level = (error as { readonly code?: unknown }).code === 'sealed' ? 'debug' : 'warn';
@@ -157,6 +166,11 @@ export class QuotaService implements Quotas {
 
   #leaseTable(): MaybePromise<QuotaTable<{ readonly limit: LeaseLimit }>> {
     return this.#reading ? this.#reading.then(() => this.#leaseTable()) : this.#rules.leaseLimits;
+  }
+
+  async #requireCurrent(): Promise<void> {
+    await this.#leaseTable();
+    if (this.#failure) throw this.#failure.error;
   }
 
   // ---- requests
