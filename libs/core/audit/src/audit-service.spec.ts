@@ -267,6 +267,20 @@ describe('AuditService', () => {
     expect(other.audit.enabled).toBe(false);
   });
 
+  it('says that it is reloading until a reload has succeeded, and tries again', async () => {
+    const { clock, enable, node } = await started();
+    const other = node();
+    await other.audit.start();
+    other.failing.reads = true;
+    await enable('one');
+    await settled();
+    expect([other.audit.isReloading, other.audit.enabled]).toEqual([true, false]);
+    other.failing.reads = false;
+    await clock.advance(5000);
+    await settled();
+    expect([other.audit.isReloading, other.audit.enabled]).toEqual([false, true]);
+  });
+
   it('takes a device that was made anew in one batch for another', async () => {
     const { audit, device, enable, transactor } = await started();
     await enable('one');

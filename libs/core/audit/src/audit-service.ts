@@ -98,6 +98,7 @@ export class AuditService implements AuditBroker, AuditLogs {
   readonly #hashing = new WeakMap<object, Promise<void>>();
   #stopped = false;
   #pendingReloads = 0;
+  #hasReloadFailed = false;
   readonly #chainKey: ChainKey;
   readonly #coverage: CoverageStore;
   readonly #registration: ChainRegistration;
@@ -121,7 +122,7 @@ export class AuditService implements AuditBroker, AuditLogs {
   }
 
   get isReloading(): boolean {
-    return this.#pendingReloads > 0;
+    return this.#pendingReloads > 0 || this.#hasReloadFailed;
   }
 
   /** About the filters and the fallback of the enabled devices. */
@@ -145,6 +146,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     this.#cancelMeasuring = this.#deps.clock.every(MEASURE_MS, () => {
       for (const device of this.#devices.values()) void device.measure();
       void this.#registration.sync();
+      if (this.#hasReloadFailed && this.#pendingReloads === 0) this.#reloadInBackground();
     });
     this.#registration.start();
     await this.#turns.take(() => this.#reload());
@@ -363,11 +365,17 @@ export class AuditService implements AuditBroker, AuditLogs {
   /** Another state makes other services: nothing of it concerns these. */
   #applied({ everything, keys }: AppliedBatch): void {
     if (!everything && this.enabled && concernCoverage(keys)) void this.#registration.sync();
-    if (everything || !concernAudit(keys)) return;
+    if (!everything && concernAudit(keys)) this.#reloadInBackground();
+  }
+
+  #reloadInBackground(): void {
     this.#pendingReloads++;
     this.#turns
       .take(async () => {
+        // Until it has succeeded.
+        this.#hasReloadFailed = true;
         await this.#reload().finally(() => this.#pendingReloads--);
+        this.#hasReloadFailed = false;
         await this.#mendRecords();
       })
       .catch((error: unknown) => this.#deps.log.error('failed to apply an audit device change', { error }));

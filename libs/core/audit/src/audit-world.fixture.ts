@@ -97,6 +97,7 @@ export function world() {
     const log: Log = { ...silentLog, warn: tell('warn'), error: tell('error'), named: () => log };
     const devices = new Map<string, FakeDevice>();
     const broken = new Set<string>();
+    const failing = { reads: false };
     let gate = Promise.resolve();
     /** Devices open no sooner than the function is called that this returns. */
     const holdOpening = (): (() => void) => {
@@ -123,7 +124,9 @@ export function world() {
     const audit: AuditService = new AuditService({
       ...LONE_NODE,
       backend: store,
-      transactor,
+      transactor: {
+        run: (...all) => (failing.reads ? Promise.reject(new Error('no disk')) : transactor.run(...all)),
+      },
       plugins: { auditDevice: (name) => (name === 'fake' ? type : undefined) },
       logFolders: [],
       version: '1.2.3',
@@ -137,7 +140,7 @@ export function world() {
       if (!found) throw new Error(`no device ${name}`);
       return found;
     };
-    return { audit, device, devices, broken, told, holdOpening, measured };
+    return { audit, device, devices, broken, failing, told, holdOpening, measured };
   };
   return { store, clock, transactor, node, tamper };
 }
