@@ -108,6 +108,9 @@ it('rations the deny list of batch tokens, and still revokes those of an entity'
   while (count < 500 && (await revokeOne()) === 204) count++;
   expect(count).toBeGreaterThan(100);
   expect(await revokeOne()).toBe(507);
+  // An operator is not rationed.
+  for (count = 0; count < 500; count++)
+    await must('auth/token/revoke-batch', { id: String(count).padStart(64, '0'), expire_time: '2100-01-01T00:00:00Z' });
   await must('auth/token/revoke-batch', { entity_id: data.entity_id });
   expect((await ask('auth/token/lookup-self', {}, { token, operation: 'read' })).status).toBe(403);
 });

@@ -7,7 +7,8 @@ import { wholeNode } from './whole-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
 const clock = new ManualClock();
-const { node, pipeline, rootToken, close } = await wholeNode(new InmemBackend(), 1 << 24, clock);
+const backend = new InmemBackend();
+const { node, pipeline, rootToken, close } = await wholeNode(backend, 1 << 24, clock);
 afterAll(close);
 
 interface Body {
@@ -157,7 +158,37 @@ describe('tenant quotas', () => {
     expect(await byId(count)).toBe(429);
     expect(await byId(0)).toBe(204);
     expect(await revoke({ entity_id: 'x'.repeat(80) + entityId })).toBe(429);
+
+    const tasks = () => backend.keys({ from: 'sys/token/due/', to: 'sys/token/due0' }).length;
+    const tasksBefore = tasks();
+    expect(await revoke({ id: '0'.repeat(64), expire_time: '2101-01-01T00:00:00Z' })).toBe(204);
+    expect(tasks()).toBe(tasksBefore);
+
+    const statuses = [];
+    for (let at = 1; at <= 9; at++) {
+      const time = new Date(clock.nowMs() - at * 1000).toISOString();
+      statuses.push(await revoke({ entity_id: entityId, issued_after: time, issued_before: time }));
+    }
+    expect(statuses).toEqual([...Array<number>(8).fill(204), 429]);
     expect(await revoke({ entity_id: entityId })).toBe(204);
+  });
+
+  it('let an operator revoke a batch token of a tenant that has used up its reserve', async () => {
+    const { admin } = await tenant('leak');
+    const create = async (data: Data, client = admin, prefix = 'leak/') =>
+      (await ok(client(`${prefix}auth/token/create`, data))).auth.client_token;
+    const leaked = await create({ type: 'batch' });
+    await limit('leak', { max_storage_bytes: 1 });
+    const made = (count: number) => ({ id: String(count).padStart(64, '0'), expire_time: '2100-01-01T00:00:00Z' });
+    let count = 0;
+    while (count < 3000 && (await statusOf(admin('leak/auth/token/revoke-batch', made(count)))) === 204) count++;
+    await ok(root('sys/policies/acl/operator', { policy: ALL }));
+    const operator = clientOf(await create({ policies: ['operator'] }, root, ''));
+    const revocation = { token: leaked, batch: true };
+    expect(await statusOf(admin('leak/auth/token/revoke', revocation))).toBe(429);
+    await ok(root('leak/auth/token/revoke', revocation));
+    expect(await statusOf(clientOf(leaked)('leak/auth/token/lookup-self', {}, 'read'))).toBe(403);
+    await ok(operator('leak/auth/token/revoke-batch', made(count)));
   });
 
   it('count wrapped responses, wherever they are wrapped again', async () => {

@@ -1,3 +1,4 @@
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef, Operation, PathTraits, Request, WriteEffect } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LiveMount, MountEntry, TokenEntry } from '@coffer/core-api';
@@ -47,4 +48,10 @@ export function rationRevocation(tx: Transaction): void {
   rationed.add(tx);
 }
 
-export const isRationedRevocation = (tx: Transaction): boolean => rationed.has(tx);
+export const isRationedRevocation = (tx: Transaction): boolean => rationed.has(tx) && !isByOperator(writerOf(tx));
+
+/** Whoever has used up a reserve must not keep an operator from revoking a leaked token. */
+function isByOperator(writer: Writer | undefined): boolean {
+  if (writer?.token?.namespace.id !== ROOT_NAMESPACE.id) return false;
+  return writer.path.sudo === true || writer.token.policies.includes('root');
+}

@@ -17,6 +17,8 @@ const RETENTION_MS = 86_400_000;
 const RETRY_MS = 10_000;
 /** Each use of a batch token is compared with all ranges of its entity. */
 const RANGES_MAX = 1000;
+/** These take about as much space as the entity itself. */
+const UNRATIONED_RANGES_MAX = 8;
 
 /** Issue times, inclusive, in milliseconds since 1970. */
 export interface IssueRange {
@@ -73,8 +75,10 @@ export class BatchRevocations {
 
   async revoke(tx: Transaction, namespace: NamespaceRef, saltedId: string, expiresMs: number): Promise<RunTask> {
     const key = idKey(namespace, saltedId);
-    if (expiresMs > ((await tx.getParsed(key, parseExpiry)) ?? 0)) {
+    const storedMs = await tx.getParsed(key, parseExpiry);
+    if (expiresMs > (storedMs ?? 0)) {
       rationRevocation(tx);
+      if (storedMs !== undefined) this.#tasks.cancel(tx, 'prune-denial', key, storedMs + RETENTION_MS);
       tx.put(key, encodeJson({ expiresMs }));
       this.#tasks.schedule(tx, 'prune-denial', key, expiresMs + RETENTION_MS);
     }
@@ -93,6 +97,7 @@ export class BatchRevocations {
         throw badRequest(
           `issued_after: ${String(RANGES_MAX)} periods are already revoked: give one that includes some`,
         );
+      if (entityId !== '' && kept.length >= UNRATIONED_RANGES_MAX) rationRevocation(tx);
       tx.put(key, encodeJson({ ranges: [...kept, range] }));
     }
     return this.#revokeLeases(tx, { owner: entityId || namespace.id });

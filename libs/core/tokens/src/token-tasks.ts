@@ -20,6 +20,8 @@ export interface TokenTaskDeps {
   readonly log: Log;
 }
 
+const nameOf = (kind: TaskKind, argument: string): string => `${kind}:${encodeURIComponent(argument)}`;
+
 /** Stored background tasks of the token store, which survive a change of the active node. */
 export class TokenTasks {
   readonly queue: DueQueue;
@@ -34,9 +36,13 @@ export class TokenTasks {
   }
 
   schedule(tx: Transaction, kind: TaskKind, argument: string, dueMs: number): RunTask {
-    const name = `${kind}:${encodeURIComponent(argument)}`;
+    const name = nameOf(kind, argument);
     tx.put(DUE_INDEX.key(dueMs, name), EMPTY);
     return () => this.#run(name, dueMs);
+  }
+
+  cancel(tx: Transaction, kind: TaskKind, argument: string, dueMs: number): void {
+    tx.delete(DUE_INDEX.key(dueMs, nameOf(kind, argument)));
   }
 
   async #run(name: string, dueMs: number): Promise<undefined> {
