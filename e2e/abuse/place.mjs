@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { load, requestText } from '../bench/wrk.mjs';
 import { Cluster } from '../cluster.mjs';
-import { node as nodeProgram, pause, root, serverCommand } from '../program.mjs';
+import { node as nodeProgram, pause, root } from '../program.mjs';
 import { tlsListeners } from '../tls-listeners.mjs';
 import { INSPECTED } from './profile.mjs';
 
@@ -23,10 +23,10 @@ const CALM_PHASES_MAX = 12;
 const AGREEMENT = 2;
 
 /** A cluster with an audit device, KV 2, logins and the web interface on each node, and two listeners with TLS beside the plain one. */
-async function start(nodes, authority, inspected) {
+async function start(nodes, authority, { inspected, subject }) {
   const tls = await tlsListeners(authority, nodes);
   const uninspected = await tlsListeners(authority, nodes, 'tls_disable_client_certs = true');
-  const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand()];
+  const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, subject, 'server'];
   const settings = (node) => `${tls.settings(node)}${uninspected.settings(node)}ui = true\n`;
   const cluster = await Cluster.start({ nodes, command, settings });
   try {
@@ -111,13 +111,14 @@ export class Place {
    * @param {number} nodes 1 or 3
    * @param {object} options
    * @param {boolean} options.inspected whether processor profiles can be taken of them
+   * @param {string} options.subject the program that they run
    * @param {number} options.seconds that attacks will take
    */
-  static async open(nodes, { inspected, seconds }) {
+  static async open(nodes, { seconds, ...options }) {
     const authority = await TestAuthority.create();
     let parts;
     try {
-      parts = await start(nodes, authority, inspected);
+      parts = await start(nodes, authority, options);
       await warmUp(parts);
     } catch (error) {
       await parts?.cluster.stop();

@@ -10,12 +10,14 @@
  *   --at=active         or standby: to one of them alone
  *   --from=127.0.0.9    the attackers' address; by default that of everybody, as behind an ingress
  *   --percent=25        what attackers may take of one core: the server needs the cores of this machine itself
+ *   --subject=PROGRAM   another build of coffer, to compare with
  *   --profile=FOLDER    a processor profile of each attacked node goes there, and its busiest functions are printed
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { needWrk } from '../bench/wrk.mjs';
+import { coffer } from '../program.mjs';
 import { FAMILIES, KINDS } from './kinds.mjs';
 import { Place } from './place.mjs';
 import { tryFamily } from './trial.mjs';
@@ -29,6 +31,7 @@ const { values: options } = parseArgs({
     at: { type: 'string' },
     from: { type: 'string', default: '127.0.0.1' },
     percent: { type: 'string', default: '25' },
+    subject: { type: 'string', default: coffer },
     profile: { type: 'string' },
     list: { type: 'boolean', default: false },
   },
@@ -89,7 +92,7 @@ async function main() {
     let place;
     try {
       for (const family of wanted()) {
-        place ??= await open(nodes, { inspected: options.profile !== undefined, seconds });
+        place ??= await open(nodes, { inspected: options.profile !== undefined, subject: options.subject, seconds });
         const profileFile = options.profile && join(options.profile, `${family.name}-${nodes}-${at}.cpuprofile`);
         const { from, percent } = options;
         let trial;
