@@ -50,7 +50,7 @@ export function rationRevocation(tx: Transaction): void {
 
 export const isRationedRevocation = (tx: Transaction): boolean => rationed.has(tx) && !isByOperator(writerOf(tx));
 
-/** Whoever has used up a reserve must not keep an operator from revoking a leaked token. */
+/** Operators are exempt, so that a leaked token cannot block its own revocation by using up a reserve. */
 function isByOperator(writer: Writer | undefined): boolean {
   if (writer?.token?.namespace.id !== ROOT_NAMESPACE.id) return false;
   return writer.path.sudo === true || writer.token.policies.includes('root');
