@@ -281,6 +281,19 @@ describe('AuditService', () => {
     expect([other.audit.isReloading, other.audit.enabled]).toEqual([false, true]);
   });
 
+  it('does not become active without a device whose reload failed', async () => {
+    const { enable, node } = await started();
+    const other = node();
+    await other.audit.start();
+    other.failing.reads = true;
+    await enable('one');
+    await settled();
+    await expect(other.audit.activate()).rejects.toThrow('no disk');
+    other.failing.reads = false;
+    await other.audit.activate();
+    expect([other.audit.isReloading, other.audit.enabled]).toEqual([false, true]);
+  });
+
   it('takes a device that was made anew in one batch for another', async () => {
     const { audit, device, enable, transactor } = await started();
     await enable('one');

@@ -169,7 +169,12 @@ export class AuditService implements AuditBroker, AuditLogs {
 
   /** When the node has become the active one. @throws StorageError */
   async activate(): Promise<void> {
-    await this.#turns.take(() => this.#mendRecords());
+    await this.#turns.take(async () => {
+      // The active node cannot forward requests until the retry.
+      if (this.#hasReloadFailed) await this.#reload();
+      this.#hasReloadFailed = false;
+      await this.#mendRecords();
+    });
     this.#coverage.activate();
     await this.#registration.update();
   }
