@@ -51,12 +51,25 @@ export async function runLifecycle(run: Run, context: StageContext): Promise<Pas
 const isSealedFailure = (passage: Passage): boolean =>
   passage.kind === 'failure' && classify(passage.error).code === 'sealed';
 
-/** Stages 1 to 8, then `serveCaller`. */
+/** All stages. Whichever of them forwards the request to the leader, the data format is checked first. */
 async function admit(received: Run, context: StageContext): Promise<Outcome | Forward> {
   // 1 locate
   const run = await locateOrReject(received, context);
   // 2 rate-limit
   if (isUnsealed(run)) await limitRate(run, context);
+  const passage = await admitLocated(run, context);
+  if (passage.kind === 'forward' && isUnsealed(run) && context.node.ha().role !== 'active') {
+    try {
+      await requireDataFormatToForward(run, context);
+    } catch (error) {
+      throw await rejectEarly(run, error, context);
+    }
+  }
+  return passage;
+}
+
+/** Stages 3 to 8, then `serveCaller`. */
+async function admitLocated(run: LocatedRun, context: StageContext): Promise<Outcome | Forward> {
   try {
     // 3 sealed
     const forActiveNode = checkNodePath(run, context);
@@ -68,10 +81,7 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 6 state
     // The read barrier may apply a reason to forward, such as a new audit device.
     const forwarded = toActiveNode(run, context) ?? (await awaitState(run, context)) ?? toActiveNode(run, context);
-    if (forwarded) {
-      await requireDataFormatToForward(run, context);
-      return forwarded;
-    }
+    if (forwarded) return forwarded;
     restrictSecondary(run, context);
     const forPrimary = routeOnSecondary(run, context);
     if (forPrimary) return forPrimary;

@@ -55,6 +55,18 @@ describe('Pipeline on a standby', () => {
     expect(order).not.toContain('forwarded');
   });
 
+  it('does not forward a new field to an older leader for a token with a use limit', async () => {
+    const { acl, ask, node, order, services, state } = world();
+    state.uses = 5;
+    Object.assign(acl, { capabilities: () => ['update'] });
+    Object.assign(services.activity, { used: () => void (state.role = 'standby') });
+    const require = jest.fn(() => Promise.reject(badRequest('a member is older')));
+    Object.assign(node, { formats: { isUpgrading: true, isSupported: () => false, require } });
+    expect((await ask({ operation: 'update', data: { new_field: 'x' } })).status).toBe(400);
+    expect(require).toHaveBeenCalledTimes(1);
+    expect(order).not.toContain('forwarded');
+  });
+
   it('forwards what it cannot open, as the active node may; that one says so', async () => {
     const { ask, state } = world();
     state.handler = () => {
