@@ -49,6 +49,24 @@ describe('a cluster of three on small disks', { skip: noDisks !== undefined && n
   }
 
   for (const which of ['active node', 'first standby']) {
+    it(`accepts writes while another file in the storage directory of the ${which} uses up its reserve`, async (t) => {
+      const node = which === 'first standby' ? (await cluster.standbys())[0] : await cluster.active();
+      const others = cluster.nodes.filter((other) => other !== node);
+      const disk = disks.get(node.id);
+      const logged = node.process.log.length;
+      t.after(() => disk.free());
+      disk.fill(10e6);
+      await eventually('the node has measured it', () => node.process.log.includes('the disk is nearly full', logged));
+      const writing = writer(cluster, others, `reserve-${which.slice(0, 3)}`);
+      t.after(writing.stop);
+      await eventually('writes go on', () => writing.acknowledged.length > 20);
+      assert.notEqual(await cluster.active(), node);
+      await writing.stop();
+      disk.free();
+      await eventually('the space is back', () => node.process.log.includes('no longer nearly full', logged));
+      await recovers(node, writing.acknowledged);
+    });
+
     it(`goes on while the disk of the ${which} is full, and takes it back when there is room`, async () => {
       const node = which === 'first standby' ? (await cluster.standbys())[0] : await cluster.active();
       const others = cluster.nodes.filter((other) => other !== node);

@@ -25,10 +25,10 @@ export async function freeRoom(folder: string): Promise<{ readonly freeBytes: nu
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
 
-/** The size of the files in a folder. */
-export async function folderBytes(folder: string): Promise<number> {
+/** The size of the files in a folder, or of those whose names match. */
+export async function folderBytes(folder: string, matches: (name: string) => boolean = () => true): Promise<number> {
   const sizes = await Promise.all(
-    (await readdir(folder)).map((name) =>
+    (await readdir(folder)).filter(matches).map((name) =>
       stat(join(folder, name)).then(
         ({ size }) => size,
         // Compaction deletes files at any time.

@@ -1,5 +1,6 @@
 import type { Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
+import { isTable, isWal } from '../../disk/check-files.ts';
 import { folderBytes, freeRoom } from './disk-sizes.ts';
 
 /** The default reserve: LevelDB's largest compaction fits into half of it. A small volume reserves a share instead. */
@@ -33,7 +34,7 @@ export const defaultReserveBytes = (totalBytes: number): number =>
 interface Measurement {
   readonly freeBytes: number;
   readonly totalBytes: number;
-  /** Of the storage directory. Infinity above the reserve, where it is not needed. */
+  /** Of LevelDB's data, without other files in its directory. Infinity above the reserve, where it is not needed. */
   readonly ownBytes: number;
   /** `DiskSpaceDeps.writtenBytes` when the measurement began. */
   readonly writtenBytes: number;
@@ -121,7 +122,7 @@ export class DiskSpace {
       const { freeBytes, totalBytes } = await freeRoom(path);
       const reserveBytes = this.#reserveOf(totalBytes);
       const isLow = totalBytes > 0 && freeBytes < reserveBytes;
-      const ownBytes = isLow ? await folderBytes(path) : Infinity;
+      const ownBytes = isLow ? await folderBytes(path, (name) => isTable(name) || isWal(name)) : Infinity;
       this.#last = totalBytes > 0 ? { freeBytes, totalBytes, ownBytes, writtenBytes } : undefined;
       if (isLow && !this.#isLow) log.warn('the disk is nearly full', { freeBytes, totalBytes, reserveBytes });
       if (!isLow && this.#isLow) log.info('the disk is no longer nearly full', { freeBytes });
