@@ -5,6 +5,8 @@ const WAITING_MAX = 64;
 export interface DueLaneDeps {
   /** Deals with one key; never rejects. */
   readonly settle: (key: string) => Promise<void>;
+  /** Tells of a key that was deleted or written while the lane had it, once the lane is done with it. */
+  readonly changed: (key: string) => void;
   /** Tells that there is room again, where there was none. */
   readonly room: () => void;
   /** How many entries are dealt with at the same time; 16 if left out. */
@@ -15,8 +17,8 @@ export interface DueLaneDeps {
 export class DueLane {
   readonly #deps: DueLaneDeps;
   readonly #waiting: string[] = [];
-  /** Waiting or under way. */
-  readonly #known = new Set<string>();
+  /** Waiting or under way, and whether each has changed in the index since. */
+  readonly #known = new Map<string, boolean>();
   #taken = 0;
   /** The first key that found no room. */
   #left: string | undefined;
@@ -34,8 +36,11 @@ export class DueLane {
     return this.#waiting.length < WAITING_MAX;
   }
 
-  knows(key: string): boolean {
-    return this.#known.has(key);
+  /** @returns false if the lane does not have the key */
+  noteChange(key: string): boolean {
+    if (!this.#known.has(key)) return false;
+    this.#known.set(key, true);
+    return true;
   }
 
   get idle(): boolean {
@@ -50,7 +55,7 @@ export class DueLane {
       if (this.#left === undefined || key < this.#left) this.#left = key;
       return;
     }
-    this.#known.add(key);
+    this.#known.set(key, false);
     this.#waiting.push(key);
     this.#next();
   }
@@ -73,7 +78,9 @@ export class DueLane {
       this.#taken++;
       void this.#deps.settle(key).finally(() => {
         this.#taken--;
+        const hasChanged = this.#known.get(key);
         this.#known.delete(key);
+        if (hasChanged) this.#deps.changed(key);
         this.#next();
         if (this.#left !== undefined && this.#waiting.length < WAITING_MAX / 2) this.#deps.room();
       });

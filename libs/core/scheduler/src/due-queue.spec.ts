@@ -35,3 +35,32 @@ it('handles what is due at once, also after the wall clock was set forward', asy
   await runImmediateTimers();
   expect(settled).toEqual(['a']);
 });
+
+it('handles a key again that is written anew while it is handled', async () => {
+  const store = new InmemBackend();
+  const index = new DueIndex('due/');
+  const key = index.key(0, 'a');
+  const put = () => store.write({ epoch: 1, ops: [{ kind: 'put', key, value: EMPTY }] });
+  let runs = 0;
+  const after = (delayMs: number, run: () => void) => {
+    const timer = delayMs === 0 ? setImmediate(run) : undefined;
+    return () => clearImmediate(timer);
+  };
+  const queue = new DueQueue({
+    reader: store,
+    clock: { ...systemClock, after },
+    log: silentLog,
+    index,
+    settle: async () => {
+      await store.write({ epoch: 1, ops: [{ kind: 'delete', key }] });
+      if (++runs === 1) await put();
+    },
+  });
+  store.subscribe((batch) => queue.applied(batch));
+  await put();
+  queue.start();
+  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
+  queue.stop();
+  expect(runs).toBe(2);
+  expect(await store.get(key)).toBeUndefined();
+});

@@ -75,8 +75,8 @@ export class DueQueue {
     const { index } = this.#deps;
     if (everything) this.look();
     for (const key of changedBelow(keys, index.prefix)) {
-      // One that is being dealt with leaves the index: there is nothing to look for.
-      if (this.#lanes.get(this.#nameOf(key))?.knows(key)) continue;
+      // One that is being dealt with usually leaves the index, so `#checkGone` spares a sweep.
+      if (this.#lanes.get(this.#nameOf(key))?.noteChange(key)) continue;
       const inMs = index.dueMsOf(key) - this.#deps.clock.nowMs();
       if (key < this.#from || this.#sweeping) this.#miss(key, inMs);
       else this.#sweepIn(inMs);
@@ -165,6 +165,7 @@ export class DueQueue {
     if (!lane) {
       lane = new DueLane({
         settle: (each) => this.#settle(each),
+        changed: (each) => void this.#checkGone(each),
         room: () => this.#sweepIn(0),
         places: this.#deps.placesOf?.(name),
       });
@@ -176,6 +177,17 @@ export class DueQueue {
   #nameOf(key: string): string {
     const { index, laneOf } = this.#deps;
     return laneOf ? laneOf(index.nameOf(key)) : '';
+  }
+
+  /** The same task may have been scheduled again, for the same millisecond, just after its key was deleted. */
+  async #checkGone(key: string): Promise<void> {
+    try {
+      if (this.#running && (await this.#deps.reader.get(key)) !== undefined) this.#miss(key, 0);
+    } catch (error) {
+      if (!this.#running) return;
+      this.#deps.log.warn('failed to read a due expiration or task; retrying', { error });
+      this.#miss(key, RETRY_MS);
+    }
   }
 
   async #settle(key: string): Promise<void> {
