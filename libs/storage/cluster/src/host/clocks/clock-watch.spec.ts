@@ -1,4 +1,5 @@
 import { silentLog, systemClock } from '@coffer/kernel';
+import { StorageError } from '@coffer/storage';
 import type { ForwardChannel, RaftNode } from '../../cluster.ts';
 import { ClockWatch } from './clock-watch.ts';
 import { epochOf, put, TestCluster, tls, until } from '../test-cluster.fixture.ts';
@@ -95,7 +96,12 @@ describe('clocks', () => {
     ahead(0);
     const others = [await cluster.open('b'), await cluster.open('c')];
     await Promise.all([wrong, ...others].map((node) => node.connect(tls)));
-    await put(await cluster.elected(...others), 'k', 'v');
+    const write = async () => put(await cluster.elected(...others), 'k', 'v');
+    // A leader that hears the wrong clock first starts a transfer, and may become active before that ends.
+    await write().catch((error: unknown) => {
+      if (!(error instanceof StorageError && error.code === 'epoch-lost')) throw error;
+      return write();
+    });
     await until(() => wrong.health().clockWrong);
     expect(roles).not.toContain('active');
   });
