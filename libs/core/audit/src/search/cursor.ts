@@ -9,6 +9,8 @@ export interface Cursor {
   readonly untilMs: number;
   /** By node; null: it has been searched to the end. */
   readonly nodes: Readonly<Record<string, LogPlace | null>>;
+  /** An earlier page skipped entries that no later one returns. */
+  readonly hasSkipped?: boolean;
 }
 
 export const encodeCursor = (cursor: Cursor): string => Buffer.from(JSON.stringify(cursor)).toString('base64url');

@@ -76,12 +76,31 @@ export function codeOf(error: unknown): string {
   throw error;
 }
 
+/** Opens a file that was identified earlier. Undefined if it has been rotated since. @throws NodeJS.ErrnoException */
+export function openIdentified({ path, id }: LogFile): number | undefined {
+  let file: number | undefined;
+  let isSame = false;
+  try {
+    file = openLog(path);
+    isSame = identify(path, file)?.id === id;
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  } finally {
+    if (file !== undefined && !isSame) closeSync(file);
+  }
+  return isSame ? file : undefined;
+}
+
 /**
  * The logs among some files, the newest first.
  *
+ * @param earlier the logs of a previous listing; those that `paths` no longer lead to are kept
  * @returns also how many could not be read
  */
-export function newestFirst(paths: readonly string[]): { readonly files: readonly LogFile[]; readonly unread: number } {
+export function newestFirst(
+  paths: readonly string[],
+  earlier: readonly LogFile[] = [],
+): { readonly files: readonly LogFile[]; readonly unread: number } {
   const files: LogFile[] = [];
   let unread = 0;
   for (const path of paths) {
@@ -98,6 +117,8 @@ export function newestFirst(paths: readonly string[]): { readonly files: readonl
       if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) unread++;
     }
   }
+  const ids = new Set(files.map(({ id }) => id));
+  files.push(...earlier.filter(({ id }) => !ids.has(id)));
   const distinct = files.filter((file) => !isCompressedCopy(file, files));
   return { files: distinct.sort((one, other) => other.firstMs - one.firstMs), unread };
 }

@@ -125,7 +125,7 @@ function described({
         // No device can exclude `time` or `request`.
         entry: entry as Infer<typeof entryShape>,
       })),
-      complete: cursor === undefined && silent.length === 0 && unsearchedSites.length === 0 && rest.gaps.length === 0,
+      complete: rest.isComplete,
       ...(cursor === undefined ? {} : { cursor }),
       ...(searchedBackToMs === undefined ? {} : { searched_back_to: new Date(searchedBackToMs).toISOString() }),
       damaged_lines: damaged,

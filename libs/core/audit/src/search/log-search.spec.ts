@@ -1,3 +1,5 @@
+import { readFile, readdir, rename, writeFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
 import { silentLog, systemClock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -20,6 +22,11 @@ beforeEach(async () => {
 });
 afterEach(() => logs.close());
 
+async function filesOf(nodeId: string) {
+  const rotated = (await readdir(logs.path(''))).filter((name) => name.startsWith(`${nodeId}.log.`));
+  return [`${nodeId}.log`, ...rotated].map(logs.path);
+}
+
 /** A cluster of nodes, each with a log file of its name; the first is asked. */
 function cluster(names: readonly string[], records = devices(), away = new Set<string>(), reads = fileReads) {
   const asks = new Map<string, Ask>();
@@ -30,7 +37,7 @@ function cluster(names: readonly string[], records = devices(), away = new Set<s
         ...logs.chained,
         list: () => records,
         hash: (_, text) => `hmac-sha256:${text}`,
-        files: async (path) => Promise.resolve(path === 'file/' ? [logs.path(`${nodeId}.log`)] : undefined),
+        files: async (path) => (path === 'file/' ? filesOf(nodeId) : undefined),
       },
       namespaces: { byId: (id) => [ROOT_NAMESPACE, team].find((known) => known.id === id) },
       otherNodes: {
@@ -81,6 +88,48 @@ it('names nodes that do not answer, and goes on with them where the others are',
   away.clear();
   const second = await ask({ cursor: first.cursor });
   expect([idsOf(second), second.silent]).toEqual([['b r-2', 'a r-1'], []]);
+  expect(second.isComplete).toBe(false);
+});
+
+it('is complete if a node that missed a page continues from its own position', async () => {
+  for (const second of [1, 3, 5]) await logs.append('a.log', entryAt(second));
+  for (const second of [2, 4]) await logs.append('b.log', entryAt(second));
+  const { ask, away } = cluster(['a', 'b']);
+  const first = await ask({ limit: 1 });
+  away.add('b');
+  const second = await ask({ limit: 1, cursor: first.cursor });
+  away.clear();
+  const last = await ask({ cursor: second.cursor });
+  expect([idsOf(last), last.isComplete]).toEqual([['b r-4', 'b r-2', 'a r-1'], true]);
+});
+
+async function allPages(ask: ReturnType<typeof cluster>['ask'], limit: number) {
+  const pages = [await ask({ limit })];
+  while (pages.at(-1)?.cursor !== undefined) pages.push(await ask({ limit, cursor: pages.at(-1)?.cursor }));
+  return { ids: pages.flatMap(idsOf), isComplete: pages.at(-1)?.isComplete };
+}
+
+it.each([1, 100])('is incomplete after a file that could not be read, with pages of %i', async (limit) => {
+  await logs.append('a.log.2', entryAt(1), entryAt(2), entryAt(3));
+  await logs.append('plain', entryAt(4), entryAt(5));
+  await writeFile(logs.path('a.log.1.gz'), gzipSync(await readFile(logs.path('plain'))).subarray(0, -12));
+  const { ids, isComplete } = await allPages(cluster(['a']).ask, limit);
+  expect([ids.at(-1), isComplete]).toEqual(['a r-1', false]);
+});
+
+it.each([1, 2, 3, 4])('loses nothing if files are rotated between their listing and read %i', async (rotatedAt) => {
+  await logs.append('a.log.1', entryAt(1), entryAt(2));
+  await logs.append('a.log', entryAt(3), entryAt(4));
+  let reads = 0;
+  const run: OffLoop['run'] = async (work, args) => {
+    if (++reads === rotatedAt) {
+      await rename(logs.path('a.log.1'), logs.path('a.log.2'));
+      await rename(logs.path('a.log'), logs.path('a.log.3'));
+    }
+    return work.run(...args);
+  };
+  const { ask } = cluster(['a'], devices(), new Set(), { ...fileReads, run });
+  expect(await allPages(ask, 1)).toEqual({ ids: ['a r-4', 'a r-3', 'a r-2', 'a r-1'], isComplete: true });
 });
 
 it('looks for a value as the device wrote it', async () => {

@@ -40,6 +40,8 @@ export interface LogAnswer {
   readonly cursor?: string;
   /** What is later was looked at on all nodes that answered. Milliseconds since 1970. */
   readonly searchedBackToMs?: number;
+  /** Whether this page and those before it covered all logs. */
+  readonly isComplete: boolean;
   readonly damaged: number;
   readonly missed: number;
   /** Files that could not be read. */
@@ -102,16 +104,23 @@ export class LogSearch {
     }));
     const merged = mergeScans(scans, question.limit);
     const sum = (of: (scan: Scan) => number): number => scans.reduce((all, { scan }) => all + of(scan), 0);
+    const unread = sum((scan) => scan.unread);
+    // A node without a position in the cursor continues where the others are.
+    const hasSkipped = cursor?.hasSkipped === true || unread > 0 || silent.some((nodeId) => !cursor?.nodes[nodeId]);
+    const rest = this.#rest(merged, device, cursor, hasSkipped);
+    const unsearchedSites = await this.#deps.unsearchedSites(filter);
+    const gaps = routingGaps(device);
     return {
       device: device.path,
       entries: await this.#shown(merged, namespace),
-      ...this.#rest(merged, device, cursor),
+      ...rest,
+      isComplete: rest.cursor === undefined && !hasSkipped && [...silent, ...unsearchedSites, ...gaps].length === 0,
       damaged: sum(({ damaged }) => damaged),
       missed: sum(({ missed }) => missed),
-      unread: sum(({ unread }) => unread),
+      unread,
       silent,
-      unsearchedSites: await this.#deps.unsearchedSites(filter),
-      gaps: routingGaps(device),
+      unsearchedSites,
+      gaps,
     };
   }
 
@@ -120,10 +129,11 @@ export class LogSearch {
     { places, reachedMs }: MergedScans,
     device: AuditDeviceRecord,
     before: Cursor | undefined,
+    hasSkipped: boolean,
   ): Pick<LogAnswer, 'cursor' | 'searchedBackToMs'> {
     if (reachedMs === undefined) return {};
     const untilMs = Number.isFinite(reachedMs) ? reachedMs : (before?.untilMs ?? this.#deps.clock.nowMs());
-    const cursor = encodeCursor({ device: device.path, untilMs, nodes: { ...before?.nodes, ...places } });
+    const cursor = encodeCursor({ device: device.path, untilMs, nodes: { ...before?.nodes, ...places }, hasSkipped });
     return { cursor, searchedBackToMs: untilMs };
   }
 

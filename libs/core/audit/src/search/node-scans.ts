@@ -3,7 +3,7 @@ import { SerialQueue, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import type { Cursor } from './cursor.ts';
 import type { NodeScan } from './merge-scans.ts';
-import { scanningLogs } from './scan-logs.work.ts';
+import { identifyingLogs, scanningLogs } from './scan-logs.work.ts';
 import type { Scan, ScanOrder } from './scan-logs.work.ts';
 
 export interface NodeScansDeps {
@@ -104,11 +104,16 @@ export class NodeScans {
 
   async #read({ device, order }: NodeQuestion): Promise<Scan> {
     const { audit, fileReads } = this.#deps;
+    const list = async (): Promise<readonly string[]> => {
+      const paths = await audit.files(device);
+      if (!paths) throw new Error(`the audit device ${device} is not open`);
+      return paths;
+    };
     this.#isReading = true;
     try {
-      const files = await audit.files(device);
-      if (!files) throw new Error(`the audit device ${device} is not open`);
-      return await fileReads.run(scanningLogs, [files, order]);
+      // Twice: a file that is renamed between a listing and its opening would count as deleted.
+      const earlier = await fileReads.run(identifyingLogs, [await list()]);
+      return await fileReads.run(scanningLogs, [await list(), order, earlier]);
     } finally {
       this.#isReading = false;
     }

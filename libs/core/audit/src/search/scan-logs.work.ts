@@ -7,7 +7,7 @@ import { linesBefore, withEarlier } from './lines-before.ts';
 import type { LogLine } from './lines-before.ts';
 import { outcomeOf, parsed, shownOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
-import { codeOf, endOfLine, endOfTime, identify, newestFirst, openLog } from './log-file.ts';
+import { codeOf, endOfLine, endOfTime, newestFirst, openIdentified } from './log-file.ts';
 import type { LogFile } from './log-file.ts';
 import { SuspendedReads } from './suspended-reads.ts';
 import { tracedOf } from './traced-request.ts';
@@ -99,12 +99,12 @@ class Scanner {
 
   /** @returns whether older files are to be read, too */
   read(log: LogFile, end: number, isNewest: boolean): boolean {
-    const file = openLog(log.path);
+    const place = { file: log.id, firstMs: log.firstMs };
+    this.#next = { ...place, end };
+    const file = openIdentified(log);
+    // Rotated since it was listed: the next page finds it.
+    if (file === undefined) return false;
     try {
-      const place = { file: log.id, firstMs: log.firstMs };
-      this.#next = { ...place, end };
-      // Rotated since it was listed: the next page finds it.
-      if (identify(log.path, file)?.id !== log.id) return false;
       const { untilMs } = this.#order.filter;
       const whole = endOfLine(file, end, log.size);
       const from = untilMs === undefined ? whole : endOfTime(file, whole, untilMs + REQUEST_MS_MAX);
@@ -150,10 +150,10 @@ class Scanner {
 
   /** A page of the last matches before a place. Undefined if the file was rotated since it was listed. */
   async *#lastMatches(log: LogFile, place: LogPlace): GzipRead['blocks'] {
-    const file = openLog(log.path);
+    const file = openIdentified(log);
+    if (file === undefined) return undefined;
     let [earlier, dropped]: [string, FoundLine?] = [''];
     try {
-      if (identify(log.path, file)?.id !== log.id) return undefined;
       for await (const lines of forwardLines(contentOf(file, log.size))) {
         if (lines[0] && lines[0].at >= place.end) break;
         for (const { at, bytes } of lines.filter((line) => line.at < place.end && line.bytes.length > 0)) {
@@ -246,9 +246,14 @@ function missingLines(text: string): number {
  * Reads a log backwards, from its newest line or from where it was left, until it has enough or its time is over.
  *
  * @param paths the files of a device, in any order
+ * @param earlier from `identifyLogs`, before `paths` were listed
  */
-export async function scanLogs(paths: readonly string[], order: ScanOrder): Promise<Scan> {
-  const { files, unread } = newestFirst(paths);
+export async function scanLogs(
+  paths: readonly string[],
+  order: ScanOrder,
+  earlier?: readonly LogFile[],
+): Promise<Scan> {
+  const { files, unread } = newestFirst(paths, earlier);
   const scanner = new Scanner(order);
   const { from } = order;
   const known = from && files.findIndex(({ id }) => id === from.file);
@@ -262,4 +267,10 @@ export async function scanLogs(paths: readonly string[], order: ScanOrder): Prom
   return scanner.result(unread, files.at(-1)?.firstMs);
 }
 
+/** The logs among some files. It misses those that were renamed after `paths` were listed. */
+export function identifyLogs(paths: readonly string[]): readonly LogFile[] {
+  return newestFirst(paths).files;
+}
+
+export const identifyingLogs = offLoopWork(import.meta.url, identifyLogs);
 export const scanningLogs = offLoopWork(import.meta.url, scanLogs);
