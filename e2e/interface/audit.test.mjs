@@ -122,6 +122,13 @@ describe('the screen "Audit"', () => {
       await page.getByRole('button', { name: 'Search further back' }).waitFor();
     });
 
+    it('says that a search was incomplete', async () => {
+      await page.route(SEARCH, (route) => route.fulfill(nothing({ complete: false })));
+      await page.getByLabel('Path').fill('kv/many/6');
+      await search();
+      await page.getByText('Nothing found in part of the log').waitFor();
+    });
+
     it('says that a node is silent, and asks it again', async () => {
       await page.route(SEARCH, (route) => route.fulfill(nothing({ silent_nodes: ['node-1'] })));
       await page.getByLabel('Path').fill('kv/many/7');

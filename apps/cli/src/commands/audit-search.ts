@@ -65,8 +65,8 @@ export const auditSearch: Command = {
       ({ cursor } = answer?.data ?? {});
       if (!cursor) break;
     }
-    if (print.value(entries)) return 0;
     print.warnings({ warnings: [...warnings] });
+    if (print.value(entries)) return 0;
     if (entries.length === 0) throw new CommandError('No entry found', 2);
     print.line(titledTable(['Time', 'Who', 'Operation', 'Path', 'From', 'Outcome', 'Node'], entries.map(rowOf)));
     return 0;

@@ -59,8 +59,8 @@ export function Audit(): ReactElement {
       {log.error && <Failure error={log.error} path="the audit log" operation="search" />}
       {silent.length > 0 && (
         <p className="warn" role="alert">
-          {listed(silent)} did not respond: entries that {silent.length === 1 ? 'this node' : 'these nodes'} recorded is
-          missing.{' '}
+          {listed(silent)} did not respond: entries that {silent.length === 1 ? 'this node' : 'these nodes'} recorded
+          are missing.{' '}
           <button type="button" className="link" onClick={() => ask(question, found.text)}>
             Search again
           </button>
@@ -96,5 +96,8 @@ function summaryOf(entries: readonly AuditEntry[], last: AuditPage | undefined, 
   if (last?.searched_back_to) return `${number} back to ${moment(last.searched_back_to)}.`;
   if (last?.unsearched_sites)
     return `${number} on the primary. Not searched: the sites ${listed(last.unsearched_sites)}.`;
-  return `${number} ${silent.length === 0 ? 'in the whole log' : 'on the nodes that responded'}.`;
+  if (silent.length > 0) return `${number} on the nodes that responded.`;
+  if (last?.complete === false)
+    return `${number} in part of the log: a file is unreadable, or the device does not receive every entry.`;
+  return `${number} in the whole log.`;
 }
