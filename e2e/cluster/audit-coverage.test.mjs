@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { eventually } from '../program.mjs';
-import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
+import { commandWithOwnLogs, logsOf, noMounts, untilEachNodeAudits } from './own-logs.mjs';
 import { DR, Site, caughtUp, link, switchOver } from './sites.mjs';
 
 const skip = noMounts && 'needs Linux and root';
@@ -50,6 +50,7 @@ describe('the coverage of three nodes', { skip }, () => {
     site = await start(3);
     ({ cluster } = site);
     await enable(site);
+    await untilEachNodeAudits(cluster);
   });
   after(() => site?.stop());
 
@@ -73,6 +74,7 @@ describe('the coverage of three nodes', { skip }, () => {
   });
 
   it('misses the truncated tail of an idle standby', async () => {
+    await untilEachNodeAudits(cluster);
     const token = await usedToken(site);
     const node = (await cluster.standbys()).at(-1);
     const whole = readFileSync(logOf(node), 'utf8');
@@ -89,6 +91,7 @@ describe('the coverage of three nodes', { skip }, () => {
     await site.restart();
     await cluster.ready();
     await assertGap(site, token, `node "${node.id}".* has no final entry.* from .* until`);
+    await untilEachNodeAudits(cluster);
     const later = await usedToken(site);
     await assertComplete(site, later);
     await node.process.end();

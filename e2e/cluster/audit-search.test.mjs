@@ -1,10 +1,20 @@
 /** The audit logs of three nodes, each with files of its own that are rotated, are searched as one. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
+import { pause } from '../program.mjs';
 import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
+
+/** `NODE_ID REQUEST_ID` of each read of a path in a node's files. */
+const loggedReads = (node, path) =>
+  readdirSync(logsOf(node))
+    .flatMap((name) => readFileSync(join(logsOf(node), name), 'utf8').split('\n'))
+    .filter((line) => line !== '')
+    .map((line) => JSON.parse(line))
+    .filter(({ type, request }) => type === 'response' && request.operation === 'read' && request.path === path)
+    .map(({ request }) => `${node.id} ${request.id}`);
 
 describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and root' }, () => {
   let cluster;
@@ -32,19 +42,26 @@ describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and ro
     const { status, body } = await cluster.request(cluster.nodes[0], 'POST', 'sys/internal/audit/search', { body: {} });
     assert.equal(status, 400);
     assert.match(body.errors[0], /coffer audit enable file file_path=/);
-    const options = { file_path: join(cluster.folder, 'logs/audit.log'), rotate_bytes: '1048576' };
-    await ask(cluster.nodes[0], 'PUT', 'sys/audit/file', { type: 'file', options });
   });
 
   it('is searched as one, page by page, while files are rotated', async () => {
     const each = 800;
     await ask(cluster.nodes[0], 'PUT', 'kv/wanted', { a: 1 });
+    // A lagging standby forwards reads until it has opened the device, and the active node records those.
+    const [active, [lagging]] = [await cluster.active(), await cluster.standbys()];
+    lagging.process.signal('SIGSTOP');
+    const resumed = pause(400).then(() => lagging.process.signal('SIGCONT'));
+    const options = { file_path: join(cluster.folder, 'logs/audit.log'), rotate_bytes: '1048576' };
+    await ask(active, 'PUT', 'sys/audit/file', { type: 'file', options });
+    const requestIds = [];
     await Promise.all(
       cluster.nodes.map(async (node) => {
-        for (let at = 0; at < each; at++) await ask(node, 'GET', 'kv/wanted');
+        for (let at = 0; at < each; at++) requestIds.push((await ask(node, 'GET', 'kv/wanted')).request_id);
       }),
     );
+    await resumed;
     for (const node of cluster.nodes) assert.ok(readdirSync(logsOf(node)).length > 1, 'the device rotated its file');
+    const logged = cluster.nodes.flatMap((node) => loggedReads(node, 'kv/wanted'));
     const found = new Map();
     let before = Infinity;
     let cursor;
@@ -66,8 +83,8 @@ describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and ro
       renameSync(join(logsOf(node), 'audit.log'), join(logsOf(node), `audit.log.${turn}`));
       node.process.signal('SIGHUP');
     } while (cursor);
-    const counts = cluster.nodes.map(({ id }) => [...found.values()].filter((node) => node === id).length);
-    assert.deepEqual(counts, [each, each, each]);
+    assert.deepEqual([...found.keys()].sort(), requestIds.sort());
+    assert.deepEqual([...found].map(([id, node]) => `${node} ${id}`).sort(), logged.sort());
   });
 
   it('tells where a token was used that somebody found', async () => {
@@ -121,5 +138,8 @@ describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and ro
     const { warnings, data } = await ask(await cluster.active(), 'POST', 'sys/internal/audit/search', {});
     assert.match(warnings.join(), new RegExp(`"${away.id}" did not respond`));
     assert.ok(data.entries.length > 0);
+    const { stdout, stderr } = await cluster.cli(await cluster.active(), ['audit', 'search', '-format=json']);
+    assert.ok(JSON.parse(stdout).length > 0);
+    assert.match(stderr, new RegExp(`"${away.id}" did not respond`));
   });
 });

@@ -8,7 +8,7 @@ import pg from 'pg';
 import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
-import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
+import { commandWithOwnLogs, logsOf, noMounts, untilEachNodeAudits } from './own-logs.mjs';
 
 const APP = `
 path "secret/*" { capabilities = ["create", "read", "update"] }
@@ -99,6 +99,7 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
     leaked.token = await create(others.parent);
     leaked.unlogged = await create(leaked.token);
     await write('sys/audit/file', { type: 'file', options: { file_path: join(cluster.folder, 'logs/audit.log') } });
+    await untilEachNodeAudits(cluster);
     others.sibling = await create(others.parent);
     leaked.revoked = await create(leaked.token);
     leaked.grandchild = await create(leaked.revoked);

@@ -1,5 +1,7 @@
 /** Gives each node of a test cluster its own directory at `CLUSTER_FOLDER/logs`, by a mount namespace. */
-import { serverCommand } from '../program.mjs';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, serverCommand } from '../program.mjs';
 
 /** All nodes are told the same path: each sees its own folder there. */
 const SEE_OWN_FOLDER = `for config; do :; done
@@ -25,3 +27,12 @@ export const noMounts = process.platform !== 'linux' || process.getuid() !== 0;
 
 /** Where a node's logs are, seen from outside. */
 export const logsOf = (node) => `${node.folder}-logs`;
+
+/** Waits until each node writes to its `audit.log`. A standby forwards requests until it has opened a new device. */
+export async function untilEachNodeAudits(cluster) {
+  for (const node of cluster.nodes)
+    await eventually(`${node.id} audits its own requests`, async () => {
+      const { body } = await cluster.request(node, 'GET', 'auth/token/lookup-self');
+      return readFileSync(join(logsOf(node), 'audit.log'), 'utf8').includes(body.request_id);
+    });
+}

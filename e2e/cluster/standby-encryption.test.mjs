@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
-import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
+import { commandWithOwnLogs, logsOf, noMounts, untilEachNodeAudits } from './own-logs.mjs';
 
 describe('encryption on a standby', { skip: noMounts }, () => {
   const plaintext = 'c2VjcmV0';
@@ -40,6 +40,7 @@ describe('encryption on a standby', { skip: noMounts }, () => {
   it('forwards only the request that creates the key, and audits each request once', async () => {
     const options = { file_path: join(cluster.folder, 'logs/audit.log') };
     await post(active, 'sys/audit/file', { type: 'file', options });
+    await untilEachNodeAudits(cluster);
     await encrypt('new');
     await encrypt('new');
     assert.deepEqual([auditedOperations(active, 'new'), auditedOperations(standby, 'new')], [['create'], ['update']]);
