@@ -257,6 +257,17 @@ describe('FileDevice', () => {
     await device.close();
   });
 
+  it('loses no line to a signal that arrives while a write checks whether the file was moved', async () => {
+    let nowMs = 0;
+    const clock = { ...systemClock, monotonicMs: () => (nowMs += 1000) };
+    const device = await FileDevice.open({ path: at('a.log'), mode: 0o600 }, { ...context(), clock });
+    const written = device.write('{"time":"one"}');
+    await new Promise(setImmediate);
+    await Promise.all([written, device.reopen()]);
+    expect(await linesOf('a.log')).toEqual(['{"time":"one"}']);
+    await device.close();
+  });
+
   it('makes room by itself once the file is large or old, and loses no line', async () => {
     let nowMs = Date.now();
     const clock = { ...systemClock, nowMs: () => nowMs };

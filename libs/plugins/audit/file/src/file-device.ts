@@ -274,6 +274,8 @@ export class FileDevice implements AuditDevice {
     }
     if (!this.#file || (this.#isCheckDue() && (await this.#wasMoved()))) await this.reopen();
     if (this.#rotation?.isDue && this.#fills) await this.#rotate();
+    // SIGHUP may have closed the file meanwhile.
+    while (this.#reopening) await this.#reopening;
     if (!this.#file) throw new Error('the audit file is not open');
     try {
       await this.#append(this.#file, this.#torn ? `\n${text}` : text);
