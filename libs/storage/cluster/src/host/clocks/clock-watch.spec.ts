@@ -1,5 +1,4 @@
 import { silentLog, systemClock } from '@coffer/kernel';
-import { StorageError } from '@coffer/storage';
 import type { ForwardChannel, RaftNode } from '../../cluster.ts';
 import { ClockWatch } from './clock-watch.ts';
 import { epochOf, put, TestCluster, tls, until } from '../test-cluster.fixture.ts';
@@ -96,12 +95,7 @@ describe('clocks', () => {
     ahead(0);
     const others = [await cluster.open('b'), await cluster.open('c')];
     await Promise.all([wrong, ...others].map((node) => node.connect(tls)));
-    const write = async () => put(await cluster.elected(...others), 'k', 'v');
-    // A leader that hears the wrong clock first starts a transfer, and may become active before that ends.
-    await write().catch((error: unknown) => {
-      if (!(error instanceof StorageError && error.code === 'epoch-lost')) throw error;
-      return write();
-    });
+    await put(await cluster.elected(...others), 'k', 'v');
     await until(() => wrong.health().clockWrong);
     expect(roles).not.toContain('active');
   });
@@ -167,4 +161,43 @@ it('takes questions that waited while the node stood still for no sign of a wron
   expect(await wrongAfter(101_000)).toBe(false);
   nowMs += 2000;
   expect(await wrongAfter(101_000)).toBe(true);
+});
+
+describe('a new leader whose clock differs from the first one that it hears', () => {
+  async function newLeader() {
+    let nowMs = 100_000;
+    let transfers = 0;
+    let respond: (payload: Uint8Array, from: string) => Promise<unknown> = () => Promise.reject(new Error('unserved'));
+    const forward = { serve: (_: string, served: typeof respond) => (respond = served) } as unknown as ForwardChannel;
+    const clock = { ...systemClock, monotonicMs: () => nowMs, nowMs: () => nowMs };
+    const host = { ...LONELY, leads: () => true, handOver: () => Promise.resolve(void transfers++) };
+    const watch = new ClockWatch(host, forward, clock, silentLog);
+    const hear = (from: string, aheadMs: number) =>
+      respond(Buffer.from(JSON.stringify({ nowMs: nowMs + aheadMs })), from);
+    const after = (ms: number) => {
+      nowMs += ms;
+      watch.tend();
+      return { knowsTime: watch.knowsTime, wrong: watch.wrong, transfers };
+    };
+    await hear('b', 86_400_000);
+    expect(after(200)).toEqual({ knowsTime: false, wrong: false, transfers: 0 });
+    return { hear, after };
+  }
+
+  it('stays if the next one agrees', async () => {
+    const { hear, after } = await newLeader();
+    await hear('c', 0);
+    expect(after(2000)).toEqual({ knowsTime: true, wrong: false, transfers: 0 });
+  });
+
+  it('transfers leadership at once if the next one differs too', async () => {
+    const { hear, after } = await newLeader();
+    await hear('c', 86_400_000);
+    expect(after(200)).toEqual({ knowsTime: false, wrong: true, transfers: 1 });
+  });
+
+  it('transfers leadership if it hears no other', async () => {
+    const { after } = await newLeader();
+    expect(after(2000)).toEqual({ knowsTime: false, wrong: true, transfers: 1 });
+  });
 });

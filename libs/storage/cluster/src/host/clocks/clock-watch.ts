@@ -72,6 +72,8 @@ export class ClockWatch {
   #doubtSinceMs: number;
   /** When a member's certificate was last not good by this clock, by its number: no time can be asked of it then. */
   readonly #farFrom = new Map<number, number>();
+  /** When this node was last seen not to lead. */
+  #followedAtMs: number;
   #askAtMs = -Infinity;
   #askedOf: string | undefined;
   #handedOverAtMs = -Infinity;
@@ -88,6 +90,7 @@ export class ClockWatch {
     this.#aheadOfSteadyMs = clock.nowMs() - clock.monotonicMs();
     this.#doubtSinceMs = clock.monotonicMs();
     this.#tendedAtMs = clock.monotonicMs();
+    this.#followedAtMs = clock.monotonicMs();
     forward?.serve(CLOCK, (payload, from) => Promise.resolve(this.#answer(payload, from)));
   }
 
@@ -128,6 +131,7 @@ export class ClockWatch {
     this.#noticeJump();
     const nowMs = this.#clock.monotonicMs();
     this.#tendedAtMs = nowMs;
+    if (!this.#host.leads()) this.#followedAtMs = nowMs;
     const leader = this.#host.leads() ? undefined : this.#host.leaderAddress();
     const isNewLeader = leader !== undefined && leader.nodeId !== this.#askedOf;
     if (this.#asking || (nowMs < this.#askAtMs && !isNewLeader)) return;
@@ -135,7 +139,7 @@ export class ClockWatch {
     this.#aheadOfSteadyMs = this.#clock.nowMs() - nowMs;
     this.#askAtMs = nowMs + (this.#agreed ? ASK_EVERY_MS : ASK_SOON_MS);
     this.#askedOf = leader?.nodeId;
-    this.#judge();
+    this.#judge(!this.#awaitsSecondVote(nowMs));
     this.#tellDoubt(nowMs);
     if (this.#host.leads()) this.#stepAside(nowMs);
     void this.#askAll(leader);
@@ -249,6 +253,11 @@ export class ClockWatch {
 
   #vote(by: string, ms: number): void {
     this.#votes.set(by, { ms, atMs: this.#clock.monotonicMs() });
+  }
+
+  /** The first standby that a new leader hears may be the one whose clock is wrong. */
+  #awaitsSecondVote(nowMs: number): boolean {
+    return this.#host.leads() && this.#votes.size < 2 && nowMs - this.#followedAtMs < ASK_EVERY_MS;
   }
 
   /** @param mayAccuse false while more answers are on their way: then it can only be found right */
