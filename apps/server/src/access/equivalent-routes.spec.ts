@@ -116,7 +116,7 @@ it("needs sudo to send the server's cloud identity to a custom address", async (
 });
 
 describe('a tenant', () => {
-  it("reaches the root's provider of login MFA only once an enforcement shares it", async () => {
+  it.each(['login', 'step-up'])("reaches the root's %s MFA provider only by an enforcement", async (name) => {
     let calls = 0;
     const provider = createServer((socket) => {
       calls++;
@@ -125,15 +125,19 @@ describe('a tenant', () => {
     await once(provider.listen(0, '127.0.0.1'), 'listening');
     try {
       const host = `127.0.0.1:${String((provider.address() as AddressInfo).port)}`;
-      const duo = { method_name: 'push', integration_key: 'i', secret_key: 's', api_hostname: host };
-      const { method_id: id } = (await server.write('identity/mfa/method/duo', duo)).data;
-      const policy = rule('kv/app', 'read', 'mfa_methods = ["push"]');
+      const duo = { integration_key: 'i', secret_key: 's', api_hostname: host };
+      const { accessor } = (await server.must({ path: 'sys/auth/token' })).data;
+      const path = `sys/mfa/method/duo/${name}`;
+      if (name === 'login') await server.write('identity/mfa/method/duo', { ...duo, method_name: name });
+      else await server.write(path, { ...duo, mount_accessor: accessor, username_format: '{{entity.name}}' });
+      const { id } = (await server.must({ path })).data;
+      const policy = rule('kv/app', 'read', `mfa_methods = ["${name}"]`);
       await server.write('team/sys/policies/acl/push', { policy });
       await server.write('team/auth/token/roles/user', { allowed_entity_aliases: '*' });
       const { auth } = await server.write('team/auth/token/create/user', { entity_alias: 'ann', policies: ['push'] });
       const isCalledFor = async (token: string) => {
         const before = calls;
-        const reply = await server.call({ path: 'team/kv/app', token, headers: { 'x-vault-mfa': 'push' } });
+        const reply = await server.call({ path: 'team/kv/app', token, headers: { 'x-vault-mfa': name } });
         expect(reply.status).toBe(403);
         return calls > before;
       };
@@ -141,7 +145,7 @@ describe('a tenant', () => {
       const member = await user(rule('other', 'read'));
       await server.write('team/identity/group', { policies: ['push'], member_entity_ids: [member.id] });
       expect(await isCalledFor(member.token)).toBe(true);
-      await server.write('sys/auth/approle', { type: 'approle' });
+      await server.write(`sys/auth/${name}`, { type: 'approle' });
       await server.write('identity/mfa/login-enforcement/push', { mfa_method_ids: [id], auth_method_types: 'approle' });
       expect(await isCalledFor(auth.client_token)).toBe(true);
     } finally {

@@ -36,13 +36,12 @@ export function nearestMethod(inForce: MfaConfig, wanted: string): Method | unde
 
 /**
  * A namespace chooses the names of its entities, so with an ancestor's provider it can send pushes to any user there,
- * and block their logins. A login method is therefore shared only by an enforcement that applies in child namespaces.
+ * and block their MFA. Such a method is therefore shared only by an enforcement that applies in child namespaces.
  */
 function isAvailableIn(home: NamespaceRef, method: Method, { rules }: MfaConfig): boolean {
-  const { id, isStepUp, namespacePath = '' } = method;
+  const { id, namespacePath = '' } = method;
   if (isTotp(method) || namespacePath.startsWith(home.path)) return true;
-  const enforcements = rules.filter(({ methodIds }) => methodIds.includes(id));
-  return enforcements.length === 0 ? isStepUp === true : enforcements.some(({ mountTypes }) => mountTypes.length > 0);
+  return rules.some(({ methodIds, mountTypes }) => methodIds.includes(id) && mountTypes.length > 0);
 }
 
 /**
@@ -63,7 +62,7 @@ export async function requiredMethods(
     const method = nearestMethod(config, wanted);
     if (!method) throw mfaFailed(`mfa_methods: the method "${wanted}" does not exist`);
     if (!isAvailableIn(home, method, config))
-      throw mfaFailed(`mfa_methods: "${wanted}" is a login method of an ancestor, and is not enforced here`);
+      throw mfaFailed(`mfa_methods: "${wanted}" is a push method of an ancestor; create one in this namespace`);
     methods.set(method.id, method);
   }
   return [...methods.values()];
