@@ -172,7 +172,6 @@ export class AuditService implements AuditBroker, AuditLogs {
     await this.#turns.take(async () => {
       // The active node cannot forward requests until the retry.
       if (this.#hasReloadFailed) await this.#reload();
-      this.#hasReloadFailed = false;
       await this.#mendRecords();
     });
     this.#coverage.activate();
@@ -377,10 +376,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     this.#pendingReloads++;
     this.#turns
       .take(async () => {
-        // Until it has succeeded.
-        this.#hasReloadFailed = true;
         await this.#reload().finally(() => this.#pendingReloads--);
-        this.#hasReloadFailed = false;
         await this.#mendRecords();
       })
       .catch((error: unknown) => this.#deps.log.error('failed to apply an audit device change', { error }));
@@ -388,6 +384,8 @@ export class AuditService implements AuditBroker, AuditLogs {
 
   async #reload(): Promise<void> {
     const { backend, transactor } = this.#deps;
+    // Until it has succeeded.
+    this.#hasReloadFailed = true;
     this.#headers = (await backend.getParsed(HEADERS_RECORD, parseHeaders)) ?? DEFAULT_HEADERS;
     const wanted = this.#wanted(await transactor.run(readStoredDevices));
     for (const [path, device] of [...this.#devices]) {
@@ -408,6 +406,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       // Not before: requests would be refused until it is open.
       this.#devices.set(path, device);
     }
+    this.#hasReloadFailed = false;
   }
 
   /**
