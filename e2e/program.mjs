@@ -13,7 +13,7 @@ export const node = join(root, 'node_modules/node/bin/node');
 export const coffer = join(root, 'apps/cli/bin/coffer');
 
 /** How a server is started: `[command, ...arguments]`, to be followed by flags of `server`. */
-export const serverCommand = () => [coffer, 'server'];
+export const serverCommand = (program = coffer) => [program, 'server'];
 
 /** What is waited for can never come. */
 export class Hopeless extends Error {}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { load, requestText } from '../bench/wrk.mjs';
 import { Cluster } from '../cluster.mjs';
-import { node as nodeProgram, pause, root } from '../program.mjs';
+import { node as nodeProgram, pause, root, serverCommand } from '../program.mjs';
 import { tlsListeners } from '../tls-listeners.mjs';
 import { INSPECTED } from './profile.mjs';
 
@@ -26,7 +26,7 @@ const AGREEMENT = 2;
 async function start(nodes, authority, { inspected, subject }) {
   const tls = await tlsListeners(authority, nodes);
   const uninspected = await tlsListeners(authority, nodes, 'tls_disable_client_certs = true');
-  const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, subject, 'server'];
+  const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand(subject)];
   const settings = (node) => `${tls.settings(node)}${uninspected.settings(node)}ui = true\n`;
   const cluster = await Cluster.start({ nodes, command, settings });
   try {
