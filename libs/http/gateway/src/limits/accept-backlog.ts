@@ -29,7 +29,7 @@ export class AcceptBacklog {
     return this.#isWatching;
   }
 
-  /** Whether no request or handshake should start in this iteration. */
+  /** Whether other work should pause in this iteration. */
   get isDraining(): boolean {
     return this.#isDraining;
   }

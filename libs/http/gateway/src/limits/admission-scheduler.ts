@@ -38,6 +38,7 @@ export class AdmissionScheduler implements HandshakeTurns {
   readonly #unauthenticated: AdmissionQueue;
   readonly #handshakes = new AdmissionQueue(HANDSHAKES_MAX);
   readonly #authenticatedMax: number;
+  readonly #isNearConnectionLimit: () => boolean;
   /** The least recently seen is the first. */
   readonly #probeAddresses = new Set<string>();
   #credits = 0;
@@ -54,7 +55,9 @@ export class AdmissionScheduler implements HandshakeTurns {
     authenticatedMax: number = AUTHENTICATED_MAX,
     unauthenticatedMax: number = UNAUTHENTICATED_MAX,
     clock: Clock = systemClock,
+    isNearConnectionLimit: () => boolean = () => false,
   ) {
+    this.#isNearConnectionLimit = isNearConnectionLimit;
     this.#clock = clock;
     this.accepts = new AcceptBacklog(clock);
     this.#authenticatedMax = authenticatedMax;
@@ -132,7 +135,9 @@ export class AdmissionScheduler implements HandshakeTurns {
 
   #yieldsToAccepts(nowMs: number): boolean {
     const { isDraining, isAccepting } = this.accepts;
-    return isDraining || (isAccepting && nowMs - this.#lastUnauthenticatedMs < ACCEPTING_MS_MAX);
+    // Near the limit, the connections that a drain accepts would evict those whose requests it holds back.
+    if (isDraining && !this.#isNearConnectionLimit()) return true;
+    return isAccepting && nowMs - this.#lastUnauthenticatedMs < ACCEPTING_MS_MAX;
   }
 
   #schedule(): void {

@@ -12,12 +12,15 @@ export const CONNECTIONS_MAX = 10_000;
 export class GatewayLimits {
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
-  readonly admission = new AdmissionScheduler();
+  readonly admission: AdmissionScheduler;
   readonly batches = new RequestBatches(systemClock, () => this.admission.accepts.isDraining);
-  readonly certificates = new CertificateGate(this.admission);
+  readonly certificates: CertificateGate;
   readonly readThrottle = new ReadThrottle(() => this.admission.hasActiveClients);
 
   constructor(connectionsMax = CONNECTIONS_MAX) {
     this.connections = new FairRoom(connectionsMax);
+    const isNearLimit = (): boolean => this.connections.used > connectionsMax / 2;
+    this.admission = new AdmissionScheduler(undefined, undefined, systemClock, isNearLimit);
+    this.certificates = new CertificateGate(this.admission);
   }
 }

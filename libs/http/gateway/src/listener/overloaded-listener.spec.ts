@@ -56,6 +56,20 @@ describe('an overloaded listener', () => {
     expect(begin).toHaveBeenCalledTimes(1);
   });
 
+  it('starts a queued request during a drain before new connections can evict it', async () => {
+    const limits = new GatewayLimits(8);
+    const isDraining = jest.spyOn(limits.admission.accepts, 'isDraining', 'get').mockReturnValue(true);
+    const events: string[] = [];
+    limits.connections.enter('a', () => events.push('evicted')).take(1);
+    limits.admission.enqueue(false, 'a', () => events.push(`started at ${String(limits.connections.used)}`));
+    for (let accepted = 0; accepted < 8; accepted++) {
+      limits.connections.enter('a', () => undefined).take(1);
+      await nextIteration();
+    }
+    isDraining.mockRestore();
+    expect(events).toEqual(['started at 5', 'evicted']);
+  });
+
   it('parses few tiny TLS records of an unauthenticated client per iteration', async () => {
     let received = 0;
     const port = await open(
