@@ -131,8 +131,13 @@ describe('snapshots of a cluster of three', () => {
   it('are refused where something is wrong with them, and nothing changes', async () => {
     const archive = await save(cluster, cluster.nodes[0]);
     await cluster.request(cluster.nodes[0], 'PUT', 'kv/k-11', { body: { value: 'kept' } });
-    const flipped = gunzipSync(archive);
-    flipped[flipped.length >> 1] ^= 1;
+    // A key is followed by the tag of its value, the length and the ciphertext.
+    const flippedAfterKey = (offset) => {
+      const [bytes, key] = [gunzipSync(archive), '/k-100'];
+      assert.ok(bytes.includes(key));
+      bytes[bytes.indexOf(key) + key.length + offset] ^= 1;
+      return gzipSync(bytes);
+    };
     const traversing = gunzipSync(archive);
     traversing.write('../meta.json\0', 0);
     checksum(traversing);
@@ -140,7 +145,8 @@ describe('snapshots of a cluster of three', () => {
       [Buffer.from('{}'), 400, /gzip/],
       [Buffer.alloc(0), 400, /gzip|incomplete/],
       [archive.subarray(0, archive.length - 20), 400, /gzip/],
-      [gzipSync(flipped), 400, /hash check failed/],
+      [flippedAfterKey(0), 400, /an entry of the snapshot is malformed/],
+      [flippedAfterKey(20), 400, /hash check failed/],
       [gzipSync(traversing), 400, /an unexpected file/],
       [Buffer.concat([gzipSync(gunzipSync(archive)), gzipSync(Buffer.alloc(32 << 20))]), 413, /unpacks to more/],
     ];
