@@ -20,6 +20,8 @@ afterEach(async () => {
 const others = (nodes: readonly RaftNode[], leader: RaftNode): RaftNode[] => nodes.filter((node) => node !== leader);
 
 async function readAt(node: RaftNode, key: string): Promise<string | undefined> {
+  // After a partition, entries can arrive before the next probe of the leader has succeeded.
+  await until(() => node.health().isCutOff === undefined);
   await node.readBarrier();
   return read(node, key);
 }
@@ -106,10 +108,11 @@ describe('three nodes', () => {
       () => 'done',
       (error: { code: string }) => error.code,
     );
+    await cluster.pauseAfterStepDown(old);
     const leader = await cluster.elected(...others(nodes, old));
     await put(leader, 'k', 'of the new');
     await put(leader, 'k2', 'of the new');
-    cluster.network.heal();
+    cluster.heal();
     expect(await lost).toBe('epoch-lost');
     expect(await readAt(old, 'k')).toBe('of the new');
   });
@@ -125,9 +128,10 @@ describe('three nodes', () => {
     await until(() => old.status().logLastIndex > logLastIndex);
     await until(() => others(nodes, old).every((node) => node.status().logLastIndex === old.status().logLastIndex));
     cluster.network.isolate(old.self.nodeId);
+    await cluster.pauseAfterStepDown(old);
     await cluster.elected(...others(nodes, old));
     cluster.network.lose = () => false;
-    cluster.network.heal();
+    cluster.heal();
     await expect(write).resolves.toMatchObject({ index: expect.any(Number) });
     expect(await readAt(old, 'k')).toBe('v');
   });
@@ -136,9 +140,8 @@ describe('three nodes', () => {
     const nodes = await cluster.of('a', 'b', 'c');
     const old = cluster.leader();
     cluster.isolate(old.self.nodeId);
-    const lost = put(old, 'k', 'v');
+    await expect(put(old, 'k', 'v')).rejects.toMatchObject({ code: 'in-doubt' });
     await cluster.elected(...others(nodes, old));
-    await expect(lost).rejects.toMatchObject({ code: 'in-doubt' });
   });
 
   it('refuse reads where no leader confirms them', async () => {

@@ -21,11 +21,20 @@ export interface TestNode {
 
 /** Lets time pass ten times as fast between `speedUp` and `slowDown`. Timers, and so elections, are not affected. */
 class AdjustableClock {
+  /** Whether repeating timers, such as Raft's ticks, are skipped. */
+  isPaused = false;
   #gainedMs = 0;
   #fastSinceMs: number | undefined;
 
   over(base: Clock): Clock {
-    return { ...base, monotonicMs: () => base.monotonicMs() + this.#leadMs() };
+    return {
+      ...base,
+      monotonicMs: () => base.monotonicMs() + this.#leadMs(),
+      every: (ms, run) =>
+        base.every(ms, () => {
+          if (!this.isPaused) run();
+        }),
+    };
   }
 
   speedUp(): void {
@@ -144,8 +153,20 @@ export class TestCluster {
     this.#clockOf(name).speedUp();
   }
 
+  /**
+   * Waits until an isolated leader has stepped down, and stops its ticks until `heal`. It would abandon its pending writes a
+   * second later, and the election of the others can take longer.
+   */
+  async pauseAfterStepDown(leader: RaftNode): Promise<void> {
+    await until(() => leader.state().role !== 'active');
+    this.#clockOf(leader.self.nodeId).isPaused = true;
+  }
+
   heal(): void {
-    for (const clock of this.#clocks.values()) clock.slowDown();
+    for (const clock of this.#clocks.values()) {
+      clock.slowDown();
+      clock.isPaused = false;
+    }
     this.network.heal();
   }
 

@@ -54,9 +54,10 @@ it('a write under the epoch of a leader that was cut off and followed is never a
   expect(epoch).toBe(epochOf(former));
   const late = former.write({ epoch, ops: [{ kind: 'put', key: 'late', value: Buffer.from('v') }] });
   const refused = expect(late).rejects.toMatchObject({ code: 'epoch-lost' });
+  await cluster.pauseAfterStepDown(former);
   const next = await cluster.elected(...others);
   await put(next, 'k', 'newer');
-  cluster.network.heal();
+  cluster.heal();
   await refused;
   expect(await read(next, 'late')).toBeUndefined();
 });

@@ -166,7 +166,7 @@ describe('a restore', () => {
     expect(await stateOf(next)).toEqual({ 'k/old': 'x' });
     await next.restore(inPieces(saved), []);
     for (const node of [b, c]) expect(Object.keys(await stateOf(node))).toEqual(['k/a', 'k/b']);
-    await until(() => a.appliedIndex() === next.appliedIndex());
+    await until(() => a.appliedIndex() === next.appliedIndex() && a.health().isCutOff === undefined);
     expect(Object.keys(await stateOf(a))).toEqual(['k/a', 'k/b']);
   });
 
