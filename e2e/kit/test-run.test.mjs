@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { countsOf } from '../../tools/test/counts.mjs';
+import { excerptOf } from '../../tools/test/excerpt.mjs';
 import { runInLanes } from '../../tools/test/lanes.mjs';
 import { REQUIREMENTS, packagesFor } from '../../tools/test/requirements.mjs';
 import { mayTryAgain } from '../../tools/test/second-try.mjs';
@@ -67,6 +68,13 @@ test('what was skipped is said, with its reason', () => {
   const text =
     'skipped: no Go\n﹣ a node with a wrong clock (0.9ms) # faketime is not installed\nknown difference x\nmore\n';
   assert.deepEqual(countsOf(text, 0).remarks, text.trim().split('\n').slice(0, 3));
+});
+
+test('the summary shows the first failure of a task, or else its last lines', () => {
+  const failure = (name) => ['', `✖ ${name}`, '    at Test.run (node:internal/test:1:1)', `  Error: ${name} failed`];
+  const failures = [...failure('apply'), ...failure('destroy')];
+  assert.deepEqual(excerptOf([...RUNNER, '✖ failing tests:', ...failures], 2), ['✖ apply', '  Error: apply failed']);
+  assert.deepEqual(excerptOf(failures, 2), ['✖ destroy', '  Error: destroy failed']);
 });
 
 test('skipped tests are counted', () => {

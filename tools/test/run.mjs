@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isLong } from '../../e2e/long.mjs';
 import { countsOf } from './counts.mjs';
+import { excerptOf } from './excerpt.mjs';
 import { runInLanes } from './lanes.mjs';
 import { REQUIREMENTS, missingOf, packagesFor } from './requirements.mjs';
 import { mayTryAgain } from './second-try.mjs';
@@ -21,7 +22,7 @@ const { values, positionals: names } = parseArgs({ options, allowPositionals: tr
 const lanes = Number(values.lanes ?? 2 * availableParallelism());
 const BUILD = { name: 'build', args: ['tools/build.mjs'], limitSeconds: 900 };
 const TAIL_LINES = Number(process.env.TAIL_LINES ?? 80);
-const REPEATED_LINES = 15;
+const REPEATED_LINES = 12;
 /** What runs then is ended, and the rest does not begin: a run that says what hung is worth more than one that somebody has to end. */
 const WHOLE_LIMIT_SECONDS = isLong ? 20_000 : 5200;
 /** A file that failed, and says nothing for so long, waits for what a broken test left open. */
@@ -161,11 +162,11 @@ async function run(task, again = false) {
   failures.delete(name);
   if (failed === 0) return;
   failures.set(name, text.trimEnd().split('\n'));
-  showFailure(name, TAIL_LINES);
+  show(`${name}: the end of its output`, failures.get(name).slice(-TAIL_LINES));
 }
 
-function showFailure(name, lines) {
-  console.log(`---- ${name}: the end of its output\n${failures.get(name).slice(-lines).join('\n')}\n----`);
+function show(title, lines) {
+  console.log(`---- ${title}\n${lines.join('\n')}\n----`);
 }
 
 const tasks = [BUILD, ...(values.quick ? QUICK : allTasks())];
@@ -193,7 +194,7 @@ if (toTryAgain.length <= TRIED_AGAIN_MAX)
     if (total.failed === before) triedAgain.push(task.name);
   }
 // A CI may keep no more than the last lines of an hour's output.
-if (names.length === 0) for (const name of failures.keys()) showFailure(name, REPEATED_LINES);
+for (const [name, lines] of failures) show(`${name} failed`, excerptOf(lines, REPEATED_LINES));
 if (failures.size > 0) console.log(`failed: ${[...failures.keys()].join(', ')}`);
 if (triedAgain.length > 0) console.log(`passed only alone, at the second try: ${triedAgain.join(', ')}`);
 console.log(
