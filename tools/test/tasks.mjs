@@ -45,6 +45,7 @@ const ALONE = {
   'releases/upgrades': 'no request may fail, with the default Raft timing',
   'security/directory-logins': 'it compares response times, which other tests distort',
   'storage/dynamodb': 'on a busy machine, the mock of DynamoDB responds more slowly than the lock of 2 s allows',
+  'vault/terraform': 'an election fails an apply, and three nodes load every engine beside seven other servers',
 };
 
 /** What a whole run includes only in its long form. Each also runs by name. */
@@ -102,7 +103,6 @@ const FIRST = [
   'image',
   'conformance/commands',
   'document',
-  'vault/terraform',
   'operations/install',
   'lint',
   'interface/looks',
@@ -132,7 +132,7 @@ export const QUICK = [{ name: 'unit', args: ['tools/test/unit.mjs', '--quick'], 
 /** A task that takes longer hangs. Beside others it may get a fifth of a core, and wait for another task's build. */
 const LIMIT_SECONDS = isLong ? 7200 : 1800;
 /** These take longer on a busy machine. */
-const LIMITS = { unit: 4800, document: 3000, 'vault/terraform': 3000 };
+const LIMITS = { unit: 4800, document: 3000 };
 const TEST_TIMEOUT_MS = isLong ? 3_600_000 : 600_000;
 
 /** The sizes of `npm run test:long`, for tests that have a variable of their own. The environment overrides them. */
