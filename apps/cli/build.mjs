@@ -29,19 +29,11 @@ const state = stateOf(root, [
 const isThere = existsSync(join(outdir, 'coffer.mjs')) && existsSync(stamp);
 if (isThere && readFileSync(stamp, 'utf8') === state) process.exit();
 
-/** These stay packages: some have compiled parts, which they find beside themselves; the others are large, and few nodes load them. */
-const PACKAGES = [
-  'bcrypt',
-  'koffi',
-  'openpgp',
-  'pg',
-  'pg-protocol',
-  'jose',
-  '@grpc/grpc-js',
-  '@aws-sdk/*',
-  '@kubernetes/client-node',
-  'google-auth-library',
-];
+/**
+ * These stay packages: they find compiled parts or data files beside themselves, or gain little from bundling. A package of many files
+ * belongs in the bundle, because loading it blocks the event loop for long enough to cause an election.
+ */
+const PACKAGES = ['bcrypt', 'koffi', 'openpgp', 'pg', 'pg-protocol', '@grpc/grpc-js', 'google-auth-library'];
 
 /** Nest asks for these where somebody has installed them. */
 const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-transformer', 'class-validator'];
@@ -91,6 +83,33 @@ const metadataBeforeTsyringe = {
     bundle.onLoad({ filter: /node_modules\/tsyringe\/dist\/\w+\/index\.js$/ }, async ({ path }) => ({
       contents: `import 'reflect-metadata';\n${await readFile(path, 'utf8')}`,
     }));
+  },
+};
+
+/**
+ * An AWS client has the schemas of all its operations in one file. esbuild cannot remove an unused one that has a computed key, so
+ * constant keys are inlined.
+ */
+const awsSchemas = {
+  name: 'aws-schemas',
+  setup(bundle) {
+    bundle.onLoad({ filter: /node_modules\/@aws-sdk\/.*\/schemas_0\.js$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8');
+      const constants = new Map(source.matchAll(/^const (_\w+) = ("\w+");$/gm).map(([, name, text]) => [name, text]));
+      return { contents: source.replace(/\[(_\w+)\](?=:)/g, (key, name) => constants.get(name) ?? key) };
+    });
+  },
+};
+
+/** Half of the SQL Server client's code is for Microsoft Entra logins, which the database engine rejects (`fedauth`). */
+const tediousWithoutEntra = {
+  name: 'tedious-without-entra',
+  setup(bundle) {
+    const namespace = 'omitted';
+    bundle.onResolve({ filter: /^@azure\/identity$/ }, ({ path, importer }) =>
+      importer.includes('node_modules/tedious/') ? { path, namespace } : undefined,
+    );
+    bundle.onLoad({ filter: /./, namespace }, () => ({ contents: '' }));
   },
 };
 
@@ -165,7 +184,8 @@ const { metafile } = await build({
   mainFields: ['module', 'main'],
   format: 'esm',
   target: 'node24',
-  conditions: ['@coffer/source'],
+  // With `module`, the AWS SDK resolves to ES modules, whose unused code is removed.
+  conditions: ['@coffer/source', 'module'],
   define: { COFFER_BUILD_DATE: JSON.stringify(buildDate(root)) },
   minifySyntax: true,
   // V8 keeps the text of what runs, in twice the room where one character of a file is not Latin: comments go. Lines stay short enough
@@ -174,7 +194,15 @@ const { metafile } = await build({
   lineLimit: 120,
   legalComments: 'external',
   external: [...PACKAGES, ...NOT_INSTALLED],
-  plugins: [worksKnowTheirFile, levelDb, metadataBeforeTsyringe, oursByNeed, nodeByNeed],
+  plugins: [
+    worksKnowTheirFile,
+    levelDb,
+    metadataBeforeTsyringe,
+    awsSchemas,
+    tediousWithoutEntra,
+    oursByNeed,
+    nodeByNeed,
+  ],
   alias: { rxjs: join(rxjs, 'index.js'), 'rxjs/operators': join(rxjs, 'operators/index.js') },
   metafile: process.env.METAFILE !== undefined,
   banner: {

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call, cleanEnvironment } from '../cluster.mjs';
-import { Hopeless, coffer, eventually, freePort, serverCommand } from '../program.mjs';
+import { Hopeless, coffer, eventually, freePort, root, serverCommand } from '../program.mjs';
 
 /** By a text that their code has. */
 const LATE = {
@@ -66,6 +66,23 @@ describe('a node that has only been unsealed', () => {
     writeFileSync(join(folder, 'plugin'), '#!/bin/sh\n', { mode: 0o755 });
     await cluster.must('POST', 'sys/plugins/catalog/secret/app', { command: 'plugin', sha256: 'ab'.repeat(32) });
     assert.deepEqual(loaded(), [true, true]);
+  });
+});
+
+describe('large libraries, which block the event loop while they load', () => {
+  const files = globSync(join(root, 'apps/cli/dist/bundle/*.mjs'));
+  const bundle = files.map((file) => readFileSync(file, 'utf8').replaceAll('\\\n', '')).join('\n');
+
+  it('are in the bundle', () => {
+    assert.equal(bundle.match(/(from|import\()\s*"(@aws-sdk\/|@kubernetes\/|jose)[^"]*"/g), null);
+  });
+
+  it('lack the EC2 operations that Coffer does not call', () => {
+    const schemas = ['DescribeInstancesResult', 'CreateTransitGatewayResult'];
+    assert.deepEqual(
+      schemas.map((name) => bundle.includes(name)),
+      [true, false],
+    );
   });
 });
 

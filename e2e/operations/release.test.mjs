@@ -69,6 +69,12 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
     for (const { purl } of components) assert.match(purl, /^pkg:(npm|generic)\/\S+@\d/);
   });
 
+  it('has the licenses of the packages in its bundle', () => {
+    const text = away('tar -xOzf coffer-*.tar.gz --wildcards "*/THIRD_PARTY_LICENSES" | grep -A2 ^====');
+    assert.match(text, /^==== @aws-sdk\/client-kms \S+\s+Apache License/m);
+    assert.match(text, /^==== jose \S+\s+The MIT License/m);
+  });
+
   it(
     'has the version that its program and its server tell',
     { skip: COFFER_RELEASE !== undefined && 'it was made elsewhere' },
@@ -142,7 +148,7 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
       ' $(for name in $names; do [ ! -d node_modules/$name ] || echo $name; done)
     `);
     // The messages to systemd and the system log go through koffi.
-    for (const name of ['koffi', 'pg', '@aws-sdk/client-kms']) assert.ok(output.includes(`${name} object`), output);
+    for (const name of ['koffi', 'pg', '@grpc/grpc-js']) assert.ok(output.includes(`${name} object`), output);
   });
 
   it('unseals by a key in an HSM, from its archive', () => {
@@ -205,7 +211,7 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
       tar -xzf coffer-*.tar.gz
       cd coffer-*/
       node_modules/node/bin/node --input-type=module -e 'for (const name of process.argv.slice(1)) await import(name); console.log("loaded")' \\
-        bcrypt koffi openpgp pg jose classic-level/binding.js $(cd node_modules && ls -d @kubernetes/* @aws-sdk/client-* 2>/dev/null)
+        bcrypt koffi openpgp pg classic-level/binding.js @grpc/grpc-js google-auth-library
     `);
     assert.equal(output, 'loaded\n');
   });

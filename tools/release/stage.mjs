@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { licensesOf } from './licenses.mjs';
 import { manifestOf, packagesBeside, packagesWithNeeds, packagesWithin, placeOf } from './packages.mjs';
 import { OWN_PLATFORM, nodePackageOf } from './platforms.mjs';
 import { PROGRAMS, linkPrograms } from './programs.mjs';
@@ -73,7 +74,9 @@ export function stage({ root, bundle, docs, metafile, platform, into, otherNode 
     linkPrograms(PROGRAMS, into, () => 'apps/cli/bin/coffer');
     // Node reads it to see that the code is of modules.
     writeFileSync(join(into, 'package.json'), `${JSON.stringify({ name: 'coffer', version, type: 'module' })}\n`);
-    const parts = [...folders, ...fetched, ...packagesWithin(metafile, root)];
+    const bundled = packagesWithin(metafile, root);
+    writeFileSync(join(into, 'THIRD_PARTY_LICENSES'), licensesOf(bundled));
+    const parts = [...folders, ...fetched, ...bundled];
     const sbom = sbomOf({ version, nodeVersion: manifestOf(program).version.replace(/^v/, ''), folders: parts });
     writeFileSync(join(into, 'sbom.cdx.json'), `${JSON.stringify(sbom, null, 2)}\n`);
     chmodSync(into, 0o755);

@@ -72,8 +72,18 @@ async function importCas(site) {
   return `${data.imported_issuers.length} CAs`;
 }
 
+/** All at once. Only the first run loads their code. */
+async function mountEachType(site) {
+  const prefix = randomBytes(6).toString('hex');
+  const { secret, auth } = (await site.json('GET', 'sys/plugins/catalog')).data;
+  const enable = (table) => (type) => site.send('POST', `sys/${table}/${prefix}-${type}`, { type });
+  const mounted = await Promise.all([...secret.map(enable('mounts')), ...auth.map(enable('auth'))]);
+  return `${mounted.length} types`;
+}
+
 export const CASES = {
   control: { run: () => sleep(1000, 'no requests') },
+  'first-mounts': { run: mountEachType },
   openapi: { run: openApi },
   batch: { run: batch },
   'small-batch': { run: (site) => batch(site, 96) },

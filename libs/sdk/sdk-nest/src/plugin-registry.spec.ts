@@ -69,6 +69,19 @@ describe('PluginRegistry', () => {
       ]);
   });
 
+  it('lets the event loop run between plugins that are loaded at once', async () => {
+    const order: string[] = [];
+    const loading = (name: string) => () => {
+      order.push(name);
+      setImmediate(() => order.push('loop'));
+      return Promise.resolve(moduleOf(SecretsEngine()));
+    };
+    const names = ['a', 'b', 'c'];
+    const plugins = await registryOf(...names.map((name) => listed('secret', [name], loading(name))));
+    await Promise.all(names.map(async (name) => plugins.engine('secret', name)));
+    expect(order.slice(0, 5)).toEqual(['a', 'loop', 'b', 'loop', 'c']);
+  });
+
   it('tells of code that cannot be loaded, and tries again when it is asked again', async () => {
     let isThere = false;
     const plugins = await registryOf(

@@ -1,7 +1,7 @@
 import type { Type } from '@nestjs/common';
 import { Reflector } from '@nestjs/core';
 import type { LazyModuleLoader } from '@nestjs/core';
-import { assert } from '@coffer/kernel';
+import { assert, ownTurn } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { PathTable } from '@coffer/sdk';
 import type { AuditDeviceType, EngineType, PluginInfo } from '@coffer/sdk';
@@ -79,6 +79,8 @@ export class PluginRegistry {
   }
 
   async #load(plugin: ListedPlugin): Promise<PluginType> {
+    // Node compiles and runs a module with all its imports in one step.
+    await ownTurn();
     const module = await plugin.load();
     const providers = reflector.get<readonly Type<PluginType>[]>('providers', module);
     const isOfKind = (provider: Type): boolean => reflector.get<unknown>(PLUGIN_KIND, provider) === plugin.kind;

@@ -63,9 +63,9 @@ let lastTurn: Promise<void> = Promise.resolve();
  * Precedes a step that cannot be sliced, such as `JSON.parse`. Large steps run one at a time, with timers and I/O
  * between them.
  *
- * @param length of the step's input, in characters or bytes
+ * @param length of the step's input, in characters or bytes. Without it, the step counts as large
  */
-export function ownTurn(length: number): MaybePromise<void> {
+export function ownTurn(length = Infinity): MaybePromise<void> {
   if (length < OWN_TURN_LENGTH) return undefined;
   // The first immediate may run in the current iteration, before any timer.
   lastTurn = lastTurn.then(() => setImmediate()).then(() => setImmediate());

@@ -94,8 +94,8 @@ export class AwsAccount implements IamAsker {
 
   /** @returns undefined where the account has no such instance. @throws RequestError */
   async instance(id: string, accountId: string, signal: AbortSignal): Promise<Instance | undefined> {
-    // Loading this package holds the event loop for half a second, and IAM logins do not need it.
-    const ec2 = await import('@aws-sdk/client-ec2');
+    // IAM logins do not need it.
+    const ec2 = await import('./ec2-client.ts');
     const { Reservations: found = [] } = await askAws(`error looking up ${id}`, signal, this.#ended, (options) => {
       this.#ec2 ??= new ec2.EC2Client(awsSettings(this.#access, this.#access.ec2Endpoint));
       return this.#ec2.send(new ec2.DescribeInstancesCommand({ InstanceIds: [id] }), options);
