@@ -1,12 +1,13 @@
 /** `coffer login -method=aws` and the agent, as they are built, with credentials of the environment or as an instance; moto stands for AWS. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { promisify } from 'node:util';
 import { EC2Client, RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { CreateAccessKeyCommand, CreateUserCommand, IAMClient } from '@aws-sdk/client-iam';
 import { SigningRegion } from '../../libs/plugins/auth/aws/dist/aws-world.fixture.js';
@@ -53,6 +54,44 @@ describe('the command line, with credentials of AWS', () => {
       AWS_SECRET_ACCESS_KEY: key.SecretAccessKey,
     });
     assert.equal(JSON.parse(stdout || '{}').auth?.metadata.account_id, '123456789012', stderr);
+  });
+
+  it('takes credentials from a profile, a process, a container and an instance', async (test) => {
+    const { AccessKeyId, SecretAccessKey } = key;
+    const document = JSON.stringify({
+      Version: 1,
+      AccessKeyId,
+      SecretAccessKey,
+      Token: 't',
+      Expiration: '2100-01-01T00:00:00Z',
+    });
+    const service = createServer(({ url }, response) => response.end(url.endsWith('/ann') ? document : 'ann'));
+    await once(service.listen(0, '127.0.0.1'), 'listening');
+    test.after(() => service.close());
+    const endpoint = `http://127.0.0.1:${service.address().port}`;
+    const config = join(server.folder, 'aws-config');
+    writeFileSync(
+      config,
+      `[profile keys]\naws_access_key_id = ${AccessKeyId}\naws_secret_access_key = ${SecretAccessKey}\n` +
+        `[profile process]\ncredential_process = echo '${document}'\n`,
+    );
+    const base = {
+      PATH: process.env.PATH,
+      HOME: server.folder,
+      VAULT_ADDR: server.url,
+      AWS_CONFIG_FILE: config,
+      AWS_EC2_METADATA_DISABLED: 'true',
+    };
+    for (const source of [
+      { AWS_PROFILE: 'keys' },
+      { AWS_PROFILE: 'process' },
+      { AWS_CONTAINER_CREDENTIALS_FULL_URI: `${endpoint}/ann` },
+      { AWS_EC2_METADATA_SERVICE_ENDPOINT: endpoint, AWS_EC2_METADATA_DISABLED: 'false' },
+    ]) {
+      const args = ['login', '-no-store', '-format=json', '-method=aws', 'role=ann'];
+      const { stdout } = await promisify(execFile)(coffer, args, { env: { ...base, ...source } });
+      assert.equal(JSON.parse(stdout).auth.metadata.account_id, '123456789012');
+    }
   });
 
   it('counts for the quota of the role that it does not name', async () => {

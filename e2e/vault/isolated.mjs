@@ -21,6 +21,8 @@ const NAMESPACE = ['unshare', '--net', 'sh', '-ec', 'PATH=$PATH:/usr/sbin:/sbin 
 // Installing moto and Kubernetes needs the network.
 if (process.argv.some((argument) => /(terraform|import-engines)\.test\.mjs$/.test(argument)) && existsSync(terraform))
   pythonPrograms('e2e-moto', motoRequirements);
+if (process.argv.some((argument) => argument.endsWith('aws-login.test.mjs')))
+  pythonPrograms('e2e-moto', motoRequirements);
 if (process.argv.some((argument) => argument.endsWith('import-engines.test.mjs'))) kubernetesPrograms();
 if (process.argv.some((argument) => argument.endsWith('database-drivers.test.mjs'))) mongodbPrograms();
 if (process.argv.some((argument) => argument.endsWith('nomad.test.mjs'))) nomadPrograms();

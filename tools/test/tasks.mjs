@@ -167,12 +167,13 @@ const TIMED = [
 ];
 
 /**
- * Whether a file runs in a network namespace with loopback only. Vault would call metadata addresses. Chromium aborts its requests
- * when an address of the machine changes, and the Kubernetes tests add one.
+ * Whether a file runs in a network namespace with loopback only. Vault and the AWS SDK would call metadata addresses. Chromium
+ * aborts its requests when an address of the machine changes, and the Kubernetes tests add one.
  */
 const isIsolated = (file) =>
   file.startsWith('e2e/vault/') ||
   file === 'e2e/releases/requests.test.mjs' ||
+  file === 'e2e/clients/aws-login.test.mjs' ||
   packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
 
 /** How a file of end-to-end tests is run. The runner needs no process of its own beside that of the file. */
