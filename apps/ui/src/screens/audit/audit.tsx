@@ -98,6 +98,6 @@ function summaryOf(entries: readonly AuditEntry[], last: AuditPage | undefined, 
     return `${number} on the primary. Not searched: the sites ${listed(last.unsearched_sites)}.`;
   if (silent.length > 0) return `${number} on the nodes that responded.`;
   if (last?.complete === false)
-    return `${number} in part of the log: a file is unreadable, or the device does not receive every entry.`;
+    return `${number} in part of the log: a file is unreadable or damaged, or the device did not record every entry.`;
   return `${number} in the whole log.`;
 }

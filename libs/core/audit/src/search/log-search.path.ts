@@ -114,6 +114,7 @@ function described({
     ...silent.map((nodeId) => `node "${nodeId}" did not respond: its entries are missing from the results`),
     ...unsearchedSites.map((id) => `the performance secondary "${id}" was not searched: check its own audit log`),
     ...(unread > 0 ? [`${String(unread)} files of the device could not be read`] : []),
+    ...(damaged > 0 ? [`${String(damaged)} damaged lines of the log were skipped`] : []),
     ...(missed > 0 ? [`the device missed ${String(missed)} entries while it was failing`] : []),
   ];
   return {

@@ -1,4 +1,4 @@
-import { readFile, readdir, rename, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, readdir, rename, writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { silentLog, systemClock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
@@ -115,6 +115,17 @@ it.each([1, 100])('is incomplete after a file that could not be read, with pages
   await writeFile(logs.path('a.log.1.gz'), gzipSync(await readFile(logs.path('plain'))).subarray(0, -12));
   const { ids, isComplete } = await allPages(cluster(['a']).ask, limit);
   expect([ids.at(-1), isComplete]).toEqual(['a r-1', false]);
+});
+
+it.each([
+  ['a damaged line', '{"time":"2026-01-01T00:00:03.500Z","type":"respo'],
+  ['entries that the device missed', '{"time":"2026-01-01T00:00:03.500Z","type":"gap","missing_lines":7}'],
+])('is incomplete after %s, on the same page or an earlier one', async (_, line) => {
+  await logs.append('a.log', entryAt(1), entryAt(2), entryAt(3));
+  await appendFile(logs.path('a.log'), `${line}\n`);
+  await logs.append('a.log', entryAt(4));
+  const ids = ['a r-4', 'a r-3', 'a r-2', 'a r-1'];
+  for (const limit of [1, 100]) expect(await allPages(cluster(['a']).ask, limit)).toEqual({ ids, isComplete: false });
 });
 
 it.each([1, 2, 3, 4])('loses nothing if files are rotated between their listing and read %i', async (rotatedAt) => {

@@ -104,9 +104,9 @@ export class LogSearch {
     }));
     const merged = mergeScans(scans, question.limit);
     const sum = (of: (scan: Scan) => number): number => scans.reduce((all, { scan }) => all + of(scan), 0);
-    const unread = sum((scan) => scan.unread);
+    const hasLosses = sum(({ damaged, missed, unread }) => damaged + missed + unread) > 0;
     // A node without a position in the cursor continues where the others are.
-    const hasSkipped = cursor?.hasSkipped === true || unread > 0 || silent.some((nodeId) => !cursor?.nodes[nodeId]);
+    const hasSkipped = cursor?.hasSkipped === true || hasLosses || silent.some((nodeId) => !cursor?.nodes[nodeId]);
     const rest = this.#rest(merged, device, cursor, hasSkipped);
     const unsearchedSites = await this.#deps.unsearchedSites(filter);
     const gaps = routingGaps(device);
@@ -117,7 +117,7 @@ export class LogSearch {
       isComplete: rest.cursor === undefined && !hasSkipped && [...silent, ...unsearchedSites, ...gaps].length === 0,
       damaged: sum(({ damaged }) => damaged),
       missed: sum(({ missed }) => missed),
-      unread,
+      unread: sum(({ unread }) => unread),
       silent,
       unsearchedSites,
       gaps,
