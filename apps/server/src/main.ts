@@ -5,6 +5,7 @@ import { CofferNode } from '@coffer/node';
 import { devBanner, devSettings, prepareDevServer } from './dev/dev-mode.ts';
 import type { DevOptions } from './dev/dev-mode.ts';
 import type { DevCertificate } from './dev/dev-tls.ts';
+import { Listeners } from './listeners/listeners.ts';
 import { LOG } from './logging/logging.module.ts';
 import { heading } from './process/heading.ts';
 import { setLaterOptions } from './process/later-options.ts';
@@ -130,9 +131,11 @@ async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
     ...(tls ? { tls } : {}),
   };
   const settings = devSettings(options);
-  const server = await startServer(settings);
-  const { unsealKey, rootToken } = await prepareDevServer(server.get(CofferNode), options);
-  await server.get(Seeder).look();
+  const server = await startServer({ ...settings, defersListening: true });
+  const listen = (): Promise<void> => server.get(Listeners).open();
+  const { unsealKey, rootToken } = await server
+    .get(Seeder)
+    .seedAfter(() => prepareDevServer(server.get(CofferNode), options, listen));
   // Test harnesses wait for any of these lines, so none is printed before the root token and the mounts exist.
   say(describeSettings(settings));
   say(heading(STARTED));

@@ -111,14 +111,21 @@ interface DevKeys {
 /**
  * Initialises, unseals, mounts `secret/` and keeps the root token where the command line looks for it. A server that
  * keeps its data keeps its keys beside them.
+ *
+ * @param listen opens the port. Scripts take that for readiness; if it fails, the stored token is another server's
  */
-export async function prepareDevServer(node: CofferNode, options: DevOptions): Promise<DevKeys> {
+export async function prepareDevServer(
+  node: CofferNode,
+  options: DevOptions,
+  listen?: () => Promise<void>,
+): Promise<DevKeys> {
   const file = options.kept && join(options.kept.folder, 'keys.json');
   const isOld = file !== undefined && (await node.sealStatus()).initialized;
   const keys = isOld ? await unsealAgain(node, file) : await found(node, options);
   if (file !== undefined && !isOld) writeAnew(file, JSON.stringify(keys), 0o600);
-  if (options.registersPlugins) await node.asRoot((services) => services.externalPlugins.registerAll());
+  await listen?.();
   if (!options.noStoreToken) storeToken(keys.rootToken);
+  if (options.registersPlugins) await node.asRoot((services) => services.externalPlugins.registerAll());
   return keys;
 }
 

@@ -61,6 +61,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   readonly #node: NodeLifecycle;
   readonly #inFlight: RequestsInFlight;
   readonly #log: Log;
+  readonly #isDeferred: boolean;
   /** `enable_unauthenticated_access`; SIGHUP replaces it. */
   opens: readonly ListenerOpening[];
   #stopLooking: CancelTimer = () => undefined;
@@ -80,6 +81,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     this.#node = lifecycle;
     this.#inFlight = inFlight;
     this.#log = log;
+    this.#isDeferred = settings.defersListening ?? false;
     const deps = {
       pipeline,
       namespaces: node.namespaces,
@@ -114,8 +116,12 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     });
   }
 
-  /** @throws NodeJS.ErrnoException for an address in use, … */
   async onModuleInit(): Promise<void> {
+    if (!this.#isDeferred) await this.open();
+  }
+
+  /** @throws NodeJS.ErrnoException for an address in use, … */
+  async open(): Promise<void> {
     for (const { listener } of this.#own) await listener.open();
     for (const own of this.#own) this.#tellOfCertificates(own);
     this.#stopLooking = systemClock.every(LOOK_AT_FILES_MS, () => this.#own.forEach((own) => this.#takeNewFiles(own)));

@@ -104,6 +104,17 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     this.#log.info('the cluster is initialized');
   }
 
+  /** For a development server: the requests wait for its setup, and `sys/health` returns 503 until both are done. */
+  async seedAfter<T>(setup: () => Promise<T>): Promise<T> {
+    this.#node.isSelfInitializing = true;
+    this.#isAtWork = true;
+    const result = await setup();
+    this.#isAtWork = false;
+    if (this.#seeds.length === 0) this.#finish();
+    await this.look();
+    return result;
+  }
+
   onModuleDestroy(): void {
     this.#isEnding = true;
     this.#stop?.();

@@ -65,6 +65,8 @@ export interface ServerSettings {
   /** `disable_sealwrap`. */
   readonly wrapsNothing?: boolean;
   readonly listeners: readonly ListenerSettings[];
+  /** The ports stay closed until `Listeners.open` is called. */
+  readonly defersListening?: boolean;
   /** What all of them serve without a token, beside what each opens itself. */
   readonly opens?: readonly ListenerOpening[];
   /** `host:port` of the cluster port. */
