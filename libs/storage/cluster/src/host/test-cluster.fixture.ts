@@ -154,8 +154,8 @@ export class TestCluster {
   }
 
   /**
-   * Waits until an isolated leader has stepped down, and stops its ticks until `heal`. It would abandon its pending writes a
-   * second later, and the election of the others can take longer.
+   * Waits until an isolated leader has stepped down, and stops its ticks until `heal`. It would abandon its pending
+   * writes a second later, and the election of the others can take longer.
    */
   async pauseAfterStepDown(leader: RaftNode): Promise<void> {
     await until(() => leader.state().role !== 'active');
