@@ -31,7 +31,7 @@ export const pathWith = (...folders) => [...folders, dirname(coffer), dirname(no
 export async function shell(script, cwd, variables = {}) {
   const env = { ...cleanEnvironment(), PATH: pathWith(), ...variables };
   try {
-    return (await promisify(execFile)('bash', ['-eo', 'pipefail', '-c', script], { cwd, env })).stdout.trim();
+    return (await promisify(execFile)('bash', ['--norc', '-eo', 'pipefail', '-c', script], { cwd, env })).stdout.trim();
   } catch (error) {
     throw new Error(`${error.message}${error.stdout}`, { cause: error });
   }

@@ -34,7 +34,7 @@ describe(`the manual's programs for ${LANGUAGES.join(', ')}`, () => {
     const route = (count) => (count > 0 || name === 'spring' ? backend.url : undefined);
     const balancer = await startLoadBalancer(await authority.issue('balancer'), route);
     const env = { ...cleanEnvironment(), ...variables, VAULT_ADDR: balancer.url };
-    const child = spawn('bash', ['-ec', blocksOf(page, 'Run')[0]], { cwd, env, detached: true });
+    const child = spawn('bash', ['--norc', '-ec', blocksOf(page, 'Run')[0]], { cwd, env, detached: true });
     const program = { name, child, balancer, output: '' };
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (program.output += text));
     programs.push(program);

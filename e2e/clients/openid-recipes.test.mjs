@@ -36,7 +36,7 @@ function block(heading, language) {
 }
 
 async function shell(script, env = {}) {
-  const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], {
+  const { stdout } = await promisify(execFile)('bash', ['--norc', '-euo', 'pipefail', '-c', script], {
     cwd: server.folder,
     env: {
       ...cleanEnvironment(),

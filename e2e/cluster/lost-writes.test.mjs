@@ -31,7 +31,7 @@ const cli = (site, words, token) => site.cluster.cli(site.nodes[0], words.split(
 function shell({ cluster, nodes }, script) {
   const own = { HOME: cluster.folder, VAULT_ADDR: nodes[0].url, VAULT_TOKEN: cluster.token };
   const env = { ...cleanEnvironment(), ...own, PATH: `${dirname(coffer)}:${process.env.PATH}` };
-  return promisify(execFile)('bash', ['-eo', 'pipefail', '-c', script], { env });
+  return promisify(execFile)('bash', ['--norc', '-eo', 'pipefail', '-c', script], { env });
 }
 
 async function repeat(a, b, token) {

@@ -86,7 +86,7 @@ export class Site {
       VAULT_ADDR: this.server.url,
       VAULT_TOKEN: 'root',
     };
-    return run('bash', ['-ec', script], { cwd: folder, env });
+    return run('bash', ['--norc', '-ec', script], { cwd: folder, env });
   }
 
   /** Reads a resource in the pages' namespace, after changing its spec if `spec` is given. */

@@ -51,7 +51,7 @@ describe('docs/getting-started/production-cluster.md', () => {
     const script = `exec 2>&1\n${await withFreePorts(scriptOf(page))}`;
     const env = { ...cleanEnvironment(), HOME: folder, PATH: `${dirname(coffer)}:${process.env.PATH}` };
     const options = { cwd: folder, env, detached: true, stdio: ['ignore', 'pipe', 'inherit'], timeout: RUN_MS_MAX };
-    shell = spawn('bash', ['-e', '-o', 'pipefail', '-c', script], options);
+    shell = spawn('bash', ['--norc', '-e', '-o', 'pipefail', '-c', script], options);
     shell.stdout.setEncoding('utf8').on('data', (chunk) => (output += chunk));
     const [[code]] = await Promise.all([once(shell, 'exit'), once(shell.stdout, 'end')]);
     assert.equal(code, 0, `${output}\n${logs()}`);

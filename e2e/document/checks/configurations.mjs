@@ -61,7 +61,10 @@ export const composeParts = [
       expect: 'initialises the server and keeps five keys, of which three open it',
       check: async (t) => {
         const { entrypoint, environment } = t.kept.init;
-        spawnSync('bash', ['-c', entrypoint], { env: { ...t.env, VAULT_TOKEN: '', ...environment }, timeout: 60000 });
+        spawnSync('bash', ['--norc', '-c', entrypoint], {
+          env: { ...t.env, VAULT_TOKEN: '', ...environment },
+          timeout: 60000,
+        });
         const text = existsSync('/vault/data/init-keys.txt') ? readFileSync('/vault/data/init-keys.txt', 'utf8') : '';
         t.server.keys = [...text.matchAll(/Unseal Key \d+: (\S+)/g)].map(([, key]) => key);
         t.server.token = text.match(/Initial Root Token: (\S+)/)?.[1];

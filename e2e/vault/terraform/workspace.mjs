@@ -44,7 +44,7 @@ export class Workspace {
   /** Runs a script with `terraform` and the programs of another directory in the PATH. */
   shell(script, programs) {
     const PATH = [programs, dirname(terraform), process.env.PATH].join(delimiter);
-    return this.#execute('bash', ['-ec', script], { ...this.#environment, PATH });
+    return this.#execute('bash', ['--norc', '-ec', script], { ...this.#environment, PATH });
   }
 
   #execute(program, args, env) {
