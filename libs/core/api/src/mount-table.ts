@@ -240,6 +240,8 @@ export interface Mounts {
   reload(entry: MountEntry): Promise<void>;
   /** Stores which external plugin serves a mount now. */
   notePlugin(uuid: string, external: ExternalPlugin): Promise<void>;
+  /** Whether this node's tables lack a change that its storage has. */
+  readonly isReloading: boolean;
   /**
    * Has the mounts of a namespace serve: they do not before somebody asks for it. Called before anything is done there.
    */

@@ -126,6 +126,8 @@ export class MountService implements Mounts {
 
   /** On becoming active: the mounts that are there by themselves; the others start meanwhile, each by itself. */
   async activate(): Promise<void> {
+    // The active node cannot forward requests for the mounts that it lacks.
+    if (this.isReloading) await this.#turns.drain();
     await this.#createBuiltIn();
     await this.hold.report();
     if (!this.#deps.effects?.pause()) this.#rounds.start();
@@ -134,6 +136,10 @@ export class MountService implements Mounts {
     this.#mover
       .settleInterrupted()
       .catch((error: unknown) => this.#deps.log.error('failed to recover interrupted remounts', { error }));
+  }
+
+  get isReloading(): boolean {
+    return this.#stored.isReloading;
   }
 
   /** Begins what `activate` left out during a pause. */

@@ -216,3 +216,53 @@ describe('the mounts of a namespace', () => {
     );
   });
 });
+
+describe('a standby that loads the code of a new mount', () => {
+  async function loading() {
+    const { mounts, node } = await world();
+    const standby = node(false);
+    await standby.mounts.start();
+    const code = Promise.withResolvers<typeof standby.listed>();
+    standby.held.loading = code.promise;
+    for (const path of ['first', 'second']) await mounts.enable(kv(path));
+    await settled();
+    const served = () =>
+      standby.router
+        .all(ROOT_NAMESPACE)
+        .map(({ prefix }) => prefix)
+        .toSorted();
+    return { mounts: standby.mounts, served, finish: () => code.resolve(standby.listed) };
+  }
+
+  it('is reloading until it has applied the changes behind that one', async () => {
+    const { mounts, served, finish } = await loading();
+    expect(mounts.isReloading).toBe(true);
+    finish();
+    await settled();
+    expect([mounts.isReloading, served()]).toEqual([false, ['first/', 'second/', 'sys/']]);
+  });
+
+  it('becomes active only with all mounts', async () => {
+    const { mounts, served, finish } = await loading();
+    const servedWhenActive = mounts.activate().then(served);
+    await settled();
+    finish();
+    expect(await servedWhenActive).toEqual(['first/', 'second/', 'sys/']);
+  });
+});
+
+it('a standby that fails to read a mount table change is reloading until its retry succeeds', async () => {
+  const { mounts, node, store, advance } = await world();
+  const standby = node(false);
+  await standby.mounts.start();
+  const getParsed = store.getParsed.bind(store);
+  store.getParsed = () => {
+    store.getParsed = getParsed;
+    throw new StorageError('disk', 'no response');
+  };
+  await mounts.enable(kv('app'));
+  await settled();
+  expect([standby.mounts.isReloading, standby.at('app/')]).toEqual([true, undefined]);
+  await advance(1000);
+  expect([standby.mounts.isReloading, standby.at('app/')?.prefix]).toEqual([false, 'app/']);
+});

@@ -37,9 +37,15 @@ export class StoredMounts {
   readonly #used = new Set<string>();
   #stopResting: CancelTimer | undefined;
   #ended = false;
+  /** Changes by other nodes that are not applied here yet, including those that wait for a retry. */
+  #pending = 0;
 
   constructor(deps: StoredMountsDeps) {
     this.#deps = deps;
+  }
+
+  get isReloading(): boolean {
+    return this.#pending > 0;
   }
 
   async start(): Promise<void> {
@@ -184,12 +190,20 @@ export class StoredMounts {
   }
 
   #follow(change: () => Promise<void>): void {
+    this.#pending++;
+    this.#apply(change);
+  }
+
+  #apply(change: () => Promise<void>): void {
     const { turns, log, clock } = this.#deps;
-    turns.take(change).catch((error: unknown) => {
-      if (this.#ended) return;
-      log[levelOf(error)]('failed to apply a mount table change; retrying', { error });
-      clock.after(FOLLOW_AGAIN_MS, () => this.#follow(change));
-    });
+    turns.take(change).then(
+      () => this.#pending--,
+      (error: unknown) => {
+        if (this.#ended) return;
+        log[levelOf(error)]('failed to apply a mount table change; retrying', { error });
+        clock.after(FOLLOW_AGAIN_MS, () => this.#apply(change));
+      },
+    );
   }
 }
 

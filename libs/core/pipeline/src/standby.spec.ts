@@ -37,6 +37,18 @@ describe('Pipeline on a standby', () => {
     expect(order).not.toContain('forwarded');
   });
 
+  it('forwards reads of built-in mounts, and no others, until it has applied a mount table change', async () => {
+    const { ask, order, services, state } = world();
+    state.role = 'standby';
+    const isForwarded = async (path: string) => {
+      await ask({ path });
+      return order.splice(0).includes('forwarded');
+    };
+    expect(await isForwarded('sys/item/a')).toBe(false);
+    Object.defineProperty(services.mounts, 'isReloading', { get: () => order.includes('barrier') });
+    expect([await isForwarded('sys/item/a'), await isForwarded('kv/item/a')]).toEqual([true, false]);
+  });
+
   it('forwards a read until it has opened an audit device that was enabled before it', async () => {
     const { ask, order, state } = world();
     Object.assign(state, { role: 'standby', gainsAuditDevice: true });

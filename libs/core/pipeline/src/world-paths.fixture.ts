@@ -67,5 +67,5 @@ export function worldPaths(run: Handler<unknown, Fields>) {
     noopWhileSealed: true,
     update: { summary: 'Seal', handler: run },
   });
-  return { kv: [item, root, creds, login, opened, shares, figures], sys: [health, rest] };
+  return { kv: [item, root, creds, login, opened, shares, figures], sys: [health, rest, item] };
 }

@@ -40,6 +40,8 @@ export function reasonToForward(run: UnsealedRun, node: NodeStatus): string | un
   // A standby that can record nothing would refuse what the active node may serve.
   if (!services.audit.works) return 'no audit device works here';
   if (services.audit.isReloading) return 'a new audit device may not be open here yet';
+  // Only built-in mounts read the mount table.
+  if (mount.builtIn && services.mounts.isReloading) return 'a mount table change is not applied here yet';
   if (request.toActive === true) return 'its client wants that';
   if (node.knowsCompatibility?.() === false) return 'this node has not detected the previous release yet';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;
