@@ -1,4 +1,4 @@
-import { ownTurn, within } from '@coffer/kernel';
+import { within } from '@coffer/kernel';
 import { RequestError, KeyedLock } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
@@ -198,8 +198,6 @@ export class Database {
     const { databasePlugins } = this.mount.system;
     if (external) return timedDriver(new ExternalDriver(databasePlugins, external), external.name, this.mount);
     const settings = { ...this.#settingsOf(connection), ...overrides };
-    // The first connection of a type loads its client library.
-    await ownTurn();
     const open = await driverTypeOf(connection).load();
     return timedDriver(open(settings, this.mount), connection.pluginName, this.mount);
   }
