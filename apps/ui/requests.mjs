@@ -29,9 +29,9 @@ const MOUNTS = {
   cert: ['sys/auth', { type: 'cert' }],
 };
 
-/** A server that has all that the interface asks. @returns {Promise<import('../../e2e/cluster.mjs').Cluster>} */
+/** A server that has all that the interface asks. @returns {Promise<import('../../e2e/harness/cluster.mjs').Cluster>} */
 export async function startServer() {
-  const { Cluster } = await import('../../e2e/cluster.mjs');
+  const { Cluster } = await import('../../e2e/harness/cluster.mjs');
   const cluster = await Cluster.start({ nodes: 1 });
   for (const [name, [folder, body]] of Object.entries(MOUNTS))
     await cluster.request(cluster.nodes[0], 'POST', `${folder}/${name}`, { body });

@@ -11,7 +11,7 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls, createSecureContext } from 'node:tls';
 import { RecordWriter } from '@coffer/testing';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { KINDS } from './kinds.mjs';
 
 const job = JSON.parse(await text(process.stdin));

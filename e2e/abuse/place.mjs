@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { load, requestText } from '../bench/wrk.mjs';
-import { Cluster } from '../cluster.mjs';
-import { node as nodeProgram, pause, root, serverCommand } from '../program.mjs';
-import { tlsListeners } from '../tls-listeners.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { node as nodeProgram, pause, root, serverCommand } from '../harness/program.mjs';
+import { tlsListeners } from '../harness/tls-listeners.mjs';
 import { INSPECTED } from './profile.mjs';
 
 /** What many systems give a process that nobody thought of. */

@@ -1,6 +1,6 @@
 /** A processor profile of a server that was started with `INSPECTED`: what its loop did, function by function. */
 import { writeFileSync } from 'node:fs';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 
 /** Goes before a server's command: its debugger listens on the loopback address, on a port that its log tells. */
 export const INSPECTED = ['env', 'COFFER_NODE_OPTIONS=--inspect=127.0.0.1:0'];

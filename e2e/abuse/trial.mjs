@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { node as nodeProgram, pause, root } from '../program.mjs';
+import { node as nodeProgram, pause, root } from '../harness/program.mjs';
 import { gauge, watch, writtenMiB } from './gauges.mjs';
 import { profile } from './profile.mjs';
 

@@ -8,8 +8,8 @@
 import { randomBytes } from 'node:crypto';
 import { keepCertificate } from '../../libs/plugins/secrets/pki/dist/inventory/certificate-store.js';
 import { serialKey } from '../../libs/plugins/secrets/pki/dist/pki.js';
-import { Cluster, must } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { check, ownMiB, spread, timesOf } from './figures.mjs';
 import { fillMount } from './filled-node.mjs';
 

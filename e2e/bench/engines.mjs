@@ -12,8 +12,8 @@
  */
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
-import { Cluster, startDevServer } from '../cluster.mjs';
-import { coffer, serverCommand } from '../program.mjs';
+import { Cluster, startDevServer } from '../harness/cluster.mjs';
+import { coffer, serverCommand } from '../harness/program.mjs';
 import { failOver } from './fail-over.mjs';
 import { KINDS, prepare } from './kinds.mjs';
 import { USERS, revokeMany } from './revocations.mjs';

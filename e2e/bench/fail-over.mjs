@@ -1,6 +1,6 @@
 /** How long nobody can write when the active node dies. */
-import { call } from '../cluster.mjs';
-import { pause } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { pause } from '../harness/program.mjs';
 
 /**
  * Kills the leader with -9 while writers go on through the other nodes: how long until the next acknowledged write, and

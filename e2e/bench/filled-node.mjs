@@ -4,7 +4,7 @@ import { RequestsInFlight } from '@coffer/core-pipeline';
 import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { loneNode } from './lone-node.mjs';
 
 const NO_PLUGINS = { info: () => undefined, engine: () => undefined, auditDevice: () => undefined, list: () => [] };
@@ -58,7 +58,7 @@ const IN_BATCH = 250;
 /**
  * Stops the only node of a cluster, and has `put` store `count` things in a mount. The node stays stopped.
  *
- * @param {import('../cluster.mjs').Cluster} cluster
+ * @param {import('../harness/cluster.mjs').Cluster} cluster
  * @param {(view: import('@coffer/sdk').StorageView, at: number) => unknown} put
  */
 export async function fillMount(cluster, mount, count, put) {

@@ -4,7 +4,7 @@
  * with a disk. Prints the median and the longest of some rounds, as clients see them, and the processor time that the node
  * took for each, which other programs on the machine do not change.
  */
-import { Cluster, call } from '../cluster.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 
 const SECRETS = Number(process.argv[2] ?? 100_000);
 const IN_TEAM = 1000;

@@ -2,8 +2,8 @@
  * What a node's memory does while its cluster port is flooded, by anybody and by a peer with a member's key.
  * `node e2e/bench/floods.mjs [seconds] [kind]`: of each flood, or of one of `FLOODS`.
  */
-import { Cluster } from '../cluster.mjs';
-import { flood, FLOODS, FLOOD_SETTINGS, prepare } from '../floods.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { flood, FLOODS, FLOOD_SETTINGS, prepare } from '../cluster/floods.mjs';
 
 const seconds = Number(process.argv[2] ?? 20);
 const only = process.argv[3];

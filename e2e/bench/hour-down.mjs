@@ -9,8 +9,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { Cluster } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 const writes = Number(process.argv[2] ?? 1_800_000);
 const bytes = Number(process.argv[3] ?? 512);

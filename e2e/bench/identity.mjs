@@ -5,7 +5,7 @@
  *
  *   BENCH_SECONDS=4   how long each measurement takes
  */
-import { call, startDevServer } from '../cluster.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
 import { load, needWrk, requestText } from './wrk.mjs';
 
 const SECONDS = Number(process.env.BENCH_SECONDS ?? 4);

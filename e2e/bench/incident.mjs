@@ -7,9 +7,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, must } from '../cluster.mjs';
-import { commandWithOwnLogs, logsOf, noMounts } from '../cluster/own-logs.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
+import { commandWithOwnLogs, logsOf, noMounts } from '../harness/own-logs.mjs';
+import { eventually } from '../harness/program.mjs';
 import { load, needWrk, requestText } from './wrk.mjs';
 
 const ORPHANS = 20;

@@ -1,6 +1,6 @@
 /** The requests of a benchmark, and what a cluster needs before it takes them. */
 import { issuerKey, signedToken } from '../../libs/testing/dist/issuer/index.js';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { DATABASE_ROLE } from './services.mjs';
 import { requestText } from './wrk.mjs';
 

@@ -5,8 +5,8 @@
  * or ends before its time. Needs 2 GB of disk for each node.
  */
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { check, ownMiB } from './figures.mjs';
 import { fillNode } from './filled-node.mjs';
 

@@ -3,8 +3,8 @@
  * in: resident memory before, during and after, of three real nodes. `node e2e/bench/memory.mjs [writes] [bytes]`
  */
 import { readFileSync } from 'node:fs';
-import { Cluster } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 const writes = Number(process.argv[2] ?? 20_000);
 const bytes = Number(process.argv[3] ?? 4096);

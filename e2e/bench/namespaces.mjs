@@ -4,7 +4,7 @@
  *
  *   namespaces.mjs [COUNT]   10,000 if left out
  */
-import { Cluster, call } from '../cluster.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 
 const COUNT = Number(process.argv[2] ?? 10_000);
 const AT_ONCE = 32;

@@ -1,6 +1,6 @@
 /** How fast many users of a database are revoked at once, and what others notice of it. */
-import { call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { secretReads } from './kinds.mjs';
 import { load } from './wrk.mjs';
 

@@ -3,8 +3,8 @@
  * `node e2e/bench/rsa-keys.mjs [seconds]`: how long others wait while eight clients have RSA keys of 4,096 bits made, by
  * transit, PKI and SSH. Fails where a p99 is three times what it was before. Needs a quiet machine.
  */
-import { Cluster, must } from '../cluster.mjs';
-import { pause } from '../program.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
+import { pause } from '../harness/program.mjs';
 import { check, quantile, spread, timesOf } from './figures.mjs';
 
 const seconds = Number(process.argv[2] ?? 15);

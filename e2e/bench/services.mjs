@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 /** As tutorials write it. */
 export const DATABASE_ROLE = {

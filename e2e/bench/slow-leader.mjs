@@ -4,8 +4,8 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { Cluster } from '../cluster.mjs';
-import { pause } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { pause } from '../harness/program.mjs';
 import { latestRelease, serverCommandOf } from '../releases/releases.mjs';
 
 const TRIALS = Number(process.argv[2] ?? 5);

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { loneNode } from './lone-node.mjs';
 
 const liveKeys = Number(process.argv[2] ?? 100_000);

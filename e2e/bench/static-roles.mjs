@@ -7,8 +7,8 @@
 import assert from 'node:assert/strict';
 import pg from 'pg';
 import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call } from '../cluster.mjs';
-import { pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { pause } from '../harness/program.mjs';
 
 const [waiting = 100_000, busy = 300] = process.argv.slice(2).map(Number);
 const PERIOD_SECONDS = 30;

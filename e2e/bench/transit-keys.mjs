@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { keys } from '../../libs/plugins/secrets/transit/dist/keys/key.js';
-import { Cluster, must } from '../cluster.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
 import { check, ownMiB, timesOf } from './figures.mjs';
 import { fillMount } from './filled-node.mjs';
 

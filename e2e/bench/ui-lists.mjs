@@ -10,8 +10,8 @@
  * navigation. Needs the bundle (`npm run build`).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, must } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
 import { signInByToken } from '../interface/person.mjs';
 
 const [ENTITIES, GROUPS, NAMESPACES] = [10_000, 1000, 1000].map((usual, at) => Number(process.argv[2 + at] ?? usual));

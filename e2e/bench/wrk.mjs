@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 export const CONNECTIONS = 32;
 

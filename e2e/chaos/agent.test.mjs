@@ -7,9 +7,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, ServerProcess, call } from '../cluster.mjs';
-import { coffer, eventually, pause } from '../program.mjs';
-import { SmallDisk, noSmallDisks } from '../small-disk.mjs';
+import { Cluster, ServerProcess, call } from '../harness/cluster.mjs';
+import { coffer, eventually, pause } from '../harness/program.mjs';
+import { SmallDisk, noSmallDisks } from '../harness/small-disk.mjs';
 import { openWay } from '../storage/way.mjs';
 
 const minutes = Number(process.env.COFFER_AGENT_MINUTES ?? 0);

@@ -1,5 +1,5 @@
 /** What all clients of a round share: how they call, what is noted of it, which node and which key is next. */
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { ask } from './http-client.mjs';
 
 /** After this many writes of unknown outcome a key is left for a fresh one: each doubles what the checker has to try. */

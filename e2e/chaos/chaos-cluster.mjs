@@ -6,8 +6,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, freePort, pause, serverCommand } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, freePort, pause, serverCommand } from '../harness/program.mjs';
 import { Network } from './link-proxy.mjs';
 import { SerialQueue } from '../../libs/base/kernel/dist/index.js';
 

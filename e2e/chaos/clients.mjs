@@ -2,7 +2,7 @@
  * The clients of a round: each does one call after the other, every call through a node picked anew, standbys and nodes in
  * trouble included. All writes carry values that no other write carries.
  */
-import { Hopeless, eventually } from '../program.mjs';
+import { Hopeless, eventually } from '../harness/program.mjs';
 import { Caller } from './caller.mjs';
 import { TokenClients } from './token-clients.mjs';
 import { Witnesses } from './witnesses.mjs';

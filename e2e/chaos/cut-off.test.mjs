@@ -1,8 +1,8 @@
 /** A node that is cut off rejects requests while the partition lasts, and serves again after it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { ChaosCluster } from './chaos-cluster.mjs';
 
 describe('a standby that is cut off from the leader', () => {

@@ -1,7 +1,7 @@
 /** Faults of what a node finds on its disk: an older state, half a record, nothing, or an operator's mistake. */
 import { appendFileSync, cpSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 
 /** LevelDB's log: blocks, in which each record has a head of checksum, length and kind (doc/log_format.md there). */
 const BLOCK_BYTES = 32_768;

@@ -2,8 +2,8 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { closeSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { RECOVERY_MS_MAX } from './chaos-cluster.mjs';
 import { olderDisk, removedFiles, strayRecovery, tornLog } from './disk-faults.mjs';
 import { resetConnections } from './http-client.mjs';

@@ -8,7 +8,7 @@ import { closeConnections } from './http-client.mjs';
 import { History, judge } from './history.mjs';
 import { FAULTS, planRound } from './plan.mjs';
 import { runRound } from './round.mjs';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { historyOf, wrote, read, patched, created, readPatched, token } from './histories.mjs';
 

@@ -3,7 +3,7 @@
  * goes into the history, whose checker holds it against what clients saw before and after.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { eventually, pause } from '../program.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { nowNs } from './clock.mjs';
 import { ask } from './http-client.mjs';
 

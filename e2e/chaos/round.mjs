@@ -1,6 +1,6 @@
 /** One round: a plan of faults from a seed, clients on all nodes meanwhile, recovery, judgement. */
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { Clients } from './clients.mjs';
 import { dismissGuest, doFault } from './faults.mjs';
 import { nowNs } from './clock.mjs';

@@ -1,5 +1,5 @@
 /** Clients of a round that make tokens and wrapped answers. */
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { nowNs } from './clock.mjs';
 
 /** How many tokens are used again at the end. */

@@ -7,8 +7,8 @@ import { after, before, describe, it } from 'node:test';
 import { TestIssuer } from '@coffer/testing/issuer';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { call, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { call, cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 
 describe('an agent', () => {
   let server;

@@ -5,8 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 /** Prints the time and the summary of each event. */
 const READ = `

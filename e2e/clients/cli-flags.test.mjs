@@ -6,8 +6,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
-import { ServerProcess, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { coffer, eventually, freePort } from '../program.mjs';
+import { ServerProcess, cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort } from '../harness/program.mjs';
 
 const server = await startDevServer();
 after(() => server.stop());

@@ -5,11 +5,11 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, cleanEnvironment } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { blocksOf } from '../printed-commands.mjs';
-import { pathWith, saveFiles, shell } from '../printed-examples.mjs';
-import { Hopeless, eventually } from '../program.mjs';
+import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { pathWith, saveFiles, shell } from '../harness/printed-examples.mjs';
+import { Hopeless, eventually } from '../harness/program.mjs';
 import { startLoadBalancer } from './load-balancer.mjs';
 
 const hasGo = spawnSync('go', ['version']).status === 0;

@@ -4,11 +4,11 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, condaPrograms, pythonPrograms, runMariadb } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, ServerProcess } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { blocksOf } from '../printed-commands.mjs';
-import { filesOf, pathWith, saveFiles, shell, textOf } from '../printed-examples.mjs';
-import { eventually, freePort, root } from '../program.mjs';
+import { Cluster, ServerProcess } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { filesOf, pathWith, saveFiles, shell, textOf } from '../harness/printed-examples.mjs';
+import { eventually, freePort, root } from '../harness/program.mjs';
 
 const [HARDENING, MONITORING] = ['security/hardening.md', 'operations/monitoring.md'];
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { AUTH_METHODS } from '../../apps/ui/src/engines/layouts/auth-methods.ts';
 import { SECRETS_ENGINES } from '../../apps/ui/src/engines/layouts/secrets-engines.ts';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { contentOf, mountAllTypes, operationsOf } from '../openapi/document.mjs';
 import { responseValidator } from '../openapi/validate.mjs';
-import { node, root } from '../program.mjs';
+import { node, root } from '../harness/program.mjs';
 
 /** `apps/ui/requests.mjs` demands a declaration for the requests of the UI and the CLI. */
 const COVERED = [

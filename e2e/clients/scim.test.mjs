@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const here = join(import.meta.dirname, 'python');
 

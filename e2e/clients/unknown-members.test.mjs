@@ -1,7 +1,7 @@
 /** A misspelt member of a field that is an object draws a warning, as an unknown field does. */
 import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 
 const server = await startDevServer();
 after(() => server.stop());

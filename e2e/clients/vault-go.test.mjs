@@ -4,9 +4,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { Cluster, cleanEnvironment } from '../cluster.mjs';
-import { Site, link } from '../cluster/sites.mjs';
-import { isLong } from '../long.mjs';
+import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
+import { Site, link } from '../harness/sites.mjs';
+import { isLong } from '../harness/long.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'go');
 const hasGo = spawnSync('go', ['version']).status === 0;

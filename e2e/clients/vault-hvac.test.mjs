@@ -6,10 +6,10 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { runFreeradius, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, cleanEnvironment } from '../cluster.mjs';
-import { SERVICES } from '../cluster/outside-services.mjs';
-import { isLong } from '../long.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
+import { SERVICES } from '../engines/outside-services.mjs';
+import { isLong } from '../harness/long.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'python');
 const requirements = join(here, 'requirements.txt');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import vault from 'node-vault';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 
 describe('node-vault', () => {
   let cluster;

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { promisify } from 'node:util';
-import { ServerProcess, call, startDevServer } from '../cluster.mjs';
-import { coffer, eventually } from '../program.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { ServerProcess, call, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const here = join(import.meta.dirname, 'python');
 const ID = 'spiffe://example.org/payments';

@@ -1,9 +1,9 @@
 /** The certificate authority of the cluster port and the nodes' certificates are replaced, and nobody notices. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { ROTATION_SETTINGS, rotateUnderLoad } from '../rotation.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { ROTATION_SETTINGS, rotateUnderLoad } from '../harness/rotation.mjs';
 
 describe('the authority of the cluster port', () => {
   let cluster;

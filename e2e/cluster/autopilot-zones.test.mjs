@@ -1,10 +1,10 @@
 /** Redundancy zones and upgrades: who votes follows from where nodes are and which version they have. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, ServerProcess } from '../cluster.mjs';
-import { Load } from '../load.mjs';
-import { clientPauseMs } from '../long.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, ServerProcess } from '../harness/cluster.mjs';
+import { Load } from '../harness/load.mjs';
+import { clientPauseMs } from '../harness/long.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const STATE = 'sys/storage/raft/autopilot/state';
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { mustHold, writer } from '../writers.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { mustHold, writer } from '../harness/writers.mjs';
 
 describe('a cluster of three', () => {
   let cluster;

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, ServerProcess, call } from '../cluster.mjs';
-import { eventually, serverCommand } from '../program.mjs';
+import { Cluster, ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, serverCommand } from '../harness/program.mjs';
 
 const missing = spawnSync('faketime', ['--version']).status !== 0 && 'faketime is not installed';
 

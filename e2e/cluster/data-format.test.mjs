@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { restore, save } from './snapshots.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { restore, save } from '../harness/snapshots.mjs';
 
 const FORMAT = 'sys/raw/core/cluster/data-format';
 

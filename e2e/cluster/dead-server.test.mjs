@@ -1,8 +1,8 @@
 /** A node that is gone for good is removed by autopilot, where it is told to. When exactly, specs of libs/storage/cluster judge. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const RECORD = 'sys/raw/core/raft/autopilot/configuration';
 

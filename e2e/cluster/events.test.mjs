@@ -7,8 +7,8 @@ import { createHmac } from 'node:crypto';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import WebSocket from 'ws';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 /** Opens a WebSocket as the Vault Secrets Operator does: it follows redirects to the active node. */
 async function connect(address, headers) {

@@ -1,8 +1,8 @@
 /** What clients see while nodes die and come back. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 describe('a cluster of three', () => {
   let cluster;

@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { Hopeless, eventually, pause } from '../program.mjs';
-import { SmallDisk, noSmallDisks } from '../small-disk.mjs';
-import { mustHold, writer } from '../writers.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { Hopeless, eventually, pause } from '../harness/program.mjs';
+import { SmallDisk, noSmallDisks } from '../harness/small-disk.mjs';
+import { mustHold, writer } from '../harness/writers.mjs';
 
 const rounds = Number(process.env.COFFER_FAULT_ROUNDS ?? 1);
 const noDisks = noSmallDisks();

@@ -1,8 +1,8 @@
 /** The cluster port is flooded, by anybody and by a peer that has a member's key: the cluster goes on, and memory is bounded. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { flood, FLOODS, FLOOD_SETTINGS, LEFT_MAX, prepare } from '../floods.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { flood, FLOODS, FLOOD_SETTINGS, LEFT_MAX, prepare } from './floods.mjs';
 
 const SECONDS = Number(process.env.COFFER_FLOOD_SECONDS ?? 1.5);
 const restMs = 500;

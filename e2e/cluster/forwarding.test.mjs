@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const INDEX = 'x-vault-index';
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes, randomUUID, sign } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call, must } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { Cluster, call, must } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 
 let cluster;
 let active;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { voters, atNewAddresses, written, refusesToStart, read } from './members.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { voters, atNewAddresses, written, refusesToStart, read } from '../harness/members.mjs';
 
 describe('a cluster of three whose nodes are all killed', () => {
   let cluster;

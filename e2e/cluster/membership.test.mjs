@@ -4,9 +4,9 @@ import { createServer } from 'node:net';
 import { mkdirSync, rmSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { voters, written, refusesToStart, read } from './members.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { voters, written, refusesToStart, read } from '../harness/members.mjs';
 
 describe('members of a cluster', () => {
   let cluster;

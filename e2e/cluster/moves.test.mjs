@@ -1,6 +1,6 @@
 /**
  * Planned moves lose nothing: the active node steps down, and nodes are restarted one by one, while clients on all
- * nodes go on (`../load.mjs`).
+ * nodes go on (`../harness/load.mjs`).
  *
  *   COFFER_MOVES_LONG=1   20 step-downs, 5 rolling restarts, and 20 kills of the active node with the gaps in good writes
  */
@@ -8,9 +8,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, ServerProcess } from '../cluster.mjs';
-import { Load } from '../load.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, ServerProcess } from '../harness/cluster.mjs';
+import { Load } from '../harness/load.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 const LONG = Boolean(process.env.COFFER_MOVES_LONG);
 const STEP_DOWNS = LONG ? 20 : 3;

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmdirSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { eventually } from '../program.mjs';
-import { noSmallDisks, smallVolume } from '../small-disk.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually } from '../harness/program.mjs';
+import { noSmallDisks, smallVolume } from '../harness/small-disk.mjs';
 
 const VOLUME_BYTES = isLong ? 300e6 : 150e6;
 const body = { value: 'x'.repeat(900_000) };

@@ -9,9 +9,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
-import { must } from '../call.mjs';
+import { must } from '../harness/call.mjs';
 import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
 const TIMES = LONG ? 20 : 1;

@@ -1,8 +1,8 @@
 /** What keeps an operator from losing the majority, and what the log says where it is lost. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 describe('a cluster of three with one node down', () => {
   let cluster;

@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { nowNs } from '../chaos/clock.mjs';
 import { ask as askOnce, closeConnections } from '../chaos/http-client.mjs';
-import { pause } from '../program.mjs';
-import { restore, save } from './snapshots.mjs';
+import { pause } from '../harness/program.mjs';
+import { restore, save } from '../harness/snapshots.mjs';
 import { checkLinearizable, printOffence, registerModel } from '../../libs/testing/dist/linearizability/index.js';
 
 /** On a busy machine all takes longer. */

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { nowNs } from '../chaos/clock.mjs';
-import { eventually, pause } from '../program.mjs';
-import { restore, save } from './snapshots.mjs';
+import { eventually, pause } from '../harness/program.mjs';
+import { restore, save } from '../harness/snapshots.mjs';
 import { SteadyClient } from './steady-client.mjs';
 import { checkLinearizable, printOffence, registerModel } from '../../libs/testing/dist/linearizability/index.js';
 

@@ -8,7 +8,7 @@ import {
   runPostgresqlWithPasswords,
   runSlapd,
 } from '../../libs/testing/dist/databases/index.js';
-import { freePort, node } from '../program.mjs';
+import { freePort, node } from '../harness/program.mjs';
 
 /** The services that conversations need, by the names of their variables. `directory` holds `services/`. */
 export const SERVICES = {

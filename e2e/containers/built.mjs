@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { node, root } from '../program.mjs';
+import { node, root } from '../harness/program.mjs';
 
 export const SET_UP_PODMAN = join(import.meta.dirname, 'set-up-podman.sh');
 

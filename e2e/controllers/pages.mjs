@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
-import { call } from '../cluster.mjs';
+import { call } from '../harness/cluster.mjs';
 import { serveDatabaseCredentials } from '../kubernetes/database-credentials.mjs';
 import { Site } from './site.mjs';
 

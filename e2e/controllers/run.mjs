@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { kubernetesPrograms } from '../../libs/testing/dist/databases/index.js';
 import { QUICK } from '../plugins/programs.mjs';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 const program = join(root, 'node_modules/.cache/controller-clients');
 

@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { runKubernetes } from '../../libs/testing/dist/databases/index.js';
-import { startDevServer } from '../cluster.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
 import { Kubernetes } from '../kubernetes/kubernetes.mjs';
 import { letPodsIn } from '../kubernetes/logins.mjs';
 import { Way } from '../kubernetes/way.mjs';
-import { blocksOf } from '../printed-commands.mjs';
-import { coffer } from '../program.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { coffer } from '../harness/program.mjs';
 
 const run = promisify(execFile);
 

@@ -11,7 +11,7 @@
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { spawnSync } from 'node:child_process';
-import { coffer, root } from '../program.mjs';
+import { coffer, root } from '../harness/program.mjs';
 import { expectations } from './expectations.mjs';
 import { judge } from './judge.mjs';
 import { parseDocument } from './parse.mjs';

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { kubernetesPrograms, motoRequirements } from '../../libs/testing/dist/databases/index.js';
 import { images, lackedForContainers } from '../containers/built.mjs';
 import { buildCsiClient } from '../kubernetes/csi-client.mjs';
-import { root } from '../program.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { root } from '../harness/program.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const FOLDER = 'document';
 /** Sandboxes see what comes into it while they live. */

@@ -8,9 +8,9 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, signIn, signInByToken } from './person.mjs';
 

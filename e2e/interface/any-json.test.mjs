@@ -1,9 +1,9 @@
 /** Any JSON goes through the editor of a secret without a change: as text, and as a form on the way. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, startDevServer } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { signInByToken } from './person.mjs';
 
 const SEED = Number(process.env.COFFER_JSON_SEED ?? 1);

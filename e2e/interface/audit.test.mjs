@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { assertNowhere, signIn } from './person.mjs';
 
 const AUDITOR = `

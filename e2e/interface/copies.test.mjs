@@ -4,9 +4,9 @@ import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 import { signInByToken } from './person.mjs';
 import { SCREENS, fillScreens } from './screens.mjs';
 

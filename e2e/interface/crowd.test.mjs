@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { signInByToken } from './person.mjs';
 
 const NAMES = ['adyen', 'postgres', 'session-signing', 'smtp', 'stripe'];

@@ -1,10 +1,10 @@
 /** A developer with a narrow token in a namespace, in two tabs, with an approver in a second browser. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { codeOf } from '../authenticator.mjs';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { codeOf } from '../harness/authenticator.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { assertNowhere, signIn, signInByToken } from './person.mjs';
 
 const HELD = 'control_group = { factor "leads" { identity { group_names = ["managers"] } } }';

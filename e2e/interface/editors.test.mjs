@@ -1,8 +1,8 @@
 /** The editors for policies and JSON in the web interface. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { assertNowhere, reach, signInByToken } from './person.mjs';
 
 const RULES = 'path "secret/data/shop/*" {\n  capabilities = ["read"]\n}\n';

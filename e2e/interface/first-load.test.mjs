@@ -1,9 +1,9 @@
 /** What a browser loads before somebody can do something: less than 300 kB, and ready within a second of its processor. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { startDevServer } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { signInByToken } from './person.mjs';
 
 const BYTES_MAX = 300_000;

@@ -5,9 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { signInByToken } from './person.mjs';
 
 const SEED = Number(process.env.COFFER_POLICY_SEED ?? 1);

@@ -1,6 +1,6 @@
 /** How a person works at the web interface: with a mouse, or by the keyboard alone. Both do the same by the same names. */
-import { isLong } from '../long.mjs';
-import { eventually } from '../program.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually } from '../harness/program.mjs';
 import { reach } from './person.mjs';
 
 const PRESSED = ['button', 'link', 'option', 'checkbox', 'radio'];

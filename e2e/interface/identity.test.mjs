@@ -1,9 +1,9 @@
 /** Entities, groups and MFA in the web UI: each everyday task by mouse and by keyboard, then what can go wrong. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, signIn, signInByToken } from './person.mjs';
 

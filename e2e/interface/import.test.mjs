@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, must, startDevServer } from '../harness/cluster.mjs';
 import { ENTITY, TOKEN, filledVault } from '../operations/filled-vault.mjs';
-import { Hopeless, eventually, freePort } from '../program.mjs';
+import { Hopeless, eventually, freePort } from '../harness/program.mjs';
 import { assertNowhere, signInByToken } from './person.mjs';
 
 /** A node can be killed before all of them are here. */

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, call } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 import { testedHands } from './hands.mjs';
 import { signInByToken } from './person.mjs';
 

@@ -1,9 +1,9 @@
 /** What somebody has typed into a form stays while a node seals, a session ends or a link breaks. A new form is one more in `FORMS`. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { beforeNextWrite, signIn } from './person.mjs';
 
 const POLICY = 'path "secret/data/one" { capabilities = ["read"] }';

@@ -8,8 +8,8 @@ import { AUTH_METHODS } from '../../apps/ui/src/engines/layouts/auth-methods.ts'
 import { SECRETS_ENGINES } from '../../apps/ui/src/engines/layouts/secrets-engines.ts';
 import { KEEP_SECRETS, declaredFields, groupsOf } from '../../apps/ui/src/engines/setting.ts';
 import { SLAPD_ADMIN, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { must, startDevServer } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 
 /** A closed local port. */
 const URL = 'http://127.0.0.1:1';

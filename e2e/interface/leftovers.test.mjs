@@ -1,8 +1,8 @@
 /** What a person leaves in the page of the web interface, for themselves or for the next one. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { assertNowhere, signInByToken } from './person.mjs';
 
 const MINUTE_MS = 60_000;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import { CLIENT, OpenIdProvider } from '@coffer/testing/issuer';
-import { codeOf } from '../authenticator.mjs';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
+import { codeOf } from '../harness/authenticator.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { assertNowhere } from './person.mjs';
 
 const inTeam = { 'x-vault-namespace': 'team' };

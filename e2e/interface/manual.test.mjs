@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, startDevServer } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, startDevServer } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 import { signInByToken } from './person.mjs';
 
 describe('the manual', () => {

@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { decrypt, generateKey, readMessage, readPrivateKey } from 'openpgp';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { assertNowhere, signInByToken } from './person.mjs';
 
 describe('a new cluster at the web interface', () => {

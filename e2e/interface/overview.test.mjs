@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, reach, signInByToken } from './person.mjs';
 

@@ -1,8 +1,8 @@
 /** The web UI saves what its previews show, and says what it does not know. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 const CONSTRAINTS = {

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium } from '../chromium.mjs';
-import { Cluster, must } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium } from '../harness/chromium.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { HANDS } from './hands.mjs';
 import { signInByToken } from './person.mjs';
 

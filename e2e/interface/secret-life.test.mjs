@@ -1,8 +1,8 @@
 /** What becomes of a secret at the page: written with all its lines, through a lost answer, deleted, written on, destroyed. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 /** The last line ends, too. */

@@ -1,8 +1,8 @@
 /** Somebody ends the sessions of others at the web interface, in a hurry. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 describe('who ends several sessions at once', () => {

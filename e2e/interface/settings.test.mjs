@@ -1,8 +1,8 @@
 /** What an operator sets up at the web interface of a new server: policies, engines and logins. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 describe('an operator at the web interface', () => {

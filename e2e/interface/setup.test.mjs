@@ -8,9 +8,9 @@ import { after, before, describe, it } from 'node:test';
 import { CLIENT, OpenIdProvider } from '@coffer/testing/issuer';
 import { ApiServer, REVIEWER } from '../../libs/plugins/auth/kubernetes/dist/api-server.fixture.js';
 import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { openChromium, openPage } from '../chromium.mjs';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, beforeNextWrite, signIn, signInByToken } from './person.mjs';
 

@@ -5,9 +5,9 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 import { signInByToken } from './person.mjs';
 
 describe('an operator with snapshots at the web interface', () => {

@@ -1,7 +1,7 @@
 /** Several tabs of a browser are one session: what a person does in one of them counts for all. */
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { startDevServer } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 describe('a person with two tabs', () => {

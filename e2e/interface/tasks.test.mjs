@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, beforeNextWrite, sessionHeaders } from './person.mjs';
 

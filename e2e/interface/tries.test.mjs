@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { SLAPD_ADMIN, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { openChromium, openPage } from '../chromium.mjs';
-import { must, startDevServer } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 import { assertNowhere, signInByToken } from './person.mjs';
 
 const [PEOPLE, GROUPS] = ['ou=people', 'ou=groups'].map((unit) => `${unit},dc=example,dc=com`);

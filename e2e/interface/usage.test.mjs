@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { openChromium, openPage } from '../chromium.mjs';
-import { Cluster, must } from '../cluster.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
 import { signInByToken } from './person.mjs';
 
 const APP = 'path "secret/data/*" {\n  capabilities = ["read", "delete"]\n}\n';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { eventually, node, root } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually, node, root } from '../harness/program.mjs';
 
 const command = [node, join(root, 'e2e/kit/faulty-server.mjs')];
 

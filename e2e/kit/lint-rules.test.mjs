@@ -7,7 +7,7 @@ import tseslint from 'typescript-eslint';
 import { git, hasCommit } from '../../tools/git.mjs';
 import { groupOrder } from '../../tools/tidy/group-order.mjs';
 import { BASELINE, newFileRules } from '../../tools/tidy/new-files.mjs';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 import { ScratchRepository } from './scratch-repository.mjs';
 
 const FLOATING = '@typescript-eslint/no-floating-promises';

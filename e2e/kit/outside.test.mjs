@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { eventually, node, pause, root } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually, node, pause, root } from '../harness/program.mjs';
 import { usersIn } from './outside-world.mjs';
 
 /** How often a node is killed: at each place in turn. */

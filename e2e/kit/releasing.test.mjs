@@ -10,7 +10,7 @@ import { buildDate } from '../../tools/build-date.mjs';
 import { git, hasCommit } from '../../tools/git.mjs';
 import { checkVersionNotReused, readReleases } from '../../tools/release/release-list.mjs';
 import { outdatedCopies, versionOf } from '../../tools/release/version.mjs';
-import { node, root } from '../program.mjs';
+import { node, root } from '../harness/program.mjs';
 import { ScratchRepository } from './scratch-repository.mjs';
 
 describe('this checkout', () => {
@@ -65,7 +65,7 @@ describe('release:prepare', () => {
     repository.write('docs/operations/upgrades.md', '## Unreleased\n\nFrom coffer:0.3.0\n');
     // The build and the writer take minutes, and have tests of their own.
     repository.write('tools/build.mjs', '');
-    repository.write('e2e/vault/isolated.mjs', 'await import(`../../${process.argv[2]}`);');
+    repository.write('e2e/harness/isolated.mjs', 'await import(`../../${process.argv[2]}`);');
     repository.write('libs/node/dist/version.js', 'export const DATA_FORMAT = 41, OTHER_FORMAT = 42;');
     repository.write(
       'e2e/releases/write.mjs',

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { git } from '../../tools/git.mjs';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 export class ScratchRepository {
   root = realpathSync(mkdtempSync(join(tmpdir(), 'coffer-repository-')));

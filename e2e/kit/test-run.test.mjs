@@ -8,7 +8,7 @@ import { runInLanes } from '../../tools/test/lanes.mjs';
 import { REQUIREMENTS, packagesFor } from '../../tools/test/requirements.mjs';
 import { mayTryAgain } from '../../tools/test/second-try.mjs';
 import { endToEnd } from '../../tools/test/tasks.mjs';
-import { eventually, pause, root } from '../program.mjs';
+import { eventually, pause, root } from '../harness/program.mjs';
 
 test('tasks fill the lanes in their order, and what is to run alone does', async () => {
   const tasks = ['a', 'alone', 'b', 'c', 'd', 'also alone'].map((name) => ({

@@ -16,7 +16,7 @@ import {
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
-import { node, root } from '../program.mjs';
+import { node, root } from '../harness/program.mjs';
 
 const require = createRequire(join(root, 'package.json'));
 const { FsTree, flushChanges } = require('nx/src/generators/tree');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 import { TrialWorkspace } from './trial-workspace.mjs';
 
 const trial = new TrialWorkspace();

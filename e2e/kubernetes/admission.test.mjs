@@ -15,9 +15,9 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { kubernetesPrograms, runKubernetes } from '@coffer/testing/databases';
 import { parseAllDocuments } from 'yaml';
-import { ServerProcess } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { eventually, freePort, root } from '../program.mjs';
+import { ServerProcess } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually, freePort, root } from '../harness/program.mjs';
 
 const HOST = '127.0.0.1';
 const NAME = 'vault-agent-injector-cfg';

@@ -1,6 +1,6 @@
 /** Follows the API server by watches. To ask it all the time instead took a tenth of a processor. */
 import { request } from 'node:https';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 
 /** How long a look may be left out although no watch has told of anything. */
 const QUIET_MS_MAX = 10_000;

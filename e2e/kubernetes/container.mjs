@@ -5,7 +5,7 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { expand } from './pod-files.mjs';
 
 const BACKOFF_SECONDS = 1;

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { eventually, pause } from '../program.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { Container } from './container.mjs';
 
 const FAILS = { exec: { command: ['false'] } };

@@ -1,6 +1,6 @@
 /** A source of renewable leases. */
 import { REDIS_ADMIN, runRedis } from '../../libs/testing/dist/databases/index.js';
-import { must } from '../cluster.mjs';
+import { must } from '../harness/cluster.mjs';
 
 /** Has a development server issue Redis users at `database/creds/readonly`. End Redis with `program.remove()`. */
 export async function serveDatabaseCredentials({ url }, ttl = '1h') {

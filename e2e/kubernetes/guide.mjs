@@ -1,8 +1,8 @@
 /** Runs the commands of docs/getting-started/kubernetes.md in a test cluster. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { blocksOf } from '../printed-commands.mjs';
-import { root } from '../program.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { root } from '../harness/program.mjs';
 
 /**
  * What the test cluster lacks: a registry, a route from the API server to the injector's Service, and the kubelet's

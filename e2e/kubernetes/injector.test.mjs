@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, startDevServer } from '../cluster.mjs';
-import { eventually, freePort, root } from '../program.mjs';
+import { ServerProcess, startDevServer } from '../harness/cluster.mjs';
+import { eventually, freePort, root } from '../harness/program.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { letPodsIn } from './logins.mjs';
 

@@ -1,7 +1,7 @@
 /** Machines of a cluster: runs the pods that the scheduler gives them, each container a real process. */
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { pause } from '../program.mjs';
+import { pause } from '../harness/program.mjs';
 import { Changes } from './changes.mjs';
 import { CpuLimits } from './cpu-limits.mjs';
 import { DnsCache } from './dns-cache.mjs';

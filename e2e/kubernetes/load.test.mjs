@@ -6,8 +6,8 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { whyNoCpuLimits } from './cpu-limits.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { Release, activeOf, isReady, urlOf } from './release.mjs';

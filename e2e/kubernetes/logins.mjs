@@ -1,6 +1,6 @@
 /** Has pods of a cluster log in to a server. */
 import assert from 'node:assert/strict';
-import { call } from '../cluster.mjs';
+import { call } from '../harness/cluster.mjs';
 
 /**
  * Makes the service account `app` in the namespace, which may read `secret/data/app` by the role `app`, and a reviewer.

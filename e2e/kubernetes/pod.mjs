@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { eventually, pause } from '../program.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { Container } from './container.mjs';
 import { PodSources, environmentOf, giveToGroup, makeVolume } from './pod-files.mjs';
 import { HOLD, startHolder } from './pod-network.mjs';

@@ -1,8 +1,8 @@
 /** A release of the chart in a cluster of tests: what Helm does with it, and the pods that come of it. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { call } from '../cluster.mjs';
-import { eventually, root } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually, root } from '../harness/program.mjs';
 
 export const CHART = join(root, 'helm');
 const WAIT_MS_MAX = 280_000;

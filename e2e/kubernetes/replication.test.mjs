@@ -1,10 +1,10 @@
 /** Follows docs/kubernetes/replication.md. Both sites share one API server, and have one node each unless the run is long. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { call } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { blocksOf } from '../printed-commands.mjs';
-import { coffer, eventually } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
 import { runInCluster } from './guide.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, urlOf } from './release.mjs';

@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { call } from '../cluster.mjs';
-import { eventually, root } from '../program.mjs';
+import { call } from '../harness/cluster.mjs';
+import { eventually, root } from '../harness/program.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, Release, activeOf, isReady, urlOf } from './release.mjs';
 

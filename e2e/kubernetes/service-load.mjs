@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { Agent, request } from 'node:http';
-import { clientPauseMs } from '../long.mjs';
-import { eventually, pause } from '../program.mjs';
+import { clientPauseMs } from '../harness/long.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 const TIMEOUT_MS = 60_000;
 /** After a failure, in the place of a client's own rest. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { kubernetesPrograms } from '../../libs/testing/dist/databases/index.js';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 const programs = kubernetesPrograms();
 const skip = programs === undefined && 'Helm is installed by micromamba, which is missing';

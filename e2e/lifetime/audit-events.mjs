@@ -6,8 +6,8 @@
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { logsOf } from '../cluster/own-logs.mjs';
-import { eventually } from '../program.mjs';
+import { logsOf } from '../harness/own-logs.mjs';
+import { eventually } from '../harness/program.mjs';
 import { LEAKED, createToken, tokenWorks } from './access.mjs';
 import { VALID, WITHDRAWN } from './ledger.mjs';
 import { unlockAll } from './tenant-events.mjs';

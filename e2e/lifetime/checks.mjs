@@ -4,9 +4,9 @@
  * @typedef {import('./world.mjs').World} World
  * @typedef {import('./tenant.mjs').Tenant} Tenant
  */
-import { linkRegion } from '../cluster/regions.mjs';
-import { DR, caughtUp } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { linkRegion } from '../replication/regions.mjs';
+import { DR, caughtUp } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { ACCESS, LEAKED, tokenWorks } from './access.mjs';
 import { describeResponse, isLockedResponse } from './client.mjs';
 import { VALID, idOf } from './ledger.mjs';

@@ -1,5 +1,5 @@
 /** Requests to the nodes of a site in turn. A request whose outcome is unknown is repeated. */
-import { Hopeless, eventually } from '../program.mjs';
+import { Hopeless, eventually } from '../harness/program.mjs';
 import { ensure } from './violation.mjs';
 
 /** A strict primary without a secondary has declined to acknowledge a request, which may still have taken effect. */
@@ -14,7 +14,7 @@ let turn = 0;
 
 export class Client {
   /**
-   * @param {import('../cluster/sites.mjs').Site} site
+   * @param {import('../harness/sites.mjs').Site} site
    * @param {{namespace?: string, mayBeUnconfirmed?: boolean}} options
    */
   constructor(site, { namespace = '', mayBeUnconfirmed = false } = {}) {

@@ -1,7 +1,7 @@
 /** Runs one plan: ordinary work, an event and the checks, step by step. */
 import { join } from 'node:path';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
-import { serverCommand } from '../program.mjs';
+import { serverCommand } from '../harness/program.mjs';
 import { releaseOf, latestRelease, serverCommandOf } from '../releases/releases.mjs';
 import { incidentResponse, leakToken, logRotation } from './audit-events.mjs';
 import { checkAuditLogs, checkRegion, checkSeals, checkState } from './checks.mjs';

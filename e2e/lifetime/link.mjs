@@ -3,8 +3,8 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { DR, caughtUp, invite } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { DR, caughtUp, invite } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { Client } from './client.mjs';
 import { discardLostWrites } from './lost-writes.mjs';
 

@@ -3,8 +3,8 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { DR, caughtUp } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { DR, caughtUp } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { ACCESS, LEAKED } from './access.mjs';
 import { Client, describeResponse } from './client.mjs';
 import { VALID, WITHDRAWN, idOf } from './ledger.mjs';

@@ -1,9 +1,9 @@
 /**
  * Restarts of nodes, each of which checks that the site has kept its own seal.
  *
- * @typedef {import('../cluster/sites.mjs').Site} Site
+ * @typedef {import('../harness/sites.mjs').Site} Site
  */
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { Client, describeResponse } from './client.mjs';
 import { ensure } from './violation.mjs';
 

@@ -3,8 +3,8 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { DR } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { DR } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { createToken, tokenWorks } from './access.mjs';
 import { RIGHT_PRIMARY } from './checks.mjs';
 import { Client } from './client.mjs';

@@ -1,6 +1,6 @@
 /** `npm run test:lifetime`. docs/internals/testing.md describes the options. */
 import { parseArgs } from 'node:util';
-import { noMounts } from '../cluster/own-logs.mjs';
+import { noMounts } from '../harness/own-logs.mjs';
 import { releaseOf } from '../releases/releases.mjs';
 import { POSSIBLE_PAIRS, missingPairs } from './coverage.mjs';
 import { runLifetime } from './lifetime.mjs';

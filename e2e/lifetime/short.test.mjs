@@ -1,7 +1,7 @@
 /** One sequence of the lifetime test, with the events that have lost data or access control where they met. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { noMounts } from '../cluster/own-logs.mjs';
+import { noMounts } from '../harness/own-logs.mjs';
 import { runLifetime } from './lifetime.mjs';
 import { describeStep, planOf } from './plan.mjs';
 import { Violation } from './violation.mjs';

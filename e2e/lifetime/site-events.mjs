@@ -3,9 +3,9 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { DR, caughtUp, staticSeal } from '../cluster/sites.mjs';
-import { restore as upload, save } from '../cluster/snapshots.mjs';
-import { eventually } from '../program.mjs';
+import { DR, caughtUp, staticSeal } from '../harness/sites.mjs';
+import { restore as upload, save } from '../harness/snapshots.mjs';
+import { eventually } from '../harness/program.mjs';
 import { Client } from './client.mjs';
 import { recoverSecondary, setStrict } from './link.mjs';
 import { discardLostWrites } from './lost-writes.mjs';

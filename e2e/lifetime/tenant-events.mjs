@@ -3,7 +3,7 @@
  *
  * @typedef {import('./world.mjs').World} World
  */
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { checkLock } from './checks.mjs';
 import { unlessUnconfirmed } from './work.mjs';
 

@@ -1,4 +1,4 @@
-import { Hopeless } from '../program.mjs';
+import { Hopeless } from '../harness/program.mjs';
 
 /** A broken guarantee. It ends any wait. */
 export class Violation extends Hopeless {

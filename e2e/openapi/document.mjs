@@ -1,5 +1,5 @@
 /** Reads the server's OpenAPI document. */
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 
 /** Mounts each built-in type under its name on a dev server, which has KV version 2 at `secret/`. */
 export async function mountAllTypes(server) {

@@ -11,8 +11,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, cleanEnvironment } from '../cluster.mjs';
-import { coffer, eventually } from '../program.mjs';
+import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
 
 const CANARY = 'canary7f3a';
 

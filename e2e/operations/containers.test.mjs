@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { images, imagesFromSource, lackedForContainers } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
-import { isLong } from '../long.mjs';
-import { root } from '../program.mjs';
+import { isLong } from '../harness/long.mjs';
+import { root } from '../harness/program.mjs';
 
 const lacked = isPossible() ? lackedForContainers() : 'root, unshare and overlayfs';
 

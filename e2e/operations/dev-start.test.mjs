@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, it } from 'node:test';
-import { ServerProcess, call } from '../cluster.mjs';
-import { eventually, freePort, serverCommand } from '../program.mjs';
+import { ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, freePort, serverCommand } from '../harness/program.mjs';
 
 const POLL_MS = 1;
 let home, address, servers;

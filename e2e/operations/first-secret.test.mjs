@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { it } from 'node:test';
 import { isPossible } from '../document/sandboxes.mjs';
-import { blocksOf, inOwnTerminal, runScript } from '../printed-commands.mjs';
-import { coffer } from '../program.mjs';
+import { blocksOf, inOwnTerminal, runScript } from '../harness/printed-commands.mjs';
+import { coffer } from '../harness/program.mjs';
 
 it('stores a secret, and lets an application read it', { skip: !isPossible() && 'needs root and overlayfs' }, () => {
   const [server, ...rest] = blocksOf('getting-started/first-secret.md');

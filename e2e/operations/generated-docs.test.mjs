@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { it } from 'node:test';
 import { STANZAS } from '../../libs/base/config/dist/settings/stanzas.js';
 import { SEAL_TYPES } from '../../libs/encryption/seals/dist/seal-types.js';
-import { node, root } from '../program.mjs';
+import { node, root } from '../harness/program.mjs';
 
 it('has API, CLI and settings references that are up to date', () => {
   const args = ['--conditions=@coffer/source', 'tools/docs/reference.mjs', '--check'];

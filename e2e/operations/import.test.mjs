@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { call, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { call, cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 import { oldCiphertext } from './filled-engines.mjs';
 import { ENTITY, FACTOR, LEASE, MADE, TOKEN, envelopeOf, filledVault } from './filled-vault.mjs';
 

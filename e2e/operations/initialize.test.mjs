@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call, startDevServer } from '../cluster.mjs';
-import { coffer, eventually } from '../program.mjs';
+import { Cluster, call, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
 
 const PASSWORD = 'canary-of-the-seed';
 

@@ -4,12 +4,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { cleanEnvironment } from '../cluster.mjs';
+import { cleanEnvironment } from '../harness/cluster.mjs';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
-import { isLong } from '../long.mjs';
-import { blocksOf, inOwnTerminal, runScript } from '../printed-commands.mjs';
-import { root } from '../program.mjs';
+import { isLong } from '../harness/long.mjs';
+import { blocksOf, inOwnTerminal, runScript } from '../harness/printed-commands.mjs';
+import { root } from '../harness/program.mjs';
 
 const printed = (heading) => blocksOf('getting-started/install.md', heading).join('');
 

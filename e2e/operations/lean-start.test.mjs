@@ -6,8 +6,8 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call, cleanEnvironment } from '../cluster.mjs';
-import { Hopeless, coffer, eventually, freePort, root, serverCommand } from '../program.mjs';
+import { Cluster, call, cleanEnvironment } from '../harness/cluster.mjs';
+import { Hopeless, coffer, eventually, freePort, root, serverCommand } from '../harness/program.mjs';
 
 /** By a text that their code has. */
 const LATE = {

@@ -6,8 +6,8 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call, cleanEnvironment, must } from '../cluster.mjs';
-import { coffer, eventually, freePort } from '../program.mjs';
+import { Cluster, call, cleanEnvironment, must } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort } from '../harness/program.mjs';
 
 const LOOPBACK = String.raw`{{ GetAllInterfaces | include \"flags\" \"loopback\" | include \"type\" \"IPv4\" | attr \"address\" }}`;
 const certificateHeader = (proxies, decoders) => `x_forwarded_for_authorized_addrs = "${proxies}"

@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { eventually, freePort, root } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually, freePort, root } from '../harness/program.mjs';
 import { isInstalled, startPrometheus } from './prometheus.mjs';
 
 /** The alarms of the document (e2e/document), which wait for no minutes here. */

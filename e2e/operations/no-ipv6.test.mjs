@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
-import { Agents } from '../agents.mjs';
-import { Cluster, call, must } from '../cluster.mjs';
-import { coffer, freePort } from '../program.mjs';
+import { Agents } from '../harness/agents.mjs';
+import { Cluster, call, must } from '../harness/cluster.mjs';
+import { coffer, freePort } from '../harness/program.mjs';
 
 /** Runs a command under a seccomp filter by which `socket(AF_INET6, …)` fails with `EAFNOSUPPORT`, as on such a machine. */
 const WITHOUT_IPV6 = [

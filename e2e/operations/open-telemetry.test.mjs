@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const [TRACE, PARENT] = ['a1'.repeat(16), 'b2'.repeat(8)];
 const QUICKLY = { OTEL_METRIC_EXPORT_INTERVAL: '300', OTEL_BSP_SCHEDULE_DELAY: '50' };

@@ -10,8 +10,8 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, call } from '../cluster.mjs';
-import { Hopeless, eventually, freePort, node, root } from '../program.mjs';
+import { ServerProcess, call } from '../harness/cluster.mjs';
+import { Hopeless, eventually, freePort, node, root } from '../harness/program.mjs';
 
 const platforms = process.env.COFFER_PLATFORMS?.split(',') ?? [];
 const { COFFER_PLATFORMS_NODE: otherNode } = process.env;

@@ -9,9 +9,9 @@ import { pipeline } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { TestAuthority, runProxy } from '../../libs/testing/dist/databases/index.js';
-import { Agents } from '../agents.mjs';
-import { Cluster, call, cleanEnvironment, must, startDevServer } from '../cluster.mjs';
-import { coffer, eventually, freePort, serverCommand } from '../program.mjs';
+import { Agents } from '../harness/agents.mjs';
+import { Cluster, call, cleanEnvironment, must, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort, serverCommand } from '../harness/program.mjs';
 
 const cleanups = [];
 let proxy, ca, issuer, issuerFiles, coffersFiles, server, cluster;

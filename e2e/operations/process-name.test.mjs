@@ -7,8 +7,8 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { coffer, eventually } from '../program.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
 
 const pidsOf = (program, ...args) => spawnSync(program, args, { encoding: 'utf8' }).stdout.split(/\s+/).map(Number);
 

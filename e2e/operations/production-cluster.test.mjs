@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { cleanEnvironment } from '../cluster.mjs';
-import { coffer, freePort, root } from '../program.mjs';
+import { cleanEnvironment } from '../harness/cluster.mjs';
+import { coffer, freePort, root } from '../harness/program.mjs';
 
 const RUN_MS_MAX = 300_000;
 const MARK = '=== step ';

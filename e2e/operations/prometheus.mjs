@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, freePort } from '../program.mjs';
+import { eventually, freePort } from '../harness/program.mjs';
 
 export const isInstalled = !spawnSync('prometheus', ['--version']).error;
 

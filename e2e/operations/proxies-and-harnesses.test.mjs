@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, call, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { coffer, eventually, freePort } from '../program.mjs';
+import { ServerProcess, call, cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort } from '../harness/program.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'coffer-harness-'));
 const vault = join(folder, 'vault');

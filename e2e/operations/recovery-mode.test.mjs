@@ -4,8 +4,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call } from '../cluster.mjs';
-import { recover } from '../recover.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { recover } from '../harness/recover.mjs';
 
 const DAMAGED = 'sys/raw/core/audit-headers';
 

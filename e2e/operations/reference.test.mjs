@@ -8,8 +8,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, cleanEnvironment, must, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { Cluster, cleanEnvironment, must, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 
 const { COFFER_REFERENCE: reference } = process.env;
 

@@ -9,7 +9,7 @@ import { after, before, describe, it } from 'node:test';
 import { COFFER_VERSION } from '../../libs/node/dist/version.js';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
-import { coffer, node, root } from '../program.mjs';
+import { coffer, node, root } from '../harness/program.mjs';
 
 /** A folder with one that was made already. */
 const { COFFER_RELEASE } = process.env;

@@ -5,8 +5,8 @@ import { createPublicKey } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { call, cleanEnvironment, must, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { call, cleanEnvironment, must, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 
 const POLICY = 'path "secret/*" { capabilities = ["read"] }\n';
 const latin1 = (text) => Buffer.from(text, 'latin1');

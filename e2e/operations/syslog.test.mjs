@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, call, startDevServer } from '../cluster.mjs';
-import { eventually, serverCommand } from '../program.mjs';
+import { ServerProcess, call, startDevServer } from '../harness/cluster.mjs';
+import { eventually, serverCommand } from '../harness/program.mjs';
 
 const UNSHARE = ['unshare', '--mount', '--propagation', 'private'];
 const canMount = spawnSync(UNSHARE[0], [...UNSHARE.slice(1), 'true']).status === 0;

@@ -1,6 +1,6 @@
 /** Reads through the same plugin under Vault and Coffer, with wrk. Each read makes one storage call. Run it by isolated.mjs. */
 import { execFileSync } from 'node:child_process';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { skipWithout, startVault, vault } from '../vault/programs.mjs';
 import { devFlags, pluginDirectory, register, removeDirectory } from './programs.mjs';
 

@@ -1,7 +1,7 @@
 /** External plugins in a cluster. `npm run test:plugins` has many more kills. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { killUnderLoad, pluginCluster } from './kills.mjs';
 import { buildPlugins, processesOf, skipWithoutGo } from './programs.mjs';
 

@@ -1,7 +1,7 @@
 /** Requests that Vault and Coffer must respond to alike. Each function sends them, and returns what it saw. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { call } from '../call.mjs';
+import { call } from '../harness/call.mjs';
 import { sha256Of } from './programs.mjs';
 
 /** These differ between any two servers. */

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { appendFileSync, copyFileSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import {
   buildPlugins,
   devFlags,

@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { createLocalJWKSet, jwtVerify } from 'jose';
-import { codeOf } from '../authenticator.mjs';
-import { Cluster, call, must } from '../cluster.mjs';
-import { eventually, freePort } from '../program.mjs';
+import { codeOf } from '../harness/authenticator.mjs';
+import { Cluster, call, must } from '../harness/cluster.mjs';
+import { eventually, freePort } from '../harness/program.mjs';
 import { buildPlugins, pluginDirectory, register, skipWithoutGo } from './programs.mjs';
 
 buildPlugins();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { it } from 'node:test';
-import { Cluster, must } from '../cluster.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
 import { skipWithout } from '../vault/programs.mjs';
 import { pluginDirectory, register, skipWithoutGo } from './programs.mjs';
 

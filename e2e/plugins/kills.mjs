@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 import { pluginDirectory, processesOf, register } from './programs.mjs';
 
 /** Three nodes with the test engine at `app/`. */

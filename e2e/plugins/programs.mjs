@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cleanEnvironment, must } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { cleanEnvironment, must } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 
 export const built = join(root, 'node_modules/.cache/test-plugins');
 

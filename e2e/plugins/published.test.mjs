@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { REDIS_ADMIN, runRedis } from '../../libs/testing/dist/databases/index.js';
-import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { buildPlugins, pluginDirectory, skipWithoutGo } from './programs.mjs';
 
 buildPlugins();

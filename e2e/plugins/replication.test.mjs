@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { DR, Site, caughtUp, link, switchOver } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { DR, Site, caughtUp, link, switchOver } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { buildPlugins, pluginDirectory, processesOf, register, removeDirectory, skipWithoutGo } from './programs.mjs';
 
 buildPlugins();

@@ -1,5 +1,5 @@
 /** `soak.mjs [COUNT]`: 50 kills of the plugin, the leader and all nodes under load, with step-downs between them. */
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { killUnderLoad, pluginCluster } from './kills.mjs';
 import { buildPlugins } from './programs.mjs';
 

@@ -1,6 +1,6 @@
 /** Requests to the sample plugin of `@coffer/plugin`, which Vault and Coffer must respond to alike. */
 import assert from 'node:assert/strict';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const anybody = { token: undefined };
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { typeOf } from './responses.mjs';
 import { sdkExports } from './sdk-exports.mjs';
 import { printSurface, surfaceOf } from './surface.mjs';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { DR, Site, caughtUp, link, metric, switchOver } from '../cluster/sites.mjs';
-import { eventually } from '../program.mjs';
+import { DR, Site, caughtUp, link, metric, switchOver } from '../harness/sites.mjs';
+import { eventually } from '../harness/program.mjs';
 import { releaseOf, serverCommandOf } from './releases.mjs';
 
 const page = readFileSync(new URL('../../docs/operations/replication.md', import.meta.url), 'utf8');

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rootCertificates } from 'node:tls';
-import { Cluster } from '../cluster.mjs';
-import { restore, save } from '../cluster/snapshots.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { restore, save } from '../harness/snapshots.mjs';
+import { eventually } from '../harness/program.mjs';
 import { RELEASE_TIMING, releaseOf, serverCommandOf } from './releases.mjs';
 
 const ROLE = { certificate: rootCertificates[0] };

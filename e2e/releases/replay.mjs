@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { startDevServer } from '../cluster.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
 import { differences, filesBelow, isWording } from '../conformance/placeholders.mjs';
 import { parse, run } from '../conformance/replay.mjs';
 import { SERVICES } from '../conformance/services.mjs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { before, describe, it } from 'node:test';
-import { isLong } from '../long.mjs';
+import { isLong } from '../harness/long.mjs';
 import { RESPONSE_CORRECTIONS, assertCorrections } from './corrections.mjs';
 import { compatibilityWith, latestRelease, serverCommandOf, supportedReleases } from './releases.mjs';
 import { replayRequestsOf } from './replay.mjs';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { motoRequirements, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 import { programOf, supportedReleases } from './releases.mjs';
 
 const ALL = ['surface.test.mjs', 'requests.test.mjs', 'upgrades.test.mjs', 'mixed-cluster.test.mjs', 'terraform.mjs'];
@@ -15,6 +15,6 @@ for (const release of supportedReleases) await programOf(release);
 if (files.includes('terraform.mjs')) pythonPrograms('e2e-moto', motoRequirements);
 
 const paths = files.map((file) => join(import.meta.dirname, file));
-const args = ['e2e/vault/isolated.mjs', '--test', '--test-concurrency=1', '--test-reporter=spec', ...flags, ...paths];
+const args = ['e2e/harness/isolated.mjs', '--test', '--test-concurrency=1', '--test-reporter=spec', ...flags, ...paths];
 const env = { ...process.env, COFFER_TEST_LONG: '1' };
 process.exitCode = spawnSync(process.execPath, args, { cwd: root, env, stdio: 'inherit' }).status ?? 1;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { before, describe, it } from 'node:test';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 import { assertCorrections, SURFACE_CORRECTIONS } from './corrections.mjs';
 import { ungatedAdditions } from './additions.mjs';
 import { latestRelease } from './releases.mjs';

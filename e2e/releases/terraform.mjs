@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { providerMirror, skipWithout, terraform } from '../vault/programs.mjs';
 import { startServices } from '../vault/terraform/services.mjs';
 import { Workspace } from '../vault/terraform/workspace.mjs';

@@ -1,7 +1,7 @@
 /** The steps of docs/operations/upgrades.md, under load. */
-import { Cluster } from '../cluster.mjs';
-import { Load } from '../load.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { Load } from '../harness/load.mjs';
+import { eventually } from '../harness/program.mjs';
 import { serverCommandOf } from './releases.mjs';
 
 const settings = 'raw_storage_endpoint = true\n';

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { Site, assertEqualCopy, caughtUp, link, switchOver } from '../cluster/sites.mjs';
-import { isLong } from '../long.mjs';
-import { eventually, root, serverCommand } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { Site, assertEqualCopy, caughtUp, link, switchOver } from '../harness/sites.mjs';
+import { isLong } from '../harness/long.mjs';
+import { eventually, root, serverCommand } from '../harness/program.mjs';
 import { latestRelease, supportedReleases } from './releases.mjs';
 import {
   allHealthyVoters,

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 import { latestRelease } from './releases.mjs';
 import { replayRequestsOf } from './replay.mjs';
 import { responseSurface } from './response-surface.mjs';

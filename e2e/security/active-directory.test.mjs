@@ -5,8 +5,8 @@ import { after, before, describe, it } from 'node:test';
 import { Attribute, Change, Client, InvalidCredentialsError } from 'ldapts';
 import { Directory, directorySettings } from '../../libs/plugins/shared/ldap-client/dist/index.js';
 import { SAMBA_ADMIN, TestAuthority, runSamba } from '../../libs/testing/dist/databases/index.js';
-import { must } from '../call.mjs';
-import { call, startDevServer } from '../cluster.mjs';
+import { must } from '../harness/call.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
 
 const DOMAIN = 'DC=corp,DC=test';
 const USERS = `CN=Users,${DOMAIN}`;

@@ -1,7 +1,7 @@
 /** What strangers and broken clients send: each gets a clear answer, and the node keeps serving. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
 import { RawConnection, rawRequest, requestText } from './raw-http.mjs';
 
 let server;

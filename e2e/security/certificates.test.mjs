@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { connect } from 'node:tls';
-import { ServerProcess } from '../cluster.mjs';
-import { eventually, freePort, serverCommand } from '../program.mjs';
+import { ServerProcess } from '../harness/cluster.mjs';
+import { eventually, freePort, serverCommand } from '../harness/program.mjs';
 
 describe('a server with certificates', () => {
   let folder;

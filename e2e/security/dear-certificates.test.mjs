@@ -11,8 +11,8 @@ import { after, before, describe, it } from 'node:test';
 import { connect, createSecureContext } from 'node:tls';
 import { promisify } from 'node:util';
 import { constrainedChain, dearChain, keyWithOwnCurve, ownCurveChain } from '@coffer/testing/certificates';
-import { ServerProcess, call } from '../cluster.mjs';
-import { eventually, freePort, serverCommand } from '../program.mjs';
+import { ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, freePort, serverCommand } from '../harness/program.mjs';
 
 const run = promisify(execFile);
 

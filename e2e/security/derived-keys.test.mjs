@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, serverCommand } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, serverCommand } from '../harness/program.mjs';
 import { foundInMemory } from './process-memory.mjs';
 
 /** Loaded into the server: writes each derived key to a file named by its purpose, without copying it in memory. */

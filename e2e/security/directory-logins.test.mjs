@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call } from '../cluster.mjs';
-import { freePort } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { freePort } from '../harness/program.mjs';
 
 let cluster;
 let active;

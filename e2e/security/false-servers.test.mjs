@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { createServer as createSecureServer } from 'node:https';
 import { createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { eventually, serverCommand } from '../program.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { eventually, serverCommand } from '../harness/program.mjs';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 
 /** So that a machine with many descriptors shows what one with few of them suffers. */

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { root } from '../program.mjs';
+import { root } from '../harness/program.mjs';
 
 /** @returns {string} the directory of fips.so */
 export function fipsModules() {

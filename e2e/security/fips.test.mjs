@@ -8,12 +8,12 @@ import { after, before, describe, it } from 'node:test';
 import { connect, createSecureContext } from 'node:tls';
 import { parseEnv } from 'node:util';
 import { TestAuthority, condaPrograms } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { isLong } from '../long.mjs';
-import { blocksOf } from '../printed-commands.mjs';
-import { pathWith, shell } from '../printed-examples.mjs';
-import { freePort, serverCommand } from '../program.mjs';
-import { tlsListeners } from '../tls-listeners.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
+import { blocksOf } from '../harness/printed-commands.mjs';
+import { pathWith, shell } from '../harness/printed-examples.mjs';
+import { freePort, serverCommand } from '../harness/program.mjs';
+import { tlsListeners } from '../harness/tls-listeners.mjs';
 import { fipsModules } from './fips-provider.mjs';
 
 const message = Buffer.alloc(32, 'm');

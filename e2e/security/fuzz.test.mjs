@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
-import { call, startDevServer } from '../cluster.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
 
 const SECONDS = Number(process.env.COFFER_FUZZ_SECONDS ?? 10);
 const SEED = Number(process.env.COFFER_FUZZ_SEED ?? 20261124);

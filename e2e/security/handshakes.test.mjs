@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { ServerProcess, call } from '../cluster.mjs';
-import { eventually, freePort, pause, serverCommand } from '../program.mjs';
+import { ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, freePort, pause, serverCommand } from '../harness/program.mjs';
 
 /** The first message of a TLS client, to be sent again and again. */
 const recordHello = () =>

@@ -7,8 +7,8 @@ import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const storageOf = (folder, id, joins = '') =>
   `storage "raft" {\n  path = "${folder}"\n  node_id = "${id}"\n${joins}}\n`;

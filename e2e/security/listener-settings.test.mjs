@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, call } from '../cluster.mjs';
-import { eventually, freePort, serverCommand } from '../program.mjs';
+import { ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, freePort, serverCommand } from '../harness/program.mjs';
 
 describe('a server with two listeners', () => {
   let folder;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 let cluster;
 let active;

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Browser, CLIENT, OpenIdProvider } from '../../libs/testing/dist/issuer/index.js';
-import { Cluster, ServerProcess, call, cleanEnvironment } from '../cluster.mjs';
-import { coffer, eventually, freePort } from '../program.mjs';
+import { Cluster, ServerProcess, call, cleanEnvironment } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort } from '../harness/program.mjs';
 
 const CALLBACK = 'http://localhost:8250/oidc/callback';
 const people = { ann: { email: 'ann@a.example', groups: ['dev'] }, bob: { email: 'bob@b.example', groups: [] } };

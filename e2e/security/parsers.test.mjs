@@ -9,7 +9,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { TestNameServer } from '../../libs/testing/dist/name-server.js';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
-import { startDevServer } from '../cluster.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
 import { acmeTargets } from './parsers/acme.mjs';
 import { askerOf } from './parsers/asker.mjs';
 import { sshTargets, totpTargets, transitTargets } from './parsers/keys.mjs';

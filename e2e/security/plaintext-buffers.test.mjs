@@ -4,8 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { serverCommand } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { serverCommand } from '../harness/program.mjs';
 
 const MARKER = 'a plaintext to look for';
 

@@ -5,7 +5,7 @@ import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 
 /** Passes on what nodes say to each other, and keeps it. */
 class CapturingProxy {

@@ -1,7 +1,7 @@
 /** What policies promise, on three real nodes: rules for addresses, requests that others have to approve, and reasons. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 
 let cluster;
 let active;

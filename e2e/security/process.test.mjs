@@ -21,8 +21,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { ServerProcess, call, startDevServer } from '../cluster.mjs';
-import { coffer, eventually, freePort, node, pause, serverCommand } from '../program.mjs';
+import { ServerProcess, call, startDevServer } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort, node, pause, serverCommand } from '../harness/program.mjs';
 
 /** All that end a process by default and are not meant to. */
 const SIGNALS = ['USR1', 'USR2', 'HUP', 'ALRM', 'VTALRM', 'PROF', 'IO', 'PWR', 'STKFLT', 'XCPU', 'PIPE', 'XFSZ'];

@@ -10,8 +10,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { call, startDevServer } from '../cluster.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { call, startDevServer } from '../harness/cluster.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 
 const CHECKS = [
   'not_a_server_error',

@@ -7,8 +7,8 @@ import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { generateKey } from 'openpgp';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually, freePort, pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually, freePort, pause } from '../harness/program.mjs';
 import { foundInMemory } from './process-memory.mjs';
 
 /** A client that gives up while its request is worked on. */

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 
 let cluster;
 let active;

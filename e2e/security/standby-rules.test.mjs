@@ -1,8 +1,8 @@
 /** What the listener and the quotas of a node refuse, they refuse on a standby, too, however the request is written. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { freePort } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { freePort } from '../harness/program.mjs';
 
 describe('a standby', () => {
   let cluster;

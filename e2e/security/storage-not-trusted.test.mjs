@@ -5,8 +5,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runEtcd, runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, ServerProcess, call } from '../cluster.mjs';
-import { eventually, pause, serverCommand } from '../program.mjs';
+import { Cluster, ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually, pause, serverCommand } from '../harness/program.mjs';
 
 /** Each of two nodes takes a write, which the other one reads. */
 async function bothServe(cluster) {

@@ -7,8 +7,8 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call, startDevServer } from '../cluster.mjs';
-import { pause, serverCommand } from '../program.mjs';
+import { Cluster, call, startDevServer } from '../harness/cluster.mjs';
+import { pause, serverCommand } from '../harness/program.mjs';
 import { RawConnection, rawRequest, requestText } from './raw-http.mjs';
 
 /** A connection that only sends. */

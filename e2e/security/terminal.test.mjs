@@ -6,8 +6,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { cleanEnvironment } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { cleanEnvironment } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 
 /** A server of the attacker's, or one with his secrets: keeps what it is sent, and answers what it is told to. */
 class Recorder {

@@ -9,7 +9,7 @@ import { basename, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TransitEngine } from '../../libs/plugins/secrets/transit/dist/index.js';
 import { openEngine } from '../../libs/testing/dist/index.js';
-import { pythonPrograms } from '../python-venv.mjs';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 import { KINDS } from './wycheproof-kinds.mjs';
 
 /** Those that are about what transit does. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { openWay } from './way.mjs';
 
 describe('nodes whose database ails', () => {

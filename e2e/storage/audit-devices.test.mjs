@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 describe('audit devices in a database that others write to', () => {
   let database;

@@ -1,8 +1,8 @@
 /** The authority of the cluster port is replaced under load also where nodes share a database. */
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { ROTATION_SETTINGS, rotateUnderLoad } from '../rotation.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { ROTATION_SETTINGS, rotateUnderLoad } from '../harness/rotation.mjs';
 
 describe('the authority of the cluster port of nodes on PostgreSQL', () => {
   let server;

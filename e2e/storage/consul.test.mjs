@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { consulProgram, runConsul } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { describeSharedStorage } from './shared-storage.mjs';
 
 async function open() {

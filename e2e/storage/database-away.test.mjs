@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, ServerProcess, call, cleanEnvironment, configOf } from '../cluster.mjs';
-import { coffer, eventually, freePort, serverCommand } from '../program.mjs';
+import { Cluster, ServerProcess, call, cleanEnvironment, configOf } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort, serverCommand } from '../harness/program.mjs';
 import { openWay } from './way.mjs';
 
 const url = (port) => `postgres://coffer@127.0.0.1:${port}/postgres`;

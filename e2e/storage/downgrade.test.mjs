@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { DATA_FORMAT } from '../../libs/node/dist/version.js';
 import { runEtcd, runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, ServerProcess, call } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, ServerProcess, call } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const KEY = 'core/newest-program';
 const OWN = `{"version":"%","format":${DATA_FORMAT}%`;

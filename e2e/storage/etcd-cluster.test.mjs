@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, runEtcdCluster } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { clientPauseMs } from '../long.mjs';
-import { eventually } from '../program.mjs';
-import { mustHold, writer } from '../writers.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { clientPauseMs } from '../harness/long.mjs';
+import { eventually } from '../harness/program.mjs';
+import { mustHold, writer } from '../harness/writers.mjs';
 
 describe('nodes on an etcd of three members, by TLS', () => {
   let authority;

@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { cleanEnvironment, must } from '../cluster.mjs';
-import { coffer, eventually, freePort } from '../program.mjs';
+import { cleanEnvironment, must } from '../harness/cluster.mjs';
+import { coffer, eventually, freePort } from '../harness/program.mjs';
 
 for (const [compatibility, expected] of [
   ['none', 'file'],

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { consulProgram, runConsul, runEtcd, runMoto, runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, cleanEnvironment } from '../cluster.mjs';
-import { coffer, eventually } from '../program.mjs';
+import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
+import { coffer, eventually } from '../harness/program.mjs';
 
 describe('operator migrate', () => {
   let postgresql;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { runPgbouncer, runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 describe('three nodes behind PgBouncer', () => {
   let postgresql;

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql, runPostgresqlReplica } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
-import { clientPauseMs } from '../long.mjs';
-import { eventually, pause } from '../program.mjs';
-import { mustHold, writer } from '../writers.mjs';
+import { Cluster } from '../harness/cluster.mjs';
+import { clientPauseMs } from '../harness/long.mjs';
+import { eventually, pause } from '../harness/program.mjs';
+import { mustHold, writer } from '../harness/writers.mjs';
 
 /** The address that moves: a connection goes to whichever server is meant at its beginning, and ends with it. */
 class MovingAddress {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, runPostgresql } from '../../libs/testing/dist/databases/index.js';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 // After the test CA, which loads the metadata API that it needs.
 import * as x509 from '@peculiar/x509';
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { restore } from '../cluster/snapshots.mjs';
-import { eventually } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { restore } from '../harness/snapshots.mjs';
+import { eventually } from '../harness/program.mjs';
 import { releases } from '../releases/releases.mjs';
 
 const folder = join(import.meta.dirname, 'releases/testdata');

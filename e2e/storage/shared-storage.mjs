@@ -1,9 +1,9 @@
 /** What holds for three nodes on any database that they share. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../cluster.mjs';
-import { clientPauseMs, isLong } from '../long.mjs';
-import { eventually, pause } from '../program.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { clientPauseMs, isLong } from '../harness/long.mjs';
+import { eventually, pause } from '../harness/program.mjs';
 
 /**
  * @param {string} name

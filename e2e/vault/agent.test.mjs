@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Agents, readThrough } from '../agents.mjs';
-import { Cluster, call } from '../cluster.mjs';
-import { coffer, root } from '../program.mjs';
+import { Agents, readThrough } from '../harness/agents.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
+import { coffer, root } from '../harness/program.mjs';
 import { environment, skipWithout, startVault, vault } from './programs.mjs';
 
 const skip = skipWithout(vault);

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import { consulProgram, runConsul } from '../../libs/testing/dist/databases/index.js';
-import { Agents } from '../agents.mjs';
-import { must, startDevServer } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { Agents } from '../harness/agents.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 
 const TEMPLATES = [

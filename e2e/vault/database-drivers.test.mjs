@@ -10,7 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { MongoClient } from 'mongodb';
 import { MssqlMock, TestAuthority, runMongodb } from '../../libs/testing/dist/databases/index.js';
-import { coffer as program } from '../program.mjs';
+import { coffer as program } from '../harness/program.mjs';
 import { startServer } from './import-engines/server.mjs';
 import { environment, skipWithout, vault as vaultProgram } from './programs.mjs';
 

@@ -4,9 +4,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { call, must, startDevServer } from '../cluster.mjs';
+import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { devFlags, pluginDirectory, register, removeDirectory, skipWithoutGo } from '../plugins/programs.mjs';
-import { eventually } from '../program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { importFrom, snapshot, startNode } from './import-catch-up/servers.mjs';
 import { skipWithout, vault } from './programs.mjs';
 

@@ -8,8 +8,8 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { certify } from '../../libs/testing/dist/certificates/index.js';
 import { nomadPrograms, runNomad } from '../../libs/testing/dist/databases/index.js';
-import { call, must } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
+import { call, must } from '../harness/cluster.mjs';
+import { coffer } from '../harness/program.mjs';
 import { startServer } from './import-auth/servers.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 

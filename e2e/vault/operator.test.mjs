@@ -5,7 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { Cluster } from '../cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 
 describe("Vault's CLI against a cluster", { skip: skipWithout(vault) }, () => {

@@ -4,11 +4,11 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { replay } from '../conformance/replay.mjs';
 import { CONVERSATIONS } from '../plugins/conversations.mjs';
 import { devFlags, pluginDirectory, register, removeDirectory, sha256Of, skipWithoutGo } from '../plugins/programs.mjs';
-import { coffer } from '../program.mjs';
+import { coffer } from '../harness/program.mjs';
 import { environment, providerMirror, skipWithout, startVault, terraform, vault } from './programs.mjs';
 import { Workspace } from './terraform/workspace.mjs';
 

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
-import { cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { root } from '../program.mjs';
+import { cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
+import { root } from '../harness/program.mjs';
 
 const prefix = join(root, 'node_modules/.cache/vault');
 

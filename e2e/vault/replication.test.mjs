@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { PERFORMANCE, serving } from '../cluster/regions.mjs';
-import { DR, Site, caughtUp } from '../cluster/sites.mjs';
-import { isLong } from '../long.mjs';
+import { PERFORMANCE, serving } from '../replication/regions.mjs';
+import { DR, Site, caughtUp } from '../harness/sites.mjs';
+import { isLong } from '../harness/long.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 import { Workspace } from './terraform/workspace.mjs';
 

@@ -8,7 +8,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { it } from 'node:test';
-import { startDevServer } from '../cluster.mjs';
+import { startDevServer } from '../harness/cluster.mjs';
 import { parse } from '../conformance/replay.mjs';
 import { SERVICES } from '../conformance/services.mjs';
 import { skipWithout, startVault, vault } from './programs.mjs';

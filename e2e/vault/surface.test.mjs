@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { Cluster, must } from '../cluster.mjs';
-import { coffer, node } from '../program.mjs';
+import { Cluster, must } from '../harness/cluster.mjs';
+import { coffer, node } from '../harness/program.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 
 const gaps = JSON.parse(readFileSync(join(import.meta.dirname, 'gaps.json'), 'utf8'));

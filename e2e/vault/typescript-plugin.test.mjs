@@ -4,13 +4,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { must, startDevServer } from '../cluster.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
 import { TrialWorkspace } from '../kit/trial-workspace.mjs';
 import { Transcript } from '../plugins/conversations.mjs';
 import { processesOf, removeDirectory } from '../plugins/programs.mjs';
 import { authMethod, secretsEngine } from '../plugins/typescript-conversations.mjs';
-import { blocksOf, runScript } from '../printed-commands.mjs';
-import { coffer, eventually, node, root } from '../program.mjs';
+import { blocksOf, runScript } from '../harness/printed-commands.mjs';
+import { coffer, eventually, node, root } from '../harness/program.mjs';
 import { environment, skipWithout, startVault, vault } from './programs.mjs';
 
 const PAGE = 'internals/writing-a-plugin.md';

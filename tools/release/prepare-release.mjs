@@ -65,7 +65,7 @@ async function release(version, earlier) {
   const list = read('releases.json');
   writeFileSync(join(root, 'releases.json'), `${JSON.stringify([...earlier, entry], undefined, 2)}\n`);
   try {
-    node('e2e/vault/isolated.mjs', 'e2e/releases/write.mjs');
+    node('e2e/harness/isolated.mjs', 'e2e/releases/write.mjs');
   } catch (error) {
     // The commit that fixes the failure must not list the release by accident.
     writeFileSync(join(root, 'releases.json'), list);

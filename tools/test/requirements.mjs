@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { isLong } from '../../e2e/long.mjs';
+import { isLong } from '../../e2e/harness/long.mjs';
 
 const PATH = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
 

@@ -8,7 +8,7 @@ import { appendFileSync, closeSync, mkdtempSync, openSync, readFileSync, rmSync,
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { isLong } from '../../e2e/long.mjs';
+import { isLong } from '../../e2e/harness/long.mjs';
 import { countsOf } from './counts.mjs';
 import { excerptOf } from './excerpt.mjs';
 import { runInLanes } from './lanes.mjs';

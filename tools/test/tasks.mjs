@@ -1,7 +1,7 @@
 /** All that `npm test` runs after the build, each a process of Node. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLong } from '../../e2e/long.mjs';
+import { isLong } from '../../e2e/harness/long.mjs';
 import { REQUIREMENTS, packagesFor } from './requirements.mjs';
 
 export const root = join(import.meta.dirname, '../..');
@@ -35,7 +35,7 @@ const WHOLE_WORKSPACE = {
   'chaos/rounds': ['e2e/chaos/run.mjs', '--short', '--seed=1'],
   'storage/rounds-on-postgresql': ['e2e/chaos/run.mjs', '--storage=postgresql', '--rounds=2', '--seed=102'],
   'storage/rounds-on-etcd': ['e2e/chaos/run.mjs', '--storage=etcd', '--rounds=2', '--seed=208'],
-  ...(isLong && { 'cluster/switchovers': ['e2e/cluster/switchovers.mjs', '--rounds=100', '--nodes=3'] }),
+  ...(isLong && { 'cluster/switchovers': ['e2e/replication/switchovers.mjs', '--rounds=100', '--nodes=3'] }),
 };
 
 /** What nothing else may run beside, and why. */
@@ -173,12 +173,12 @@ const TIMED = [
 const isIsolated = (file) =>
   file.startsWith('e2e/vault/') ||
   file === 'e2e/releases/requests.test.mjs' ||
-  file === 'e2e/clients/aws-login.test.mjs' ||
+  file === 'e2e/auth/aws-login.test.mjs' ||
   packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
 
 /** How a file of end-to-end tests is run. The runner needs no process of its own beside that of the file. */
 export const endToEnd = (file) => [
-  ...(isIsolated(file) ? ['e2e/vault/isolated.mjs'] : []),
+  ...(isIsolated(file) ? ['e2e/harness/isolated.mjs'] : []),
   ...['--test', '--test-isolation=none', `--test-timeout=${TEST_TIMEOUT_MS}`, '--test-reporter=spec'],
   file,
 ];

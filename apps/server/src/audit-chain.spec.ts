@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { TestServer } from './access/test-server.fixture.ts';
 
-// One node. e2e/cluster/audit-coverage.test.mjs has restarts, several nodes and sites.
+// One node. e2e/audit/coverage.test.mjs has restarts, several nodes and sites.
 
 interface Result {
   readonly cursor?: string;

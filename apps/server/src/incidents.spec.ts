@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
 
-// One node. e2e/cluster/incident.test.mjs has three, with leases and static roles.
+// One node. e2e/audit/incident.test.mjs has three, with leases and static roles.
 
 /** The members that the tests read. */
 interface IncidentReport {

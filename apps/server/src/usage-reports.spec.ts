@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { TestServer, until } from './access/test-server.fixture.ts';
 
-// One node. e2e/cluster/audit-coverage.test.mjs has several nodes and sites.
+// One node. e2e/audit/coverage.test.mjs has several nodes and sites.
 
 const AUDIT = 'sys/internal/audit/';
 const [READERS, UNREAD] = [`${AUDIT}secret-readers`, `${AUDIT}unread-secrets`];

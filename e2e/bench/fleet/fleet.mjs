@@ -1,7 +1,7 @@
 // `npm run bench`: measures Coffer beside its peers under the load of a fleet. docs/internals/benchmarks.md has the method.
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { coffer } from '../../program.mjs';
+import { coffer } from '../../harness/program.mjs';
 import { markdown } from '../tables.mjs';
 import { needWrk } from '../wrk.mjs';
 import { CONNECTIONS, compare, measure } from './measure.mjs';

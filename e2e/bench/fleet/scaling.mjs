@@ -1,6 +1,6 @@
 // `npm run bench:scaling`: reads and encryptions on 1, 3 and 5 nodes, each limited to a fifth of a core.
 import { CpuLimits, whyNoCpuLimits } from '../../kubernetes/cpu-limits.mjs';
-import { coffer } from '../../program.mjs';
+import { coffer } from '../../harness/program.mjs';
 import { markdown } from '../tables.mjs';
 import { needWrk } from '../wrk.mjs';
 import { measure } from './measure.mjs';

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { root } from '../../program.mjs';
+import { root } from '../../harness/program.mjs';
 import { Cluster } from './cluster.mjs';
 import { fill } from './workloads.mjs';
 

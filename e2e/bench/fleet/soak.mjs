@@ -4,7 +4,7 @@ import { readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
-import { coffer } from '../../program.mjs';
+import { coffer } from '../../harness/program.mjs';
 import { check, quantile } from '../figures.mjs';
 import { agentOf, pick, range, send, tally } from '../heavy/client.mjs';
 import { anonymousMebibytes } from '../heavy/processes.mjs';

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { coffer } from '../../program.mjs';
+import { coffer } from '../../harness/program.mjs';
 
 /** Reads the command line. Prints the usage and exits with 2 if it is invalid. */
 export function readOptions(operations, more) {

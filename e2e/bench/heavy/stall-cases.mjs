@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rootCertificates } from 'node:tls';
-import { eventually } from '../../program.mjs';
+import { eventually } from '../../harness/program.mjs';
 import { range, send } from './client.mjs';
 import {
   batch,

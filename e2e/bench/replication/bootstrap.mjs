@@ -1,6 +1,6 @@
 // The first copy to a secondary, at several sizes: time, and the peak memory of both sides.
 import { randomBytes } from 'node:crypto';
-import { Cluster, must } from '../../cluster.mjs';
+import { Cluster, must } from '../../harness/cluster.mjs';
 import { check, ownMiB } from '../figures.mjs';
 import { fillMount } from '../filled-node.mjs';
 import { DR, link } from './sites.mjs';

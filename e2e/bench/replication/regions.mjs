@@ -1,5 +1,5 @@
 // Three one-node sites, 80 ms apart: the latency of performance secondaries, and their consistency.
-import { PLAINTEXT, linkRegion, prepare, startRegion, wrongResponses } from '../../cluster/regions.mjs';
+import { PLAINTEXT, linkRegion, prepare, startRegion, wrongResponses } from '../../replication/regions.mjs';
 
 const ROUNDS = 20;
 const [WARM_UP_MS, MEASURE_MS] = [3000, 6000];

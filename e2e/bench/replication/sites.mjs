@@ -1,5 +1,5 @@
 // What the replication benchmarks share: linking two clusters.
-import { eventually } from '../../program.mjs';
+import { eventually } from '../../harness/program.mjs';
 
 export const DR = 'sys/replication/dr';
 const CATCH_UP_MS_MAX = 1_800_000;

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECRET_PROVIDER_CLASSES, secretVolumes } from '../../kubernetes/secret-volumes.mjs';
-import { freePort, root } from '../../program.mjs';
+import { freePort, root } from '../../harness/program.mjs';
 import { until } from '../services.mjs';
 import { hold } from './common.mjs';
 

@@ -14,8 +14,8 @@ import { parseArgs } from 'node:util';
 import { patched } from '../../../apps/injector/dist/json-patch.js';
 import { certify } from '../../../libs/testing/dist/certificates/index.js';
 import { SeededRandom } from '../../../libs/testing/dist/sim/seeded-random.js';
-import { ServerProcess } from '../../cluster.mjs';
-import { eventually, freePort, root } from '../../program.mjs';
+import { ServerProcess } from '../../harness/cluster.mjs';
+import { eventually, freePort, root } from '../../harness/program.mjs';
 import { comparable, differences } from './comparable.mjs';
 import { randomReview } from './random-review.mjs';
 

@@ -1,6 +1,6 @@
 /** All that the ACME server parses, from a client that signs what it has damaged. */
 import { createHash, createHmac, generateKeyPairSync, sign } from 'node:crypto';
-import { eventually } from '../../program.mjs';
+import { eventually } from '../../harness/program.mjs';
 import { damagedAndSigned, damagedBytes, damagedJson, damagedText, derOf } from './damage.mjs';
 
 const encoded = (value) => (value === undefined ? '' : Buffer.from(JSON.stringify(value)).toString('base64url'));

@@ -1,5 +1,5 @@
 /** Sends requests, and notes each answer that no input may get. */
-import { must } from '../../call.mjs';
+import { must } from '../../harness/call.mjs';
 
 const TYPES = new Map([
   ['ocsp', 'application/ocsp-request'],

@@ -5,8 +5,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from '../../cluster.mjs';
-import { save } from '../../cluster/snapshots.mjs';
+import { Cluster } from '../../harness/cluster.mjs';
+import { save } from '../../harness/snapshots.mjs';
 
 const [program, id] = process.argv.slice(2);
 const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=test -days 36500';

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../cluster.mjs';
-import { eventually } from '../../program.mjs';
+import { ServerProcess, call, must } from '../../harness/cluster.mjs';
+import { eventually } from '../../harness/program.mjs';
 import { environment, vault } from '../programs.mjs';
 
 /** Runs a program against a server. Not synchronous, since the test process serves requests too. */

@@ -4,7 +4,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { certify, revocationList } from '../../../libs/testing/dist/certificates/index.js';
-import { call, must } from '../../cluster.mjs';
+import { call, must } from '../../harness/cluster.mjs';
 import { ACCOUNT, INSTANCE, USER_ARN, postAs, signedJwt } from './servers.mjs';
 
 const TYPES = ['userpass', 'approle', 'jwt', 'kubernetes', 'ldap', 'radius', 'github', 'okta', 'aws', 'cert'];

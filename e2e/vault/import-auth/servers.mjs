@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { certify } from '../../../libs/testing/dist/certificates/index.js';
 import { runFreeradius, runSlapd } from '../../../libs/testing/dist/databases/index.js';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../cluster.mjs';
+import { ServerProcess, call, must } from '../../harness/cluster.mjs';
 import { environment } from '../programs.mjs';
 
 export const ACCOUNT = '123456789012';

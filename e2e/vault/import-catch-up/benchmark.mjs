@@ -9,8 +9,8 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { call, must } from '../../cluster.mjs';
-import { coffer, eventually } from '../../program.mjs';
+import { call, must } from '../../harness/cluster.mjs';
+import { coffer, eventually } from '../../harness/program.mjs';
 import { skipWithout, vault } from '../programs.mjs';
 import { importFrom, many, snapshot, startNode } from './servers.mjs';
 

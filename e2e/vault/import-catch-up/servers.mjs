@@ -6,9 +6,9 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../cluster.mjs';
-import { eventually } from '../../program.mjs';
-import { coffer } from '../../program.mjs';
+import { ServerProcess, call, must } from '../../harness/cluster.mjs';
+import { eventually } from '../../harness/program.mjs';
+import { coffer } from '../../harness/program.mjs';
 import { environment } from '../programs.mjs';
 
 /** One unsealed Raft node of Vault or Coffer. Its unseal key is in the file `<name>.keys`. */

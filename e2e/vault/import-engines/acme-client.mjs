@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { createHash, createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { call } from '../../cluster.mjs';
-import { eventually } from '../../program.mjs';
+import { call } from '../../harness/cluster.mjs';
+import { eventually } from '../../harness/program.mjs';
 
 /** The mount's `config/cluster` path. It stays the same when the address moves to another server. */
 export const PUBLIC_URL = 'https://vault.example.com/v1/';

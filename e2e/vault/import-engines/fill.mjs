@@ -2,7 +2,7 @@
 import { X509Certificate, randomBytes } from 'node:crypto';
 import { CreateUserCommand } from '@aws-sdk/client-iam';
 import { SLAPD_ADMIN } from '../../../libs/testing/dist/databases/index.js';
-import { eventually } from '../../program.mjs';
+import { eventually } from '../../harness/program.mjs';
 import { AcmeClient, PUBLIC_URL } from './acme-client.mjs';
 import { AWS_KEY, BASE, CONSUL_TOKEN, RABBITMQ_ADMIN } from './services.mjs';
 

@@ -1,4 +1,4 @@
-import { Cluster } from '../../cluster.mjs';
+import { Cluster } from '../../harness/cluster.mjs';
 
 /** Starts one node with Raft storage. `read` and `write` return the response body, and reject on an error status. */
 export async function startServer(options = {}) {

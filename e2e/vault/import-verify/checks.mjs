@@ -10,8 +10,8 @@ import { canonicalMountType } from '../../../libs/base/kernel/dist/index.js';
 import { AUTH_OBJECTS } from '../../../libs/clients/import/dist/verify/auth-objects.js';
 import { ENGINE_OBJECTS } from '../../../libs/clients/import/dist/verify/engine-objects.js';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../cluster.mjs';
-import { coffer } from '../../program.mjs';
+import { ServerProcess, call, must } from '../../harness/cluster.mjs';
+import { coffer } from '../../harness/program.mjs';
 import { environment } from '../programs.mjs';
 import { CANARY, fillEngines } from './fill-engines.mjs';
 

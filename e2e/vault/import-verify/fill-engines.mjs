@@ -1,5 +1,5 @@
 /** Fills a Vault with secrets engines that need no other service. */
-import { call, must } from '../../cluster.mjs';
+import { call, must } from '../../harness/cluster.mjs';
 
 /** In every secret, and in no output. */
 export const CANARY = 'canary-5e1f';

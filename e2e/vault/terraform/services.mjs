@@ -17,7 +17,7 @@ import {
   runSlapd,
 } from '../../../libs/testing/dist/databases/index.js';
 import { TestIssuer } from '../../../libs/testing/dist/issuer/index.js';
-import { freePort } from '../../program.mjs';
+import { freePort } from '../../harness/program.mjs';
 
 const BASE = 'dc=example,dc=com';
 const DIRECTORY = [

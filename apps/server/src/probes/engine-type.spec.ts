@@ -228,8 +228,8 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  * Each member is seen to be called, or to do something. The compiler refuses one that has no probe. `loginRole` is for
  * quotas of a role: nobody asks it before there are any.
  */
-// `keyPrefixes` takes two clusters: e2e/cluster/replication-waits.test.mjs probes it.
-// So does `lostWrites`: e2e/cluster/lost-writes.test.mjs.
+// `keyPrefixes` takes two clusters: e2e/replication/waits.test.mjs probes it.
+// So does `lostWrites`: e2e/replication/lost-writes.test.mjs.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 const TYPE_PROBES: Readonly<
   Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes' | 'lostWrites' | 'renewsLocally'>, () => Promise<void>>

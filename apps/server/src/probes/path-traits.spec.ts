@@ -233,7 +233,7 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     expect([status, body.auth]).toMatchObject([200, { token_policies: ['default'] }]);
     expect((await node.ask('POST', 'probe/no-login', {}, nobody)).status).toBe(500);
   },
-  /** All that can go wrong is in `e2e/clients/est.test.mjs`. */
+  /** All that can go wrong is in `e2e/pki/est.test.mjs`. */
   async delegatedLogin() {
     const own = await probedNode(plugin, { ...plugin, info: { kind: 'auth', names: ['probe'] } });
     await own.ask('POST', 'sys/auth/probe', { type: 'probe', config: { token_type: 'batch' } });
