@@ -61,7 +61,8 @@ function build(tree) {
     run(process.execPath, 'apps/cli/build.mjs');
   } else {
     console.error('This release needs other packages than the checkout has. Installing them needs the network.');
-    run('npm', 'ci', '--include=dev', '--prefer-offline', '--no-audit', '--no-fund');
+    run('npm', 'ci', '--include=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund');
+    linkPackage(join(root, NODE, 'bin'), join(tree, NODE, 'bin'));
     run('npm', 'run', 'build');
   }
 }

@@ -12,7 +12,7 @@ import { breaksOf, parseSurface, surfaceFile } from './surface.mjs';
 
 const timeout = 840_000;
 
-for (const release of isLong ? supportedReleases : [latestRelease]) {
+for (const release of isLong ? supportedReleases : supportedReleases.slice(-2)) {
   describe(`the recorded requests of ${release.version} (${release.id})`, { timeout }, () => {
     const corrections = RESPONSE_CORRECTIONS[release.id] ?? [];
     let released, current;

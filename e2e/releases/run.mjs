@@ -5,14 +5,21 @@ import { motoRequirements, pythonPrograms } from '../../libs/testing/dist/databa
 import { root } from '../harness/program.mjs';
 import { programOf, supportedReleases } from './releases.mjs';
 
-const ALL = ['surface.test.mjs', 'requests.test.mjs', 'upgrades.test.mjs', 'mixed-cluster.test.mjs', 'terraform.mjs'];
+const ALL = [
+  'surface.test.mjs',
+  'requests.test.mjs',
+  'rolling-upgrade.test.mjs',
+  'upgrades.test.mjs',
+  'mixed-cluster.test.mjs',
+  'terraform.test.mjs',
+];
 const { flags = [], files = ALL } = Object.groupBy(process.argv.slice(2), (word) =>
   word.startsWith('-') ? 'flags' : 'files',
 );
 
 // These may need the network, which the tests do not have.
 for (const release of supportedReleases) await programOf(release);
-if (files.includes('terraform.mjs')) pythonPrograms('e2e-moto', motoRequirements);
+if (files.includes('terraform.test.mjs')) pythonPrograms('e2e-moto', motoRequirements);
 
 const paths = files.map((file) => join(import.meta.dirname, file));
 const args = ['e2e/harness/isolated.mjs', '--test', '--test-concurrency=1', '--test-reporter=spec', ...flags, ...paths];

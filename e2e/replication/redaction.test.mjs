@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
-import { isLong } from '../harness/long.mjs';
-import { RELEASE_TIMING, latestRelease, serverCommandOf } from '../releases/releases.mjs';
+import { RELEASE_TIMING, releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, link } from '../harness/sites.mjs';
 
 const PATHS = [`${DR}/status`, 'sys/replication/status', 'sys/storage/raft/bootstrap/address'];
@@ -33,8 +32,12 @@ it('lets members find each other after all addresses have changed', async () => 
   await a.cluster.ready();
 });
 
-it('lets a member of the latest release find an upgraded one', { skip: !isLong && 'long runs only' }, async (t) => {
-  const mixed = await Site.start({ nodes: 2, command: await serverCommandOf(latestRelease), ...RELEASE_TIMING });
+it('lets a member of 0.3.0 find an upgraded one', async (t) => {
+  const mixed = await Site.start({
+    nodes: 2,
+    command: await serverCommandOf(releaseOf('59bc3c2b')),
+    ...RELEASE_TIMING,
+  });
   t.after(() => mixed.stop());
   await mixed.cluster.upgrade(mixed.nodes[1]);
   await mixed.kill();

@@ -4,12 +4,13 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { Cluster } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { providerMirror, skipWithout, terraform } from '../vault/programs.mjs';
 import { startServices } from '../vault/terraform/services.mjs';
 import { Workspace } from '../vault/terraform/workspace.mjs';
 import { capabilitiesOf, createTokenPerPolicy, storedTokens } from './capabilities.mjs';
 import { PartialWorkspace, applyPartly, createdIn } from './partial-workspace.mjs';
-import { extract, releaseOf, supportedReleases } from './releases.mjs';
+import { extract, latestRelease, releaseOf, supportedReleases } from './releases.mjs';
 import { currentFormat, formatReached, optionsFor, rollingUpgrade, underLoad } from './upgrade.mjs';
 
 const COMPANY = 'e2e/vault/terraform/company';
@@ -33,7 +34,7 @@ async function fill(t, cluster, release) {
   return workspace;
 }
 
-for (const release of supportedReleases) {
+for (const release of isLong ? supportedReleases : [latestRelease]) {
   const title = `an upgrade from ${release.version} (${release.id}) fails no request, and changes no capability and no plan`;
   it(title, { skip: skipWithout(terraform, providerMirror) }, async (t) => {
     const format = await currentFormat();
