@@ -1,4 +1,4 @@
-# docker build --tag localhost/coffer:0.4.0 .
+# docker build --tag localhost/coffer:0.5.0 .
 # See docs/operations/containers.md.
 
 # Debian 13, or an image derived from it.
@@ -12,8 +12,7 @@ RUN apt-get update \
 WORKDIR /src
 COPY . .
 ARG NPM_CONFIG_REGISTRY
-# Only the install script of `node` is needed: it fetches the Node.js version of the lock file.
-RUN npm ci --ignore-scripts --no-audit --no-fund && npm rebuild node
+RUN node tools/set-up.mjs
 ARG TARGETARCH
 ARG SOURCE_DATE_EPOCH
 RUN node_modules/node/bin/node tools/release/npm-package.mjs "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \

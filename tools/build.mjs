@@ -6,16 +6,15 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { installNode, ownNode, root } from './install-packages.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const node = join(root, 'node_modules/node/bin/node');
+installNode();
 
 /** The compiler is written in Go: with more room it collects garbage less often, a fifth of its work. */
 const env = { GOGC: '400', ...process.env };
 
 function run(...args) {
-  const { status } = spawnSync(node, args, { cwd: root, env, stdio: 'inherit' });
+  const { status } = spawnSync(ownNode, args, { cwd: root, env, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }
 

@@ -4,17 +4,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nestedEnvironment, provideNode } from './node-runtime.mjs';
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 export const ownNode = join(root, 'node_modules/node/bin/node');
 
-/** npm passes its flags to scripts. These would make a nested npm act on the global prefix, or skip the build tools. */
-const INHERITED = /^(npm_config_(global|location|prefix|omit|only|production|dry_run|json)|_PACOTE_NO_PREPARE_)$/i;
-
 /** Runs a step in the checkout, and exits if it fails. Standard output is left to the caller, such as `npm pack`. */
 export function step(title, command, args) {
   console.error(`${title} …`);
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !INHERITED.test(name)));
+  const env = nestedEnvironment();
   const { status, error } = spawnSync(command, args, { cwd: root, env, stdio: ['ignore', 2, 2] });
   if (status === 0) return;
   console.error(`${title} failed: ${error?.message ?? `exit code ${status}; see the output above`}`);
@@ -30,9 +28,29 @@ export function installPackages() {
   const known = existsSync(stamp) ? readFileSync(stamp, 'utf8') : undefined;
   // The link of a package that has moved is broken.
   const isLinked = existsSync(join(root, 'node_modules/@coffer/kernel/package.json'));
-  if (!existsSync(ownNode) || !isLinked || (known !== undefined && known !== lock)) {
-    const flags = ['--include=dev', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
+  // npm writes this last, so an interrupted install lacks it.
+  const isFinished = existsSync(join(root, 'node_modules/.package-lock.json'));
+  if (!isLinked || !isFinished || (known !== undefined && known !== lock)) {
+    const flags = [
+      '--include=dev',
+      '--ignore-scripts',
+      '--prefer-offline',
+      '--no-audit',
+      '--no-fund',
+      '--loglevel=error',
+    ];
     step('Installing packages (about a minute)', 'npm', ['ci', ...flags]);
   }
   if (known !== lock) writeFileSync(stamp, lock);
+  installNode();
+}
+
+/** Provides `ownNode`, and exits if that fails. */
+export function installNode() {
+  try {
+    provideNode(root);
+  } catch (error) {
+    console.error(`Installing Node failed: ${error.message}`);
+    process.exit(1);
+  }
 }

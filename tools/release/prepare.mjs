@@ -1,10 +1,10 @@
 /**
  * The `prepare` script of the root package, on the machine's Node. It builds the npm package for `npm pack` and for an
- * install from a git URL, and does nothing for `npm ci` and `npm install` in a checkout.
+ * install from a git URL, and only provides Node for `npm ci` and `npm install` in a checkout.
  */
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { installPackages, ownNode, root, step } from '../install-packages.mjs';
+import { installNode, installPackages, ownNode, root, step } from '../install-packages.mjs';
 
 const { npm_command: command, npm_config_global_prefix: prefix, npm_package_name: name } = process.env;
 const isGlobal = process.env.npm_config_global === 'true' || process.env.npm_config_location === 'global';
@@ -34,4 +34,4 @@ if (isInClone || command === 'pack' || command === 'publish') {
   // `npm install -g .` links to the checkout.
   installPackages();
   step('Building', ownNode, ['tools/build.mjs']);
-}
+} else if (!isGlobal) installNode();

@@ -3,9 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { NODE_VERSION, downloadNode } from '../node-runtime.mjs';
 import { licensesOf } from './licenses.mjs';
 import { manifestOf, packagesBeside, packagesWithNeeds, packagesWithin, placeOf } from './packages.mjs';
-import { OWN_PLATFORM, nodePackageOf } from './platforms.mjs';
+import { OWN_PLATFORM } from './platforms.mjs';
 import { PROGRAMS, linkPrograms } from './programs.mjs';
 import { sbomOf } from './sbom.mjs';
 
@@ -48,7 +49,7 @@ function fetchPackage(specifier, into) {
 
 /**
  * @param {{root: string, bundle: string, docs: string, metafile: object, platform: string, into: string, otherNode?: string}} options
- *   `bundle`, `docs`: their folders; `into`: one that is there and empty; `otherNode`: the version for a platform that is not this machine's
+ *   `bundle`, `docs`: their folders; `into`: one that is there and empty; `otherNode`: the version for macOS, or a platform that is not this machine's
  * @returns {{version: string}}
  */
 export function stage({ root, bundle, docs, metafile, platform, into, otherNode }) {
@@ -61,11 +62,11 @@ export function stage({ root, bundle, docs, metafile, platform, into, otherNode 
     for (const folder of fetched)
       cpSync(folder, join(into, 'node_modules', manifestOf(folder).name), { recursive: true });
 
-    const own = join(root, 'node_modules/node');
-    const specifier = `${nodePackageOf(platform)}@${otherNode ?? manifestOf(own).version}`;
-    const program = platform === OWN_PLATFORM ? own : fetchPackage(specifier, scratch);
+    // Never the machine's Node, which may need libraries that other machines lack.
+    const nodeVersion = platform === OWN_PLATFORM && platform.startsWith('linux') ? undefined : otherNode;
+    const program = downloadNode(root, platform, nodeVersion);
     mkdirSync(join(into, 'node_modules/node/bin'), { recursive: true });
-    cpSync(join(program, 'bin/node'), join(into, 'node_modules/node/bin/node'));
+    cpSync(program, join(into, 'node_modules/node/bin/node'));
 
     cpSync(join(root, 'apps/cli/bin'), join(into, 'apps/cli/bin'), { recursive: true });
     cpSync(bundle, join(into, 'apps/cli/dist/bundle'), { recursive: true });
@@ -77,7 +78,7 @@ export function stage({ root, bundle, docs, metafile, platform, into, otherNode 
     const bundled = packagesWithin(metafile, root);
     writeFileSync(join(into, 'THIRD_PARTY_LICENSES'), licensesOf(bundled));
     const parts = [...folders, ...fetched, ...bundled];
-    const sbom = sbomOf({ version, nodeVersion: manifestOf(program).version.replace(/^v/, ''), folders: parts });
+    const sbom = sbomOf({ version, nodeVersion: nodeVersion ?? NODE_VERSION, folders: parts });
     writeFileSync(join(into, 'sbom.cdx.json'), `${JSON.stringify(sbom, null, 2)}\n`);
     chmodSync(into, 0o755);
     return { version };
