@@ -236,6 +236,20 @@ export default tseslint.config(
     },
   },
   {
+    files: ['apps/server/src/**/*.ts'],
+    // These run outside a server, or stamp what an outside collector receives.
+    ignores: [
+      '**/*.{spec,fixture}.ts',
+      'apps/server/src/{main,settings/{runtime,listener-tls},{diagnose,migrate}/*,telemetry/{send-figures,otlp/*}}.ts',
+    ],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { name: '@coffer/kernel', importNames: ['systemClock', 'systemRandom'], message: 'Inject RUNTIME.' },
+      ],
+    },
+  },
+  {
     files: ['apps/ui/**/*.{ts,tsx}'],
     plugins: { 'react-hooks': reactHooks },
     rules: { 'react-hooks/rules-of-hooks': 'error', 'react-hooks/exhaustive-deps': 'error' },

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { sleep, systemClock } from '@coffer/kernel';
+import { systemClock } from '@coffer/kernel';
 import { badRequest, connectOutside, defineIntent, definePath, defineSecretType, defineTask } from '@coffer/sdk';
 import type { EngineType, MountContext, RequestContext } from '@coffer/sdk';
+import { until } from '@coffer/testing';
 import { PROBED_LOGIN, probedNode } from './probes/probed-node.fixture.ts';
 import type { ProbedNode } from './probes/probed-node.fixture.ts';
 
@@ -65,13 +66,6 @@ let server: ProbedNode;
 const post = (to: string, data: object = {}) => server.ask('POST', to, data);
 const inMs = (ms: number): string => new Date(systemClock.nowMs() + ms).toISOString();
 const exists = async (id: string) => (await post('sys/leases/lookup', { lease_id: id })).status === 200;
-
-async function until(isDone: () => boolean | Promise<boolean>): Promise<void> {
-  for (let tries = 0; !(await isDone()); tries++) {
-    expect(tries).toBeLessThan(20_000);
-    await sleep(systemClock, 5);
-  }
-}
 
 async function importLease(mount: string, name: string, endMs: number, token = ''): Promise<string> {
   const id = `${mount}/creds/${name}`;

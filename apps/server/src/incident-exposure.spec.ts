@@ -6,8 +6,9 @@ import { jest } from '@jest/globals';
 import { Pipeline } from '@coffer/core-pipeline';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import { systemClock } from '@coffer/kernel';
+import { until } from '@coffer/testing';
 import type { Envelope } from './access/test-server.fixture.ts';
-import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
+import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
 // What a leaked token created, changed or took is either handled or listed.
 
@@ -49,7 +50,7 @@ async function leak(path: string, data: object = { password: 'leaked-1' }): Prom
   await server.write(path, { data });
   await server.must({ path, token });
   const readMs = Date.now();
-  await until('the clock advances', () => Date.now() > readMs);
+  await until(() => Date.now() > readMs);
   return token;
 }
 
@@ -256,7 +257,7 @@ describe('containment', () => {
     await server.must({ path: 'a/gone/kv/db', token });
     const path = 'a/sys/namespaces/gone';
     await server.must({ method: 'DELETE', path });
-    await until('the deletion ends', async () => (await server.call({ path })).status === 404);
+    await until(async () => (await server.call({ path })).status === 404);
     expect((await server.write('a/sys/incidents/respond', { token })).data).toMatchObject({
       complete: false,
       warnings: [expect.stringContaining('deleted')],
@@ -379,7 +380,7 @@ describe('a mark', () => {
     const token = await leak('here/data/db');
     await respond(token);
     await server.write('sys/remount', { from: 'here', to: 'a/there' });
-    await until('the move ends', async () => (await server.call({ path: 'a/there/data/db' })).status === 200);
+    await until(async () => (await server.call({ path: 'a/there/data/db' })).status === 200);
     expect(lines((await run('report', { token })).secrets)).toEqual(['a/there/db exposed']);
     await server.write('a/sys/secrets/move', { from: 'there/db', to: 'kv/moved' });
     expect([await isExposed('there/db', 'a/'), await isExposed('kv/moved', 'a/')]).toEqual([false, true]);
@@ -474,7 +475,7 @@ describe('containment', () => {
     expect([(await respond(own)).contained, await isValid(first)]).toEqual([true, false]);
     await server.write('b/sys/incidents/report', { accessor: 'any' });
     held.push(server.write('a/sys/incidents/respond', { token: second }));
-    await until('the waiting response has revoked its subject', async () => !(await isValid(second)));
+    await until(async () => !(await isValid(second)));
     released.resolve();
     await Promise.all(held);
   });

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
+import { until } from '@coffer/testing';
+import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
 // One node. e2e/audit/incident.test.mjs has three, with leases and static roles.
 
@@ -238,7 +239,7 @@ describe('the report', () => {
       await server.write(`kv/data/next/${name}`, { data: { password: VALUE, more: { pin: 1 }, enabled: true } });
       await read(`kv/data/next/${name}`, leaked);
       const readMs = Date.now();
-      await until('the clock advances', () => Promise.resolve(Date.now() > readMs));
+      await until(() => Promise.resolve(Date.now() > readMs));
       await server.write(`kv/data/next/${name}`, { data });
     }
     await server.write('kv/destroy/next/destroyed', { versions: [1] });
@@ -320,7 +321,7 @@ describe('the response', () => {
     await server.write('kv1/changed', { key: 'new' });
     expect([await isExposed('kv1/same'), await isExposed('kv1/changed')]).toEqual([true, false]);
     await server.write('sys/mounts/kv1/tune', { options: { version: '2' } });
-    await until('the upgrade ends', async () => (await server.call({ path: 'kv1/data/same' })).status === 200);
+    await until(async () => (await server.call({ path: 'kv1/data/same' })).status === 200);
     expect(await isExposed('kv1/same')).toBe(true);
     expect((await run(REPORT, { token: late })).secrets).toMatchObject([{ path: 'kv1/unmarked', status: 'pending' }]);
   });

@@ -1,18 +1,11 @@
-import type { INestApplicationContext } from '@nestjs/common';
-import { systemClock, systemRandom } from '@coffer/kernel';
+import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
-import { CofferNode } from '@coffer/node';
-import { devBanner, devSettings, prepareDevServer } from './dev/dev-mode.ts';
-import type { DevOptions } from './dev/dev-mode.ts';
-import type { DevCertificate } from './dev/dev-tls.ts';
-import { Listeners } from './listeners/listeners.ts';
 import { LOG } from './logging/logging.module.ts';
 import { heading } from './process/heading.ts';
 import { setLaterOptions } from './process/later-options.ts';
 import { keepPidFile } from './process/pid-file.ts';
 import { keepFilesPrivate } from './process/private-files.ts';
 import { reload } from './process/reload.ts';
-import type { ReloadableSettings } from './process/reload.ts';
 import { explainStartFailure } from './process/start-failure.ts';
 import { exitWhenTold } from './process/signals.ts';
 import { stayAlive } from './process/stay-alive.ts';
@@ -20,16 +13,15 @@ import { watchStrayErrors } from './process/stray-errors.ts';
 import { Supervisor } from './process/supervisor.ts';
 import { swapWarning } from './process/swap.ts';
 import { untilTold } from './process/until-told.ts';
-import { Seeder } from './seed/seeder.ts';
-import { describeSettings, loadSettings, opensOf } from './settings/load-settings.ts';
-import { FlagError, parseServerFlags, splitAddress } from './settings/server-flags.ts';
+import { describeSettings, loadSettings } from './settings/load-settings.ts';
+import { systemRuntime } from './settings/runtime.ts';
+import { FlagError, parseServerFlags } from './settings/server-flags.ts';
 import type { ServerFlags } from './settings/server-flags.ts';
-import { startModule, startServer } from './start-server.ts';
+import { reloadableSettings, startFromFlags } from './start-from-flags.ts';
+import { startModule } from './start-server.ts';
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const complain = (text: string): void => void process.stderr.write(`${text}\n`);
-
-const STARTED = 'started! Log data will stream in below:';
 
 /** How long the process may outlive its server, in milliseconds. */
 const LINGER_MS_MAX = 500;
@@ -74,12 +66,12 @@ export async function runServer(argv: readonly string[]): Promise<number> {
 async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Promise<void> {
   // The key of a development server's certificate would stay.
   const heedAsUsual = flags.dev ? exitWhenTold() : undefined;
-  const server = flags.dev ? await startDev(flags) : await startConfigured(flags);
+  const server = await startFromFlags(flags, systemRuntime, say);
   logStrayErrors(server.get<Log>(LOG));
   const swap = flags.dev ? undefined : swapWarning();
   if (swap !== undefined) server.get<Log>(LOG).warn(swap);
   setLaterOptions(systemClock);
-  const settings = flags.dev ? undefined : await reloadableSettings(flags);
+  const settings = reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);
   const told = untilTold(server, complain, () => reload(server, settings), supervisor);
   // After it: a signal that nobody heeds ends the process at once.
@@ -99,81 +91,4 @@ async function recover(flags: ServerFlags, logStrayErrors: (log: Log) => void): 
   logStrayErrors(server.get<Log>(LOG));
   const supervisor = await Supervisor.find(process.env, complain);
   await untilTold(server, complain, () => server.get(RecoveryServer).reload(), supervisor);
-}
-
-async function reloadableSettings(flags: ServerFlags): Promise<ReloadableSettings> {
-  const { logLevelOf, sealsOf } = await import('./settings/load-settings.ts');
-  return {
-    logLevel: () => logLevelOf(flags),
-    opens: () => opensOf(flags),
-    seals: (caution) => sealsOf(flags, caution),
-  };
-}
-
-async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
-  const { host, port } = splitAddress(flags.devListenAddress);
-  const tls = flags.devTls ? await devTls(flags) : undefined;
-  const configured = await devConfigOf(flags.configPaths);
-  const options: DevOptions = {
-    rootTokenId: flags.devRootTokenId ?? `hvs.${systemRandom.base62(24)}`,
-    host,
-    port,
-    noStoreToken: flags.devNoStoreToken,
-    noKv: flags.devNoKv,
-    kvV1: flags.devKvV1,
-    logLevel: flags.logLevel ?? 'info',
-    warnings: flags.warnings,
-    pluginDirectory: flags.devPluginDir ?? configured.pluginDirectory,
-    registersPlugins: flags.devPluginDir !== undefined,
-    ...(flags.devData === undefined ? {} : { kept: await keptIn(flags.devData) }),
-    seeds: configured.seeds,
-    kmsLibraries: configured.kmsLibraries,
-    ...(tls ? { tls } : {}),
-  };
-  const settings = devSettings(options);
-  const server = await startServer({ ...settings, defersListening: true });
-  const listen = (): Promise<void> => server.get(Listeners).open();
-  const { unsealKey, rootToken } = await server
-    .get(Seeder)
-    .seedAfter(() => prepareDevServer(server.get(CofferNode), options, listen));
-  // Test harnesses wait for any of these lines, so none is printed before the root token and the mounts exist.
-  say(describeSettings(settings));
-  say(heading(STARTED));
-  const log = server.get<Log>(LOG).named('core');
-  log.info('post-unseal setup complete');
-  log.info('vault is unsealed');
-  say(devBanner(options, unsealKey, rootToken));
-  return server;
-}
-
-async function keptIn(folder: string): Promise<NonNullable<DevOptions['kept']>> {
-  const { devStorage } = await import('./dev/dev-storage.ts');
-  return { folder, storage: devStorage(folder) };
-}
-
-/** A development server reads only `initialize`, `kms_library` and `plugin_directory`. @throws ConfigError */
-async function devConfigOf(
-  paths: readonly string[],
-): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory' | 'kmsLibraries'>> {
-  if (paths.length === 0) return { seeds: [] };
-  const { loadKmsLibraries, loadPluginDirectory, loadSeeds } = await import('@coffer/config');
-  return {
-    seeds: loadSeeds(paths),
-    pluginDirectory: loadPluginDirectory(paths),
-    kmsLibraries: loadKmsLibraries(paths),
-  };
-}
-
-async function devTls(flags: ServerFlags): Promise<DevCertificate> {
-  const { devCertificate } = await import('./dev/dev-tls.ts');
-  return devCertificate(flags.devTlsCertDir, systemClock, systemRandom, flags.devTlsSans);
-}
-
-async function startConfigured(flags: ServerFlags): Promise<INestApplicationContext> {
-  const settings = loadSettings(flags);
-  say(describeSettings(settings));
-  const server = await startServer(settings);
-  if (settings.pidFile !== undefined) keepPidFile(settings.pidFile);
-  say(heading(STARTED));
-  return server;
 }

@@ -23,7 +23,7 @@ describe('sys/metrics?format=history', () => {
     const policy = 'path "sys/metrics" { capabilities = ["read"] }';
     await request(rootToken, 'update', 'sys/policies/acl/metrics', { policy });
     const read = (token: string) => request(token, 'read', 'sys/metrics', { format: 'history' });
-    expect(await read(await createToken(['metrics']))).toMatchObject({ status: 200, json: { node_id: 'n1' } });
+    expect(await read(await createToken(['metrics']))).toMatchObject({ status: 200, json: { node_id: 'inmem' } });
     expect(await read(await createToken(['default']))).toMatchObject({ status: 403 });
     expect(await read('')).toMatchObject({ status: 403 });
   });

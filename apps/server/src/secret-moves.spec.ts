@@ -1,10 +1,10 @@
-import { ManualClock, SeededRandom } from '@coffer/testing';
+import { ManualClock, SeededRandom, testSeed } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 
 const { ask, done, tokenWith, close } = await askedNode();
 afterAll(close);
 
-const SEED = Number(process.env.COFFER_MOVES_SEED ?? 20_261_224);
+const SEED = Number(process.env.COFFER_MOVES_SEED ?? testSeed(20_261_224));
 const STEPS = Number(process.env.COFFER_MOVES ?? 400);
 
 await done('sys/mounts/one', { type: 'kv' });

@@ -1,16 +1,16 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { CofferNode } from '@coffer/node';
-import { freePort } from '@coffer/testing';
+import { json } from 'node:stream/consumers';
+import { ManualClock, SeededRandom, freePort } from '@coffer/testing';
 import { devSettings } from './dev/dev-mode.ts';
-import { startServer } from './start-server.ts';
+import { DEV_OPTIONS, InProcessServer } from './in-process-server.fixture.ts';
+import type { ServerRuntime } from './settings/runtime.ts';
 
-async function started() {
+async function started(runtime?: Partial<ServerRuntime>) {
   const port = await freePort();
-  const options = { rootTokenId: 'root', host: '127.0.0.1', noStoreToken: true, noKv: true, kvV1: false, seeds: [] };
-  const server = await startServer(devSettings({ ...options, port, logLevel: 'off' }));
-  const node = server.get(CofferNode);
+  const server = await InProcessServer.start(devSettings({ ...DEV_OPTIONS, port }), runtime);
+  const { node } = server;
   await node.initializeForDevelopment('root');
   /** Each on a connection of its own. */
   const ask = (method: string, path: string): ClientRequest =>
@@ -59,5 +59,26 @@ describe('a server', () => {
     begun.end('"late"}');
     expect(await statusOf(begun)).toBe(204);
     await closed;
+  });
+
+  it('takes its time and its random bytes from its runtime', async () => {
+    const tokens = [];
+    for (const seed of [1, 1, 2]) {
+      const clock = new ManualClock();
+      const { server, ask } = await started({ clock, random: new SeededRandom(seed) });
+      const [created] = (await once(ask('POST', 'auth/token/create').end('{"ttl":"1h"}'), 'response')) as [
+        IncomingMessage,
+      ];
+      const token = ((await json(created)) as { auth: { client_token: string } }).auth.client_token;
+      const lookUp = () => statusOf(ask('GET', 'auth/token/lookup-self').setHeader('x-vault-token', token).end());
+      await clock.leap(3_599_000);
+      expect(await lookUp()).toBe(200);
+      await clock.leap(2000);
+      expect(await lookUp()).toBe(403);
+      await server.close();
+      tokens.push(token);
+    }
+    expect(tokens[1]).toBe(tokens[0]);
+    expect(tokens[2]).not.toBe(tokens[0]);
   });
 });

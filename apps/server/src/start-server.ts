@@ -6,6 +6,7 @@ import type { Log } from '@coffer/kernel';
 import { AppModule } from './app.module.ts';
 import { LOG } from './logging/logging.module.ts';
 import { NestLog } from './logging/nest-log.ts';
+import type { ServerRuntime } from './settings/runtime.ts';
 import type { ServerSettings } from './settings/settings.ts';
 
 /**
@@ -13,8 +14,8 @@ import type { ServerSettings } from './settings/settings.ts';
  *
  * @throws StorageError, NodeJS.ErrnoException (an address in use)
  */
-export function startServer(settings: ServerSettings): Promise<INestApplicationContext> {
-  return startModule(AppModule.forRoot(settings));
+export function startServer(settings: ServerSettings, runtime: ServerRuntime): Promise<INestApplicationContext> {
+  return startModule(AppModule.forRoot(settings, runtime));
 }
 
 /** The same for another composition of the server. */

@@ -1,3 +1,4 @@
+import { until } from '@coffer/testing';
 import { close, made, node } from './tenants.fixture.ts';
 
 afterAll(close);
@@ -15,13 +16,13 @@ it('the metrics of mounts are those of all namespaces in use', async () => {
   let mounts = 0;
   for (const namespace of ['', 'red', 'blue'])
     mounts += Object.keys(await made(namespace, 'sys/mounts', {}, 'read')).length;
-  while (ofSecretMounts('num_entries') === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => ofSecretMounts('num_entries') !== 0);
   expect(ofSecretMounts('num_entries')).toBe(mounts);
   expect(ofSecretMounts('size')).toBeGreaterThan(100 * mounts);
 });
 
 it('the metrics of a tenant quota have its limit and usage', async () => {
-  while (ofSecretMounts('num_entries') === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => ofSecretMounts('num_entries') !== 0);
   const metrics = node.introspection.metrics('prometheus');
   expect(metrics).toMatch(/^vault_quota_tenant_limit\{.*namespace="red\/".*resource="mounts".* 20000$/m);
   expect(metrics).toMatch(/^vault_quota_tenant_usage\{.*namespace="red\/".*resource="plugin_processes".* 0$/m);

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { TestServer, until } from './access/test-server.fixture.ts';
+import { until } from '@coffer/testing';
+import { TestServer } from './access/test-server.fixture.ts';
 
 // One node. e2e/audit/coverage.test.mjs has several nodes and sites.
 
@@ -83,7 +84,7 @@ describe('secrets', () => {
     await put('one/a');
     await get('one/a');
     await post('sys/remount', { from: 'one', to: 'two' });
-    await until('the mount has moved', async () => (await attempt('two/a', { key: 'new' })).status === 204);
+    await until(async () => (await attempt('two/a', { key: 'new' })).status === 204);
     expect((await post(READERS, { path: 'two/a' })).readers).toMatchObject([{ stale: true, version: null }]);
     expect((await post(UNREAD, { path: 'two' })).secrets).toEqual([]);
   });
@@ -339,10 +340,7 @@ describe('policy history', () => {
     const token = await tokenWith('admin', rule('sys/*', 'update'), [], 'team/');
     await post('team/sys/policy/full', { policy: FIRST });
     await post('sys/quotas/tenant/team', { max_storage_bytes: 1 });
-    await until(
-      'the tenant is counted',
-      async () => (await attempt('team/kv/data/a', { data: { a: 'x'.repeat(9000) } })).status > 400,
-    );
+    await until(async () => (await attempt('team/kv/data/a', { data: { a: 'x'.repeat(9000) } })).status > 400);
     expect((await attempt('team/sys/policy/full', { policy: rule('a', 'deny') }, token)).status).toBe(204);
   });
 });

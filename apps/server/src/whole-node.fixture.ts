@@ -1,19 +1,13 @@
-import 'reflect-metadata';
-import { NestFactory } from '@nestjs/core';
 import type { Located, SizeLimits } from '@coffer/core-api';
-import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
+import { Pipeline } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
-import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
+import { Secret, systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
-import { PluginRegistry, PluginRegistryModule } from '@coffer/sdk-nest';
-import { managedKeyProviders } from '@coffer/seals';
-import { alwaysActive } from '@coffer/storage';
 import type { InmemBackend } from '@coffer/storage';
-import { PLUGINS } from './plugins.ts';
+import { InProcessServer } from './in-process-server.fixture.ts';
 
 export type Data = Readonly<Record<string, unknown>>;
 
@@ -37,37 +31,13 @@ export async function wholeNode(
   sizeLimits?: Partial<SizeLimits>,
   kmsLibraries?: Readonly<Record<string, string>>,
 ): Promise<WholeNode> {
-  const application = await NestFactory.createApplicationContext(PluginRegistryModule.forRoot(PLUGINS), {
-    logger: false,
-  });
-  const inFlight = new RequestsInFlight();
-  const node = new CofferNode({
-    backend,
-    ha: alwaysActive({ nodeId: 'n1', apiAddress: 'http://127.0.0.1:1', clusterAddress: '' }, 0),
-    plugins: application.get(PluginRegistry),
-    clock,
-    random: systemRandom,
-    log: silentLog,
-    clusterName: undefined,
-    systemTtl: { defaultSeconds: 3600, maxSeconds: 3600 },
-    cacheBytesMax,
-    rawStorageEndpoint: true,
-    compatibility,
-    sizeLimits,
-    managedKeyProviders: managedKeyProviders(kmsLibraries),
-    auditLogFolders: [],
-    sanitizedConfig: {},
-    logLevels: { all: () => new Map(), set: () => false, reset: () => false },
-    inFlight,
-    meter: new Metrics(clock),
-  });
-  const pipeline = new Pipeline({
-    node,
-    inFlight,
-    forwarder: { forward: () => Promise.reject(new Error('there is no other node')) },
-    clock,
-    log: silentLog,
-  });
+  const ttls = { defaultLeaseTtlSeconds: 3600, maxLeaseTtlSeconds: 3600 };
+  const server = await InProcessServer.start(
+    { storage: { kind: 'inmem', backend }, ...ttls, cacheBytesMax, compatibility, sizeLimits, kmsLibraries },
+    { clock },
+  );
+  const { node } = server;
+  const pipeline = server.application.get(Pipeline);
   const { rootToken } = await node.initializeForDevelopment('root');
   return {
     node,
@@ -89,9 +59,6 @@ export async function wholeNode(
       };
       return pipeline.handle(request);
     },
-    close: async () => {
-      await node.close();
-      await application.close();
-    },
+    close: () => server.close(),
   };
 }

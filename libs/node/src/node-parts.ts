@@ -45,6 +45,8 @@ export interface NodeParts {
   readonly managedKeyProviders?: ManagedKeyProviders | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  /** Replaces the clearing of the whole heap after a seal, for tests whose nodes share a process. */
+  readonly clearFreedMemory?: (() => Promise<void>) | undefined;
   readonly log: Log;
   /** The storage type that the configuration names, where the backend is of another kind. */
   readonly declaredStorageType?: 'file' | undefined;

@@ -10,3 +10,5 @@ export { SeededRandom } from './sim/seeded-random.ts';
 export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';
 export { withSwitchingServer } from './switching-server.ts';
 export { loopIterationsDuring } from './loop-iterations.ts';
+export { Hopeless, eventually, until } from './eventually.ts';
+export { isLong, testSeed } from './test-run.ts';

@@ -1,7 +1,7 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { jest } from '@jest/globals';
 import { systemClock } from '@coffer/kernel';
-import { until } from './test-server.fixture.ts';
+import { until } from '@coffer/testing';
 import type { Envelope, TestServer } from './test-server.fixture.ts';
 
 /** A client that may do everything, until `end` is called. */
@@ -144,12 +144,12 @@ const ofAgent =
 const registration = (name: string): string => `identity/agent-registry/registration/display-name/${name}`;
 
 const spendAllUses = ({ server }: Setup, { client_token: token }: Envelope['auth']): Promise<void> =>
-  until('no use is left', async () => (await server.call({ path: 'auth/token/lookup-self', token })).status === 403);
+  until(async () => (await server.call({ path: 'auth/token/lookup-self', token })).status === 403);
 
 async function deleteNamespace({ server }: Setup): Promise<void> {
   const path = 'sys/namespaces/doomed';
   await server.must({ method: 'DELETE', path });
-  await until('the namespace is gone', async () => (await server.call({ path })).status === 404);
+  await until(async () => (await server.call({ path })).status === 404);
 }
 
 async function grantThroughEntity(setup: Setup): Promise<Grant> {

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { TestServer, until } from './test-server.fixture.ts';
+import { until } from '@coffer/testing';
+import { TestServer } from './test-server.fixture.ts';
 
 const server = await TestServer.start();
 afterAll(() => server.stop());
@@ -70,7 +71,7 @@ it.each([`subscribe_event_types = ["*"]\n${MFA}`, 'subscribe_event_types = ["oth
     await server.write('team/identity/group', { name, policies: [name], member_entity_ids: [id] });
     const stream = await server.subscribe({ path, token });
     for (const key of ['watched', 'last']) await server.write(`team/kv/${key}`, { key });
-    await until('the last event arrives', () => stream.received().includes('kv/last'));
+    await until(() => stream.received().includes('kv/last'));
     stream.close();
     expect(stream.received()).not.toContain('kv/watched');
   },

@@ -4,9 +4,10 @@ import { Secret, systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { NEVER_ABORTED, isStreamed } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import { until } from '@coffer/testing';
 import { LOG } from '../logging/logging.module.ts';
 import type { Ending, Setup } from './endings.fixture.ts';
-import { LABEL_HEADER, responseOf, until } from './test-server.fixture.ts';
+import { LABEL_HEADER, responseOf } from './test-server.fixture.ts';
 import type { Call, OpenStream, Reply } from './test-server.fixture.ts';
 
 /** The client under test. */
@@ -61,12 +62,12 @@ const stream =
     const streams = await Promise.all(calls.map((call): Promise<OpenStream> => client.server[kind](call)));
     const received = (): string => streams.map((each) => each.received()).join();
     await emit(client, `before-${client.name}`);
-    await until('the stream delivers', () => received().includes(`before-${client.name}`));
+    await until(() => received().includes(`before-${client.name}`));
     expect(streams.map((each) => each.isClosed())).toEqual([false, false]);
     return async () => {
       // A closed namespace and a sealed node take no write that would cause an event.
       if (client.ending.status === undefined || kind === 'stream') await emit(client, `after-${client.name}`);
-      await until('the streams close', () => streams.every((each) => each.isClosed()));
+      await until(() => streams.every((each) => each.isClosed()));
       expect(received()).not.toContain(`after-${client.name}`);
       expect(calls.map(({ label }) => isAuditedAsRejected(client, label))).toEqual([true, true]);
     };
@@ -111,7 +112,7 @@ const upload =
     const sent = client.server.open(call);
     const response = responseOf(sent);
     sent.write(archive.subarray(0, 10));
-    await until('the upload has begun', () => client.server.audited(call.label).length > 0);
+    await until(() => client.server.audited(call.label).length > 0);
     expect(client.server.audited(call.label).map(({ type, error }) => error ?? type)).toEqual(['request']);
     return async () => {
       sent.end(archive.subarray(10));

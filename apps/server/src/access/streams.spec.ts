@@ -1,7 +1,8 @@
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
+import { until } from '@coffer/testing';
 import { jest } from '@jest/globals';
-import { TestServer, until } from './test-server.fixture.ts';
+import { TestServer } from './test-server.fixture.ts';
 
 // routes.spec.ts shows that each stream closes in each way that a right can end.
 
@@ -35,10 +36,10 @@ describe('a subscription', () => {
     const { token, policyPath } = await tokenWith(rule + hears('secret/*'));
     const stream = await server.subscribe({ path: `${EVENTS}&filter=operation=="write"`, token });
     await server.write('secret/first', { a: 1 });
-    await until('the event arrives', () => stream.received().includes('secret/first'));
+    await until(() => stream.received().includes('secret/first'));
     await server.write(policyPath, { policy: rule.replace('filter', 'namespaces') + hears('secret/*') });
     await server.write('secret/second', { a: 1 });
-    await until('it closes', stream.isClosed);
+    await until(stream.isClosed);
     expect(stream.received()).not.toContain('secret/second');
   });
 
@@ -48,7 +49,7 @@ describe('a subscription', () => {
     await server.write(policyPath, { policy: SUBSCRIBES + hears('secret/shown') });
     await server.write('secret/hidden', { a: 1 });
     await server.write('secret/shown', { a: 1 });
-    await until('the event arrives', () => stream.received().includes('secret/shown'));
+    await until(() => stream.received().includes('secret/shown'));
     expect(stream.received()).not.toContain('secret/hidden');
     stream.close();
   });
@@ -62,7 +63,7 @@ describe('sys/monitor', () => {
     expect(rejected.statusCode).toBe(429);
     expect(String(await buffer(rejected))).toContain('allows 64');
     for (const stream of streams) stream.close();
-    await until('a place is free', async () => {
+    await until(async () => {
       const response = await server.begin({ path: 'sys/monitor', token });
       response.destroy();
       return response.statusCode === 200;
@@ -72,7 +73,7 @@ describe('sys/monitor', () => {
   it('closes at once when it was opened with the last use of a token', async () => {
     const { token } = await tokenWith('path "sys/monitor" { capabilities = ["read"] }', { num_uses: 1 });
     const stream = await server.stream({ path: 'sys/monitor?log_level=trace', token });
-    await until('it closes', stream.isClosed);
+    await until(stream.isClosed);
     expect(stream.received()).toBe('');
   });
 });

@@ -5,15 +5,14 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { INestApplicationContext } from '@nestjs/common';
 import { CofferNode } from '@coffer/node';
 import { freePort } from '@coffer/testing';
 import { devSettings, prepareDevServer } from '../dev/dev-mode.ts';
 import { devStorage } from '../dev/dev-storage.ts';
-import { startServer } from '../start-server.ts';
+import { DEV_OPTIONS, InProcessServer } from '../in-process-server.fixture.ts';
 
-export const ROOT_TOKEN = 'root';
+export const ROOT_TOKEN = DEV_OPTIONS.rootTokenId;
 
 /** A request. Without a token, the root token is sent; '' sends none. */
 export interface Call {
@@ -62,14 +61,6 @@ export interface OpenStream {
 /** Audit entries show it, so that a test finds those of one request. */
 export const LABEL_HEADER = 'x-test-label';
 
-/** Waits until `isDone`. @throws Error after a minute */
-export async function until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-  for (let tries = 0; !(await isDone()); tries++) {
-    if (tries === 3000) throw new Error(`timed out waiting until ${what}`);
-    await sleep(20);
-  }
-}
-
 export async function responseOf(sent: ClientRequest): Promise<IncomingMessage> {
   const [response] = (await once(sent, 'response')) as [IncomingMessage];
   // The server may close the connection after its response, while the body is still being sent.
@@ -97,19 +88,14 @@ export class TestServer {
   static async start(): Promise<TestServer> {
     const folder = mkdtempSync(join(tmpdir(), 'coffer-access-'));
     const data = join(folder, 'data');
-    const options = {
-      ...{ rootTokenId: ROOT_TOKEN, host: '127.0.0.1', port: await freePort(), logLevel: 'off' as const, seeds: [] },
-      ...{ noStoreToken: true, noKv: true, kvV1: false, kept: { folder, storage: devStorage(data) } },
-    };
+    const options = { ...DEV_OPTIONS, port: await freePort(), kept: { folder, storage: devStorage(data) } };
     const settings = devSettings(options);
     const listeners = settings.listeners.map((each) => ({
       ...each,
-      // The clients share the event loop that a sealed node blocks while it clears its memory.
-      listener: { ...each.listener, headerTimeoutMs: 300_000 },
       // A development server opens `sys/metrics` to everyone.
       handler: { ...each.handler, opens: [] },
     }));
-    const application = await startServer({ ...settings, listeners });
+    const { application } = await InProcessServer.start({ ...settings, listeners });
     const server = new TestServer(application, options.port, folder);
     await prepareDevServer(server.node, options);
     await server.write(`sys/config/auditing/request-headers/${LABEL_HEADER}`, { hmac: false });

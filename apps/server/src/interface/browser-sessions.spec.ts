@@ -1,7 +1,8 @@
 import { jest } from '@jest/globals';
 import { DueIndex } from '@coffer/core-scheduler';
 import { assert, systemClock } from '@coffer/kernel';
-import { TestServer, until } from '../access/test-server.fixture.ts';
+import { until } from '@coffer/testing';
+import { TestServer } from '../access/test-server.fixture.ts';
 import type { Envelope } from '../access/test-server.fixture.ts';
 import { SessionTracker } from './session-tracker.ts';
 
@@ -54,7 +55,7 @@ async function passMinutes(minutes: number) {
   tokens?.activate();
   const index = new DueIndex('sys/token/due/');
   const due = { from: index.prefix, to: index.key(systemClock.nowMs(), ''), limit: 1 };
-  await until('no task is due', async () => (await barrier?.keys(due))?.length === 0);
+  await until(async () => (await barrier?.keys(due))?.length === 0);
 }
 
 beforeAll(async () => {

@@ -4,8 +4,8 @@ import type { BeforeApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
 import { GatewayLimits, Listener, RequestHandler } from '@coffer/gateway';
 import type { HandlerOptions } from '@coffer/gateway';
-import { sleep, systemClock, systemRandom } from '@coffer/kernel';
-import type { CancelTimer, Log } from '@coffer/kernel';
+import { sleep } from '@coffer/kernel';
+import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
 import { LOG } from '../logging/logging.module.ts';
@@ -14,6 +14,8 @@ import { browserSessions } from '../interface/browser-sessions.ts';
 import { builtInterface } from '../interface/built-interface.ts';
 import { NodeLifecycle } from '../node/node-lifecycle.ts';
 import { pagesWhenAsked } from '../pages/pages-when-asked.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { BODY_BYTES_MAX, BODY_TIMEOUT_MS, REQUEST_DURATION_MS, SETTINGS } from '../settings/settings.ts';
 import type { ListenerSettings, ServerSettings } from '../settings/settings.ts';
 
@@ -61,6 +63,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   readonly #node: NodeLifecycle;
   readonly #inFlight: RequestsInFlight;
   readonly #log: Log;
+  readonly #clock: Clock;
   readonly #isDeferred: boolean;
   /** `enable_unauthenticated_access`; SIGHUP replaces it. */
   opens: readonly ListenerOpening[];
@@ -68,6 +71,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
 
   constructor(
     @Inject(SETTINGS) settings: ServerSettings,
+    @Inject(RUNTIME) { clock, random }: ServerRuntime,
     @Inject(LOG) log: Log,
     @Inject(CofferNode) node: CofferNode,
     @Inject(NodeLifecycle) lifecycle: NodeLifecycle,
@@ -80,14 +84,15 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     this.opens = settings.opens ?? [];
     this.#node = lifecycle;
     this.#inFlight = inFlight;
+    this.#clock = clock;
     this.#log = log;
     this.#isDeferred = settings.defersListening ?? false;
     const deps = {
       pipeline,
       namespaces: node.namespaces,
       bodies: limits.bodies,
-      clock: systemClock,
-      random: systemRandom,
+      clock,
+      random,
       meter,
       log: log.named('http'),
       cors: { judge: (origin: string) => node.cors(origin) },
@@ -124,7 +129,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   async open(): Promise<void> {
     for (const { listener } of this.#own) await listener.open();
     for (const own of this.#own) this.#tellOfCertificates(own);
-    this.#stopLooking = systemClock.every(LOOK_AT_FILES_MS, () => this.#own.forEach((own) => this.#takeNewFiles(own)));
+    this.#stopLooking = this.#clock.every(LOOK_AT_FILES_MS, () => this.#own.forEach((own) => this.#takeNewFiles(own)));
   }
 
   /** For SIGHUP, one function a listener, which throws where its new certificate does not fit. */
@@ -159,11 +164,16 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     const all = this.#own.map(({ listener }) => listener);
     // Without another node there is nowhere to go: to wait would only make the end longer.
     if (this.#node.hasSuccessor) await Promise.all(all.map((listener) => listener.sendAway(SEND_AWAY_MS)));
-    const giveUpMs = systemClock.monotonicMs() + GRACE_MS;
-    await Promise.all(all.map((listener) => listener.close(GRACE_MS)));
-    while (this.#inFlight.size > 0 && systemClock.monotonicMs() < giveUpMs) await sleep(systemClock, LOOK_MS);
+    const giveUpMs = this.#clock.monotonicMs() + GRACE_MS;
+    await this.close(GRACE_MS);
+    while (this.#inFlight.size > 0 && this.#clock.monotonicMs() < giveUpMs) await sleep(this.#clock, LOOK_MS);
     const { size: count } = this.#inFlight;
     if (count > 0) this.#log.warn('aborting requests that did not finish before shutdown', { count });
+  }
+
+  /** Accepts nothing new, and cuts the connections that are still open after `graceMs`. */
+  async close(graceMs: number): Promise<void> {
+    await Promise.all(this.#own.map(({ listener }) => listener.close(graceMs)));
   }
 
   /** Says until when certificates last, and warns of those that are used although clients refuse them. */

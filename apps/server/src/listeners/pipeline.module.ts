@@ -1,13 +1,14 @@
 import { Module } from '@nestjs/common';
 import { GatewayLimits } from '@coffer/gateway';
 import { ForwardSlots, Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
-import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded, siteRequestHandler } from '@coffer/node';
 import { FORMAT_FEATURES } from '../format-features.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { NodeModule } from '../node/node.module.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
 import { TelemetryModule } from '../telemetry/telemetry.module.ts';
@@ -21,7 +22,7 @@ import { connectionsMax } from './connection-room.ts';
     { provide: GatewayLimits, useFactory: () => new GatewayLimits(connectionsMax()) },
     {
       provide: Pipeline,
-      inject: [LOG, STORE, CofferNode, RequestsInFlight, Telemetry, Metrics, GatewayLimits],
+      inject: [RUNTIME, LOG, STORE, CofferNode, RequestsInFlight, Telemetry, Metrics, GatewayLimits],
       useFactory: makePipeline,
     },
   ],
@@ -31,6 +32,7 @@ export class PipelineModule {}
 
 /** It serves the requests of clients, and those that standbys send here. */
 function makePipeline(
+  { clock, random }: ServerRuntime,
   log: Log,
   { ha, forward }: Store,
   node: CofferNode,
@@ -39,20 +41,20 @@ function makePipeline(
   meter: Metrics,
   limits: GatewayLimits,
 ): Pipeline {
-  const streams = forward && new BodyStreams(forward, ha.self, systemClock, systemRandom);
-  const forwarder = new ClusterForwarder(ha, forward, systemClock, streams);
+  const streams = forward && new BodyStreams(forward, ha.self, clock, random);
+  const forwarder = new ClusterForwarder(ha, forward, clock, streams);
   const pipeline = new Pipeline({
     node,
     forwarder,
     features: FORMAT_FEATURES,
-    slots: forward && new ForwardSlots(ha.self.nodeId, systemClock, systemRandom),
+    slots: forward && new ForwardSlots(ha.self.nodeId, clock, random),
     inFlight,
     observer,
     meter,
-    clock: systemClock,
+    clock,
     log: log.named('core'),
   });
-  if (forward && streams) serveForwarded(forward, pipeline, systemClock, streams, limits);
-  node.serveSites(siteRequestHandler(pipeline, systemClock, limits));
+  if (forward && streams) serveForwarded(forward, pipeline, clock, streams, limits);
+  node.serveSites(siteRequestHandler(pipeline, clock, limits));
   return pipeline;
 }

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@coffer/testing';
 import { afterAll, expect, it } from '@jest/globals';
 import { LogFile } from './log-file.ts';
 
@@ -35,7 +36,7 @@ it('is made anew without a signal where somebody removed it', async () => {
   const path = join(folder, 'removed.log');
   const file = new LogFile({ path, rotation: never, archivesMax: 0 }, Date.now);
   file.write('a\n');
-  while (read('removed.log') === '') await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => read('removed.log') !== '');
   rmSync(path);
   file.write('b\n');
   await file.reopen();

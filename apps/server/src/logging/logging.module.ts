@@ -1,7 +1,8 @@
 import { Global, Inject, Module } from '@nestjs/common';
 import type { OnApplicationBootstrap } from '@nestjs/common';
-import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { LogFile } from './log-file.ts';
@@ -19,9 +20,9 @@ export const LOG_FILE = Symbol('log file');
 @Module({
   providers: [
     { provide: LogLevels, inject: [SETTINGS], useFactory: ({ logLevel }: ServerSettings) => new LogLevels(logLevel) },
-    { provide: LogMonitors, useFactory: () => new LogMonitors(systemClock) },
-    { provide: LOG_FILE, inject: [SETTINGS], useFactory: makeFile },
-    { provide: LOG, inject: [SETTINGS, LogLevels, LogMonitors, LOG_FILE], useFactory: makeLog },
+    { provide: LogMonitors, inject: [RUNTIME], useFactory: ({ clock }: ServerRuntime) => new LogMonitors(clock) },
+    { provide: LOG_FILE, inject: [SETTINGS, RUNTIME], useFactory: makeFile },
+    { provide: LOG, inject: [SETTINGS, RUNTIME, LogLevels, LogMonitors, LOG_FILE], useFactory: makeLog },
   ],
   exports: [LOG, LOG_FILE, LogLevels, LogMonitors],
 })
@@ -42,15 +43,16 @@ export class LoggingModule implements OnApplicationBootstrap {
 }
 
 /** @throws NodeJS.ErrnoException where it cannot be written */
-function makeFile({ logFile }: ServerSettings): LogFile | undefined {
-  return logFile && new LogFile(logFile, () => systemClock.nowMs());
+function makeFile({ logFile }: ServerSettings, { clock }: ServerRuntime): LogFile | undefined {
+  return logFile && new LogFile(logFile, () => clock.nowMs());
 }
 
 function makeLog(
   { logFormat }: ServerSettings,
+  runtime: ServerRuntime,
   levels: LogLevels,
   monitors: LogMonitors,
   file: LogFile | undefined,
 ): Log {
-  return openLog(levels, logFormat, { monitors, ...(file ? { file } : {}) });
+  return openLog(levels, logFormat, { monitors, ...(file ? { file } : {}) }, runtime);
 }

@@ -1,5 +1,6 @@
-import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { systemRuntime } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { LineLog } from './line-log.ts';
 import type { LogFormat } from './line-log.ts';
 import { LineOutput } from './line-output.ts';
@@ -20,18 +21,23 @@ export interface LogReaders {
 }
 
 /** The log of a process. */
-export function openLog(levels: LogLevels, format: LogFormat, { file, ...readers }: LogReaders = {}): Log {
+export function openLog(
+  levels: LogLevels,
+  format: LogFormat,
+  { file, ...readers }: LogReaders = {},
+  { clock, logOutput = standard }: ServerRuntime = systemRuntime,
+): Log {
   const sink = (line: string): void => {
-    standard.write(line);
+    logOutput.write(line);
     file?.write(line);
   };
-  const log = new LineLog('', { levels, clock: systemClock, format, sink, ...readers });
+  const log = new LineLog('', { levels, clock, format, sink, ...readers });
   if (file) {
     file.onFailure = (error) => log.error('cannot write to the log file; lines are being dropped', { error });
     file.onLost = (lines) => log.warn('log lines were dropped because the log file could not be written', { lines });
     file.onRotationFailure = (error) =>
       log.warn('failed to rotate the log file; continuing with the current file', { error });
   }
-  standard.onLost = (lines) => log.warn('log lines were dropped because they could not be written', { lines });
+  logOutput.onLost = (lines) => log.warn('log lines were dropped because they could not be written', { lines });
   return log;
 }

@@ -16,6 +16,7 @@ import { raftNode } from '../storage/raft-store.ts';
 import { openRemoteBackend } from '../storage/remote-backend.ts';
 import { PROGRAM, checkVersion, guardVersion } from '../storage/version-guard.ts';
 import type { RemoteSettings } from '../settings/remote-settings.ts';
+import { systemRuntime } from '../settings/runtime.ts';
 import type { RaftSettings } from '../settings/settings.ts';
 
 /** One end of a migration, open and held: no server can use it meanwhile. */
@@ -86,7 +87,12 @@ async function openFolder(
 ): Promise<MigrationEnd> {
   const clusterAddress = (config.clusterAddr ?? 'https://127.0.0.1:8201').replace(/\/$/, '');
   const apiAddress = (config.apiAddr ?? 'http://127.0.0.1:8200').replace(/\/$/, '');
-  const raft = raftNode(storage, { apiAddress, clusterAddress, clusterListenAddress: '127.0.0.1:0' }, log);
+  const raft = raftNode(
+    storage,
+    { apiAddress, clusterAddress, clusterListenAddress: '127.0.0.1:0' },
+    systemRuntime,
+    log,
+  );
   try {
     refuseDataOfVault(storage.path);
     prepareFolder(storage.path, log);

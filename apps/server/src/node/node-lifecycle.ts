@@ -1,9 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnApplicationShutdown, OnModuleDestroy } from '@nestjs/common';
-import { systemClock } from '@coffer/kernel';
-import type { Log } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import { CofferNode, inTime } from '@coffer/node';
 import { LOG } from '../logging/logging.module.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
 
@@ -21,12 +22,19 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
   readonly #node: CofferNode;
   readonly #store: Store;
   readonly #log: Log;
+  readonly #clock: Clock;
   #hasSuccessor = false;
   #toldMs = 0;
 
-  constructor(@Inject(CofferNode) node: CofferNode, @Inject(STORE) store: Store, @Inject(LOG) log: Log) {
+  constructor(
+    @Inject(CofferNode) node: CofferNode,
+    @Inject(STORE) store: Store,
+    @Inject(RUNTIME) { clock }: ServerRuntime,
+    @Inject(LOG) log: Log,
+  ) {
     this.#node = node;
     this.#store = store;
+    this.#clock = clock;
     this.#log = log;
   }
 
@@ -42,10 +50,10 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
 
   /** Another node leads first; this one goes on as a standby, and its health says that it is about to end. */
   async onModuleDestroy(): Promise<void> {
-    this.#toldMs = systemClock.monotonicMs();
+    this.#toldMs = this.#clock.monotonicMs();
     this.#store.raft?.stopJoining();
     try {
-      this.#hasSuccessor = await inTime(this.#node.handOver(), HAND_OVER_MS_MAX, systemClock);
+      this.#hasSuccessor = await inTime(this.#node.handOver(), HAND_OVER_MS_MAX, this.#clock);
     } catch (error) {
       this.#log.warn('failed to transfer leadership', { error });
       // A node that cannot hand over ends all the same: the others elect one among them.
@@ -55,10 +63,10 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
 
   /** Leaves the cluster. A storage that does not answer must not keep a server that was told to end. */
   async onApplicationShutdown(): Promise<void> {
-    const leftMs = this.#toldMs + END_MS_MAX - systemClock.monotonicMs();
+    const leftMs = this.#toldMs + END_MS_MAX - this.#clock.monotonicMs();
     const closeMs = Math.max(CLOSE_MS_MIN, Math.min(CLOSE_MS_MAX, leftMs));
     try {
-      await inTime(this.#node.close(), closeMs, systemClock);
+      await inTime(this.#node.close(), closeMs, this.#clock);
     } catch (error) {
       this.#log.warn('storage was not closed before shutdown', { error });
     }

@@ -2,7 +2,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Module } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
-import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
@@ -13,6 +12,8 @@ import { LogLevels } from '../logging/log-levels.ts';
 import { LogMonitors } from '../logging/log-monitors.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { PLUGINS } from '../plugins.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { StorageModule } from '../storage/storage.module.ts';
@@ -31,11 +32,12 @@ const FOLDER_NAME_LENGTH = 16;
   providers: [
     RequestsInFlight,
     Unsealings,
-    { provide: WatchedImports, inject: [SETTINGS, LOG], useFactory: makeWatchedImports },
+    { provide: WatchedImports, inject: [SETTINGS, RUNTIME, LOG], useFactory: makeWatchedImports },
     {
       provide: CofferNode,
       inject: [
         SETTINGS,
+        RUNTIME,
         LOG,
         LogLevels,
         LogMonitors,
@@ -55,21 +57,22 @@ const FOLDER_NAME_LENGTH = 16;
 export class NodeModule {}
 
 /** Where there is a folder of its own, with room for a store, the node works there. */
-function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImports {
+function makeWatchedImports({ storage }: ServerSettings, { clock, random }: ServerRuntime, log: Log): WatchedImports {
   const folder =
     storage.kind === 'raft'
       ? join(storage.path, 'import')
-      : join(tmpdir(), `coffer-import-${systemRandom.base62(FOLDER_NAME_LENGTH)}`);
-  return new WatchedImports({ folder, clock: systemClock, log: log.named('import') });
+      : join(tmpdir(), `coffer-import-${random.base62(FOLDER_NAME_LENGTH)}`);
+  return new WatchedImports({ folder, clock, log: log.named('import') });
 }
 
 function makeNode(
   settings: ServerSettings,
+  { clock, random, plugins, clearFreedMemory }: ServerRuntime,
   log: Log,
   logLevels: LogLevels,
   logStreams: LogMonitors,
   store: Store,
-  plugins: PluginRegistry,
+  builtIn: PluginRegistry,
   inFlight: RequestsInFlight,
   meter: Metrics,
   unsealings: Unsealings,
@@ -80,11 +83,12 @@ function makeNode(
     seals: settings.seals,
     ...(settings.entropy ? { entropy: settings.entropy } : {}),
     wrapsNothing: settings.wrapsNothing ?? false,
-    plugins,
+    plugins: plugins ?? builtIn,
+    clearFreedMemory,
     externalPlugins: settings.externalPlugins,
     managedKeyProviders: managedKeyProviders(settings.kmsLibraries),
-    clock: systemClock,
-    random: settings.entropy?.random ?? systemRandom,
+    clock,
+    random: settings.entropy?.random ?? random,
     log,
     declaredStorageType: settings.declaredStorageType,
     clusterName: settings.clusterName,

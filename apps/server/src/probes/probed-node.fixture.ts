@@ -1,17 +1,17 @@
 import { appendFileSync } from 'node:fs';
-import { createServer, request as httpRequest } from 'node:http';
+import { request as httpRequest } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { ListenerOpening } from '@coffer/config';
 import type { PluginSource } from '@coffer/core-api';
-import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
-import { RequestHandler } from '@coffer/gateway';
-import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
+import { Pipeline } from '@coffer/core-pipeline';
+import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import type { AuditDeviceType, Connection, EngineType, LoginAuth, PluginInfo } from '@coffer/sdk';
-import { InmemBackend, alwaysActive } from '@coffer/storage';
+import type { AuditDeviceType, EngineType, LoginAuth, PluginInfo } from '@coffer/sdk';
+import { InmemBackend } from '@coffer/storage';
 import type { AppliedBatch } from '@coffer/storage';
-import { Metrics } from '@coffer/metrics';
-import { CofferNode } from '@coffer/node';
+import { freePort } from '@coffer/testing';
+import { InProcessServer } from '../in-process-server.fixture.ts';
+import type { ListenerSettings } from '../settings/settings.ts';
 
 export interface Answer {
   readonly status: number;
@@ -102,44 +102,29 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
     list: (kind) => types.map(({ info }) => info).filter((info) => info.kind === kind),
   };
   const store = new ReplaceableStore();
-  const ha = alwaysActive({ nodeId: 'n1', apiAddress: 'http://127.0.0.1:1', clusterAddress: '' }, 0);
-  const inFlight = new RequestsInFlight();
-  const node = new CofferNode({
-    backend: store,
-    ha,
-    plugins,
-    clock,
-    random: systemRandom,
-    log: silentLog,
-    clusterName: undefined,
-    systemTtl: { defaultSeconds: 3600, maxSeconds: 3600 },
-    cacheBytesMax: 1 << 20,
-    rawStorageEndpoint: true,
-    compatibility,
-    auditLogFolders: [],
-    sanitizedConfig: {},
-    logLevels: { all: () => new Map(), set: () => false, reset: () => false },
-    inFlight,
-    meter: new Metrics(clock),
+  const [port, openPort] = [await freePort(), await freePort()];
+  const listenerAt = (port: number, opens: readonly ListenerOpening[]): ListenerSettings => ({
+    listener: { host: '127.0.0.1', port, headerTimeoutMs: 300_000, writeTimeoutMs: 0, idleTimeoutMs: 300_000 },
+    handler: { bodyBytesMax: 10_000, bodyTimeoutMs: 0, requestDurationMsMax: 30_000, opens },
   });
-  const forwarder = { forward: () => Promise.reject(new Error('there is no other node')) };
-  const pipeline = new Pipeline({ node, forwarder, inFlight, clock, log: silentLog });
+  const server = await InProcessServer.start(
+    {
+      storage: { kind: 'inmem', backend: store },
+      listeners: [listenerAt(port, []), listenerAt(openPort, ['unauthenticated-rekey'])],
+      defaultLeaseTtlSeconds: 3600,
+      maxLeaseTtlSeconds: 3600,
+      compatibility,
+    },
+    { clock, plugins },
+  );
+  const { node } = server;
+  const pipeline = server.application.get(Pipeline);
   const { rootToken, keysBase64 } = await node.initializeForDevelopment('root');
-  const listen = async (opens?: Connection['opens']) => {
-    const handler = new RequestHandler(
-      { pipeline, namespaces: node.namespaces, clock, random: systemRandom, log: silentLog },
-      { bodyBytesMax: 10_000, bodyTimeoutMs: 0, requestDurationMsMax: 30_000, ...(opens ? { opens } : {}) },
-    );
-    const server = createServer((message, response) => handler.handle(message, response));
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    return server;
-  };
-  const servers = [await listen(), await listen(['unauthenticated-rekey'])] as const;
   const askAt =
-    (server: (typeof servers)[number]) =>
+    (port: number) =>
     (method: string, path: string, data?: object, asked: Asked = {}): Promise<Answer> =>
-      ask((server.address() as AddressInfo).port, method, path, data, { token: rootToken, ...asked });
-  const asRoot = askAt(servers[0]);
+      ask(port, method, path, data, { token: rootToken, ...asked });
+  const asRoot = askAt(port);
   return {
     node,
     pipeline,
@@ -147,7 +132,7 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
     unsealKey: keysBase64[0] ?? '',
     ask: asRoot,
     /** Through a listener that opens paths for `unauthenticated-rekey`. */
-    askOpen: askAt(servers[1]),
+    askOpen: askAt(openPort),
     /** What happens once a minute. */
     minute: () => rounds.forEach((run) => run()),
     /** Another state takes the place of the one that there was. */
@@ -159,10 +144,7 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
       const { body } = await asRoot('POST', 'auth/token/create', { policies: [name], ...more });
       return (body.auth as { readonly client_token: string }).client_token;
     },
-    async close(): Promise<void> {
-      for (const server of servers) server.close().closeAllConnections();
-      await node.close();
-    },
+    close: () => server.kill(),
   };
 }
 

@@ -3,8 +3,7 @@ import type { OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
 import { GatewayLimits, Listener, RequestHandler, answerRefusal } from '@coffer/gateway';
 import type { HandlerDeps, Serve } from '@coffer/gateway';
-import { systemClock, systemRandom } from '@coffer/kernel';
-import type { Log } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { ONLY_RECOVERY, RecoveryNode, RecoveryPipeline, inTime } from '@coffer/node';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -12,6 +11,8 @@ import { connectionsMax } from '../listeners/connection-room.ts';
 import type { LogFile } from '../logging/log-file.ts';
 import { LOG, LOG_FILE } from '../logging/logging.module.ts';
 import { reloadEach } from '../process/reload.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
@@ -29,24 +30,27 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
   readonly #node: RecoveryNode;
   readonly #listeners: readonly Listener[];
   readonly #log: Log;
+  readonly #clock: Clock;
   readonly #logFile: LogFile | undefined;
 
   constructor(
     @Inject(SETTINGS) { seals, wrapsNothing = false, listeners }: ServerSettings,
+    @Inject(RUNTIME) { clock, random }: ServerRuntime,
     @Inject(LOG) log: Log,
     @Inject(LOG_FILE) logFile: LogFile | undefined,
     @Inject(STORE) store: Store,
     @Inject(Metrics) meter: Metrics,
     @Inject(RequestsInFlight) inFlight: RequestsInFlight,
   ) {
-    const means = { clock: systemClock, random: systemRandom };
+    const means = { clock, random };
+    this.#clock = clock;
     this.#log = log;
     this.#logFile = logFile;
     this.#node = new RecoveryNode({ ...store, ...means, seals, wrapsNothing, log, meter });
     const limits = new GatewayLimits(connectionsMax());
     const deps: HandlerDeps = {
       ...means,
-      pipeline: new RecoveryPipeline(this.#node, { inFlight, clock: systemClock, log: log.named('core') }),
+      pipeline: new RecoveryPipeline(this.#node, { inFlight, clock, log: log.named('core') }),
       namespaces: { resolve: (_header, path) => ({ namespace: ROOT_NAMESPACE, path }) },
       bodies: limits.bodies,
       log: log.named('http'),
@@ -75,7 +79,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
   async onApplicationShutdown(): Promise<void> {
     await Promise.all(this.#listeners.map((listener) => listener.close(END_MS_MAX)));
     try {
-      await inTime(this.#node.close(), END_MS_MAX, systemClock);
+      await inTime(this.#node.close(), END_MS_MAX, this.#clock);
     } catch (error) {
       this.#log.warn('storage was not closed before shutdown', { error });
     }

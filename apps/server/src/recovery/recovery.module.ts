@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import type { DynamicModule } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
 import { LoggingModule } from '../logging/logging.module.ts';
+import { systemRuntime } from '../settings/runtime.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { SettingsModule } from '../settings/settings.module.ts';
 import { StorageModule } from '../storage/storage.module.ts';
@@ -14,7 +15,7 @@ export class RecoveryModule {
   static forRoot(settings: ServerSettings): DynamicModule {
     return {
       module: RecoveryModule,
-      imports: [SettingsModule.forRoot(settings), LoggingModule, MetricsModule, StorageModule],
+      imports: [SettingsModule.forRoot(settings, systemRuntime), LoggingModule, MetricsModule, StorageModule],
       providers: [RequestsInFlight, RecoveryServer],
     };
   }

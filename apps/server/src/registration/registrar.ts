@@ -1,11 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
-import { systemClock } from '@coffer/kernel';
-import type { Log } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import { CofferNode } from '@coffer/node';
 import { LOG } from '../logging/logging.module.ts';
 import type { RegistrationSettings } from '../settings/consul-settings.ts';
 import type { PodRegistrationSettings } from '../settings/kubernetes-settings.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
@@ -24,17 +25,20 @@ export class Registrar implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #raft: Store['raft'];
   readonly #node: CofferNode;
   readonly #log: Log;
+  readonly #clock: Clock;
   readonly #announcements: Announcement[] = [];
 
   constructor(
     @Inject(SETTINGS) settings: ServerSettings,
     @Inject(STORE) { raft }: Store,
     @Inject(CofferNode) node: CofferNode,
+    @Inject(RUNTIME) { clock }: ServerRuntime,
     @Inject(LOG) log: Log,
   ) {
     this.#settings = settings;
     this.#raft = raft;
     this.#node = node;
+    this.#clock = clock;
     this.#log = log;
   }
 
@@ -45,7 +49,7 @@ export class Registrar implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   #announceAt(registry: Registry): void {
-    this.#announcements.push(new Announcement(registry, () => this.#state(), systemClock, this.#log));
+    this.#announcements.push(new Announcement(registry, () => this.#state(), this.#clock, this.#log));
   }
 
   async #state(): Promise<NodeState> {
@@ -55,13 +59,13 @@ export class Registrar implements OnApplicationBootstrap, OnModuleDestroy {
 
   async #consul(settings: RegistrationSettings): Promise<Registry> {
     const { ConsulAgent } = await import('@coffer/storage-remote');
-    const agent = new ConsulAgent(settings.connection, systemClock, this.#log);
-    return new ConsulService(agent, settings, this.#settings.apiAddress, systemClock);
+    const agent = new ConsulAgent(settings.connection, this.#clock, this.#log);
+    return new ConsulService(agent, settings, this.#settings.apiAddress, this.#clock);
   }
 
   async #pod({ connection, pod, replacesPods }: PodRegistrationSettings): Promise<Registry> {
     const { KubernetesClient } = await import('@coffer/storage-remote');
-    const client = new KubernetesClient(connection, systemClock, this.#log);
+    const client = new KubernetesClient(connection, this.#clock, this.#log);
     const replacer = replacesPods ? new PodReplacer(client, pod) : undefined;
     return new PodLabels(client, pod, () => this.#replace(replacer));
   }

@@ -5,13 +5,15 @@ import { ConfigError } from '@coffer/config';
 import type { SeedRequest } from '@coffer/config';
 import { Pipeline } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
-import { Secret, sleep, systemClock, systemRandom } from '@coffer/kernel';
+import { Secret, sleep } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { CofferNode, readSeedProgress, withTemporaryRoot, writeSeedProgress } from '@coffer/node';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { LOG } from '../logging/logging.module.ts';
 import { Unsealings } from '../node/unsealings.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
@@ -38,6 +40,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #pipeline: Pipeline;
   readonly #unsealings: Unsealings;
   readonly #log: Log;
+  readonly #runtime: ServerRuntime;
   #stop: (() => void) | undefined;
   #isAtWork = false;
   #isEnding = false;
@@ -45,6 +48,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
   constructor(
     @Inject(SETTINGS) { seeds = [] }: ServerSettings,
     @Inject(STORE) { raft }: Store,
+    @Inject(RUNTIME) runtime: ServerRuntime,
     @Inject(LOG) log: Log,
     @Inject(CofferNode) node: CofferNode,
     @Inject(Pipeline) pipeline: Pipeline,
@@ -55,6 +59,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     this.#raft = raft;
     this.#node = node;
     this.#pipeline = pipeline;
+    this.#runtime = runtime;
     this.#log = log.named('initialize');
   }
 
@@ -62,7 +67,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     if (this.#seeds.length === 0) return;
     this.#unsealings.listen(() => {
       this.#stop?.();
-      this.#stop = systemClock.every(LOOK_MS, () => void this.look());
+      this.#stop = this.#runtime.clock.every(LOOK_MS, () => void this.look());
     });
     void this.#foundInTheEnd();
   }
@@ -77,7 +82,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
           return this.#log.error('self-initialization failed', { error });
         if (attempt === 1) this.#log.warn('self-initialization is waiting for all auto-unseal providers', { error });
       }
-      await sleep(systemClock, AWAY_MS);
+      await sleep(this.#runtime.clock, AWAY_MS);
     }
   }
 
@@ -91,7 +96,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       if (initialized || !recoverySeal || this.#isEnding) return;
       // Another one may, and this one joins it.
       if (!this.#raft || (await this.#raft.isFirst())) break;
-      await sleep(systemClock, LOOK_MS);
+      await sleep(this.#runtime.clock, LOOK_MS);
     }
     checkSeeds(this.#seeds, process.env);
     this.#node.isSelfInitializing = true;
@@ -169,7 +174,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     const path = String(values.valueOf(seed.path)).replace(/^\/+/, '');
     const token = seed.token === undefined ? root : new Secret(String(values.valueOf(seed.token)));
     const data = values.object(seed.data);
-    const answer = await this.#pipeline.handle(requestOf(seed, path, token, data));
+    const answer = await this.#pipeline.handle(requestOf(this.#runtime, seed, path, token, data));
     const response = await bodyOf(answer);
     if (answer.status >= 400) {
       const { errors = [] } = response as { readonly errors?: readonly string[] };
@@ -184,13 +189,14 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
 }
 
 function requestOf(
+  { clock, random }: ServerRuntime,
   { operation }: SeedRequest,
   path: string,
   token: Secret<string>,
   data: Readonly<Record<string, unknown>>,
 ): Request {
   return {
-    id: systemRandom.uuid(),
+    id: random.uuid(),
     // The pipeline tells the two apart by what is there.
     operation: operation === 'create' ? 'update' : operation,
     namespace: ROOT_NAMESPACE,
@@ -199,7 +205,7 @@ function requestOf(
     token,
     headers: {},
     connection: { remoteAddress: '127.0.0.1', remotePort: 0 },
-    deadlineMs: systemClock.monotonicMs() + REQUEST_MS_MAX,
+    deadlineMs: clock.monotonicMs() + REQUEST_MS_MAX,
     signal: NEVER_ABORTED,
     noForwarding: false,
     allowStale: false,

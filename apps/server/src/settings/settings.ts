@@ -7,6 +7,7 @@ import type { MetricsOptions } from '@coffer/metrics';
 import type { ConfiguredSeal, NodeParts, SealEntropy } from '@coffer/node';
 import type { AuthorityTimes } from '@coffer/node/cluster-tls';
 import type { ReservedFolder } from '@coffer/sdk';
+import type { InmemBackend } from '@coffer/storage';
 import type { LogFileSettings } from '../logging/log-file.ts';
 import type { LogFormat } from '../logging/line-log.ts';
 import type { Receivers } from '../telemetry/receivers.ts';
@@ -33,7 +34,8 @@ export interface RaftSettings {
 }
 
 /** Where data is kept. */
-export type StorageSettings = { readonly kind: 'inmem' } | RaftSettings | RemoteSettings;
+export type StorageSettings =
+  { readonly kind: 'inmem'; readonly backend?: InmemBackend } | RaftSettings | RemoteSettings;
 
 /** One listener, ready to be opened. */
 export interface ListenerSettings {

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { JoinTargets, TlsTransport, askMembers, openRaftNode } from '@coffer/cluster';
 import type { RaftNode, RaftWatch, SharedPortServer } from '@coffer/cluster';
-import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import { ClusterMember, ClusterSnapshots } from '@coffer/node';
@@ -10,6 +9,7 @@ import { MESSAGE_FORM, decodeMessage, encodeMessage } from 'raft-ts';
 import { systemDirectories } from '../discovery/directories.ts';
 import { refuseMigrating } from '../migrate/marker.ts';
 import { prepareFolder } from '../process/private-files.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import type { RaftSettings, ServerSettings } from '../settings/settings.ts';
 import { refuseDataOfVault } from './data-of-vault.ts';
 import { keepNodeId } from './node-id-file.ts';
@@ -41,9 +41,15 @@ const watchBy = (meter: Meter): RaftWatch => ({
 });
 
 /** A node of Raft's, with its folder and its port. Neither is open yet. */
-export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, meter?: Meter): RaftNode {
+export function raftNode(
+  storage: RaftSettings,
+  place: RaftPlace,
+  { clock, random }: ServerRuntime,
+  log: Log,
+  meter?: Meter,
+): RaftNode {
   const { apiAddress, clusterAddress, clusterListenAddress: listenAddress, leafLifeMs, shared } = place;
-  const means = { clock: systemClock, random: systemRandom };
+  const means = { clock, random };
   const transport = new TlsTransport({
     ...means,
     self: { nodeId: storage.nodeId, apiAddress, clusterAddress },
@@ -60,7 +66,7 @@ export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, mete
     transport,
     ...(meter && { watch: watchBy(meter) }),
     askMembers: async (members) =>
-      askMembers(members, await new JoinTargets(storage.retryJoin, systemDirectories, log).now(), systemClock),
+      askMembers(members, await new JoinTargets(storage.retryJoin, systemDirectories, log).now(), clock),
   });
 }
 
@@ -68,6 +74,7 @@ export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, mete
 export async function openRaftStore(
   storage: RaftSettings,
   settings: ServerSettings,
+  { clock, random }: ServerRuntime,
   log: Log,
   meter: Meter,
 ): Promise<Store> {
@@ -77,12 +84,12 @@ export async function openRaftStore(
   const raftLog = log.named('storage').named('raft');
   let shared: SharedPortServer | undefined;
   const place = { ...settings, leafLifeMs: authorityTimes.leafLifeMs, shared: () => shared };
-  const raft = raftNode(storage, place, raftLog, meter);
+  const raft = raftNode(storage, place, { clock, random }, raftLog, meter);
   await guardVersion(storage.path, PROGRAM);
   await raft.open();
   await refuseMigrating(raft);
   await keepNodeId(storage);
-  const means = { raft, clock: systemClock, random: systemRandom };
+  const means = { raft, clock, random };
   const { retryJoin, joinsAsNonVoter, redundancyZone, upgradeVersion } = storage;
   const member = new ClusterMember({
     ...means,

@@ -1,7 +1,6 @@
 import { hostname } from 'node:os';
 import { ClockWatch, ForwardPort, isNodeId } from '@coffer/cluster';
-import { systemClock, systemRandom } from '@coffer/kernel';
-import type { Log } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import { ProofKey, RemoteMember, StandbyList } from '@coffer/node';
 import { VERSION } from '@coffer/node/version';
@@ -9,6 +8,7 @@ import type { RemoteBackend } from '@coffer/storage-remote';
 import { refuseMigrating } from '../migrate/marker.ts';
 import { connectionCautions } from '../settings/connection-caution.ts';
 import type { RemoteSettings } from '../settings/remote-settings.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { programGuard } from './newest-program.ts';
 import { openRemoteBackend } from './remote-backend.ts';
@@ -22,14 +22,15 @@ const START_RETRIES = 10;
 export async function openRemoteStore(
   databases: RemoteSettings,
   settings: ServerSettings,
+  { clock, random }: ServerRuntime,
   log: Log,
   meter: Meter,
 ): Promise<Store> {
   const { apiAddress, clusterAddress, clusterListenAddress, authorityTimes } = settings;
   const storageLog = log.named('storage').named(databases.data.kind);
   for (const caution of connectionCautions(databases, process.env)) storageLog.warn(caution);
-  const means = { clock: systemClock, random: systemRandom, log: storageLog };
-  const self = { nodeId: newNodeId(), apiAddress, clusterAddress };
+  const means = { clock, random, log: storageLog };
+  const self = { nodeId: newNodeId(random), apiAddress, clusterAddress };
   const port =
     databases.lock &&
     new ForwardPort({
@@ -39,7 +40,7 @@ export async function openRemoteStore(
       log: storageLog.named('transport'),
       leafLifeMs: authorityTimes.leafLifeMs,
     });
-  const clocks: ClockWatch = watchClocks(() => backend, port, storageLog);
+  const clocks: ClockWatch = watchClocks(() => backend, port, clock, storageLog);
   const proofs = new ProofKey();
   const backend = await openRemoteBackend(
     databases,
@@ -61,13 +62,13 @@ export async function openRemoteStore(
     throw error;
   }
   const own = { apiAddress, clusterAddress, hostname: hostname(), version: VERSION, format: PROGRAM.format };
-  const standbys = port && new StandbyList(backend.ha, port.forward, own, systemClock, storageLog);
+  const standbys = port && new StandbyList(backend.ha, port.forward, own, clock, storageLog);
   const member = new RemoteMember({ ...means, backend, port, standbys, clocks, proofs, authorityTimes });
   return { backend, ha: backend.ha, cluster: member, othersWrite: true, ...(port ? { forward: port.forward } : {}) };
 }
 
 /** @param backend is there when the clocks are first compared */
-function watchClocks(backend: () => RemoteBackend, port: ForwardPort | undefined, log: Log): ClockWatch {
+function watchClocks(backend: () => RemoteBackend, port: ForwardPort | undefined, clock: Clock, log: Log): ClockWatch {
   const leader = (): ReturnType<RemoteBackend['ha']['state']> => backend().ha.state();
   return new ClockWatch(
     {
@@ -83,16 +84,16 @@ function watchClocks(backend: () => RemoteBackend, port: ForwardPort | undefined
       databaseMs: () => backend().databaseMs(),
     },
     port?.forward,
-    systemClock,
+    clock,
     log.named('clock'),
   );
 }
 
 /** Nodes keep nothing, so they are named anew with each start: after the machine, for people. */
-function newNodeId(): string {
+function newNodeId(random: Random): string {
   const machine = hostname()
     .replace(/[^A-Za-z0-9_-]/g, '-')
     .slice(0, 64);
-  const name = `${machine}-${Buffer.from(systemRandom.bytes(4)).toString('hex')}`;
-  return isNodeId(name) ? name : `node-${Buffer.from(systemRandom.bytes(4)).toString('hex')}`;
+  const name = `${machine}-${Buffer.from(random.bytes(4)).toString('hex')}`;
+  return isNodeId(name) ? name : `node-${Buffer.from(random.bytes(4)).toString('hex')}`;
 }

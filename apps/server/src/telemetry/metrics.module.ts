@@ -1,6 +1,7 @@
 import { Global, Module } from '@nestjs/common';
-import { systemClock } from '@coffer/kernel';
 import { DEFAULT_METRICS, Metrics } from '@coffer/metrics';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 
@@ -10,8 +11,9 @@ import type { ServerSettings } from '../settings/settings.ts';
   providers: [
     {
       provide: Metrics,
-      inject: [SETTINGS],
-      useFactory: ({ metrics }: ServerSettings) => new Metrics(systemClock, { ...DEFAULT_METRICS, ...metrics }),
+      inject: [SETTINGS, RUNTIME],
+      useFactory: ({ metrics }: ServerSettings, { clock }: ServerRuntime) =>
+        new Metrics(clock, { ...DEFAULT_METRICS, ...metrics }),
     },
   ],
   exports: [Metrics],

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { Metrics, gauge } from '@coffer/metrics';
+import { until } from '@coffer/testing';
 import { StatsdSender } from './statsd-sender.ts';
 import type { StatsdReceiver } from './statsd-sender.ts';
 
@@ -109,7 +110,7 @@ describe('StatsD', () => {
     const { log, texts } = warnings();
     const { round } = await started({ host: 'no-such-host.invalid' }, log);
     for (let again = 0; again < 20; again++) round();
-    while (texts.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(() => texts.length !== 0);
     for (let again = 0; again < 20; again++) round();
     await new Promise((resolve) => setTimeout(resolve, 50));
     expect(texts).toEqual(['failed to send metrics']);

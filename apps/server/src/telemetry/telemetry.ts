@@ -3,13 +3,14 @@ import type { OnApplicationBootstrap, OnApplicationShutdown, OnModuleInit } from
 import { prefixOf } from '@coffer/core-router';
 import type { AnsweredRequest, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
-import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import type { RequestHistory } from '@coffer/metrics';
 import { CofferNode, timeLeads, watchGarbage } from '@coffer/node';
 import { ERRORS } from '@coffer/sdk';
 import { LOG } from '../logging/logging.module.ts';
+import { RUNTIME } from '../settings/runtime.ts';
+import type { ServerRuntime } from '../settings/runtime.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
@@ -30,6 +31,7 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationBo
 
   constructor(
     @Inject(SETTINGS) { receivers, apiAddress }: ServerSettings,
+    @Inject(RUNTIME) { clock }: ServerRuntime,
     @Inject(LOG) log: Log,
     @Inject(CofferNode) node: CofferNode,
     @Inject(Metrics) metrics: Metrics,
@@ -39,18 +41,18 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationBo
     this.#history = node.introspection.history;
     for (const status of new Set([200, 204, ...Object.values(ERRORS).map(({ status }) => status)]))
       metrics.begin('core.response_status_code', statusLabels(status));
-    this.#stalls = new StallMonitor(systemClock, metrics, log);
+    this.#stalls = new StallMonitor(clock, metrics, log);
     this.#ends = [
       () => this.#stalls.stop(),
       watchGarbage(metrics),
-      timeLeads(ha, systemClock, metrics),
+      timeLeads(ha, clock, metrics),
       this.#history.start(),
       () => metrics.close(),
     ];
     const figures = (): ReturnType<typeof node.introspection.figures> => node.introspection.figures();
     const own = log.named('telemetry');
     for (const receiver of receivers?.statsd ?? []) {
-      const sender = new StatsdSender(receiver, metrics, figures, systemClock, own);
+      const sender = new StatsdSender(receiver, metrics, figures, clock, own);
       this.#ends.push(() => sender.close());
     }
     this.#startOtlp = async () => {

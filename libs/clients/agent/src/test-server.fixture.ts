@@ -91,8 +91,3 @@ export class TestServer {
     };
   }
 }
-
-/** Looks until something is so; jest ends a test that waits for ever. */
-export async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 1));
-}

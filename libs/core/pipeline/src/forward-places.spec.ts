@@ -1,4 +1,4 @@
-import { Secret } from '@coffer/kernel';
+import { Secret, systemClock } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import { ForwardPlaces } from './forward-places.ts';
 import type { Rendered } from './outcome.ts';
@@ -16,7 +16,7 @@ const heldIn = (held: (() => void)[], body = ''): Promise<Rendered> =>
 
 describe('logins that a standby forwards', () => {
   it('all get their turn, many of one address at a time, and leave places to other clients', async () => {
-    const logins = new ForwardPlaces();
+    const logins = new ForwardPlaces(systemClock);
     const held: (() => void)[] = [];
     const ask = (address: string): Promise<unknown> => logins.run(from(address), true, () => heldIn(held));
     const flood = Array.from({ length: 300 }, () => ask('10.0.0.1'));
@@ -40,7 +40,7 @@ describe('logins that a standby forwards', () => {
 
 describe('requests of strangers that a standby forwards', () => {
   it('leave places to clients whose tokens are good', async () => {
-    const places = new ForwardPlaces();
+    const places = new ForwardPlaces(systemClock);
     const held: (() => void)[] = [];
     const ask = (isStranger: boolean): Promise<unknown> =>
       places.run(from('10.0.0.1', isStranger), false, () => heldIn(held));
@@ -61,7 +61,7 @@ describe('requests with tokens that a standby forwards', () => {
   const turn = (): Promise<void> => new Promise((next) => setImmediate(next));
 
   function standby() {
-    const places = new ForwardPlaces();
+    const places = new ForwardPlaces(systemClock);
     const held: (() => void)[] = [];
     const sent: string[] = [];
     const all: Promise<unknown>[] = [];

@@ -1,5 +1,5 @@
-import { WaitQueue, clientNetwork, systemClock } from '@coffer/kernel';
-import type { WaitQueueOptions } from '@coffer/kernel';
+import { WaitQueue, clientNetwork } from '@coffer/kernel';
+import type { Clock, WaitQueueOptions } from '@coffer/kernel';
 import { LOGINS_WAITING } from '@coffer/core-api';
 import { overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
@@ -23,9 +23,8 @@ const LOGINS_OF_CLIENT: Limit = { requests: 160, bytes: Infinity };
 const TENANT: Limit = { requests: 192, bytes: 32 * MIB };
 const TOKEN: Limit = { requests: 64, bytes: 8 * MIB };
 
-const QUEUE: WaitQueueOptions = {
+const QUEUE: Omit<WaitQueueOptions, 'clock'> = {
   ...LOGINS_WAITING,
-  clock: systemClock,
   error: overloaded('too many requests are waiting to be forwarded; try again'),
 };
 
@@ -51,9 +50,15 @@ export class ForwardPlaces {
   /** Of groups with requests in flight. */
   readonly #usage = new Map<string, Usage>();
   /** Separate, so that a flood without tokens pushes out no request that has one. */
-  readonly #byAddress = new WaitQueue<undefined, Claim>(QUEUE);
-  readonly #byToken = new WaitQueue<undefined, Claim>({ ...QUEUE, lengthMax: 4096 });
-  readonly #queues = [this.#byAddress, this.#byToken];
+  readonly #byAddress: WaitQueue<undefined, Claim>;
+  readonly #byToken: WaitQueue<undefined, Claim>;
+  readonly #queues: WaitQueue<undefined, Claim>[];
+
+  constructor(clock: Clock) {
+    this.#byAddress = new WaitQueue({ ...QUEUE, clock });
+    this.#byToken = new WaitQueue({ ...QUEUE, clock, lengthMax: 4096 });
+    this.#queues = [this.#byAddress, this.#byToken];
+  }
 
   /**
    * @throws what `forward` throws; RequestError 503 where too many wait, or for too long; 504 where the client went

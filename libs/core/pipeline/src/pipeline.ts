@@ -55,7 +55,7 @@ export class Pipeline {
   readonly #observer: RequestObserver | undefined;
   readonly #inFlight: RequestsInFlight;
   readonly #waiting = new WaitingRoom();
-  readonly #forwardPlaces = new ForwardPlaces();
+  readonly #forwardPlaces: ForwardPlaces;
   readonly #logGate: LogGate;
 
   constructor({ forwarder, slots, inFlight, observer, ...context }: PipelineDeps) {
@@ -64,6 +64,7 @@ export class Pipeline {
     this.#forwarder = forwarder;
     this.#slots = slots;
     this.#inFlight = inFlight;
+    this.#forwardPlaces = new ForwardPlaces(context.clock);
     this.#logGate = new LogGate(context.clock);
   }
 

@@ -66,10 +66,13 @@ const FORGET_MS = [1000, 8000];
 const outsideRequests = AsyncLocalStorage.snapshot();
 
 /** @param isWanted asked then: whether the keys are still not needed */
-export function clearFreedMemorySoon({ clock, log }: Pick<NodeParts, 'clock' | 'log'>, isWanted: () => boolean): void {
+export function clearFreedMemorySoon(
+  { clock, log, clearFreedMemory: clearNow = clearFreedMemory }: Pick<NodeParts, 'clock' | 'log' | 'clearFreedMemory'>,
+  isWanted: () => boolean,
+): void {
   const clear = (): void => {
     if (!isWanted()) return;
-    clearFreedMemory().catch((error: unknown) => log.warn('failed to clear memory that held keys', { error }));
+    clearNow().catch((error: unknown) => log.warn('failed to clear memory that held keys', { error }));
   };
   for (const ms of FORGET_MS) outsideRequests(() => clock.after(ms, clear));
 }

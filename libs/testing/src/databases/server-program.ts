@@ -4,6 +4,7 @@ import { chmodSync, chownSync, closeSync, mkdtempSync, openSync, readFileSync, r
 import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { Hopeless, eventually } from '../eventually.ts';
 
 /** Databases refuse to run as root: then they run as this user, which Debian's package brings. */
 export interface User {
@@ -96,13 +97,14 @@ export class ServerProgram {
       ended = code ?? signal;
       running.delete(child);
     });
-    const untilMs = Date.now() + START_MS_MAX;
-    const answers = async (): Promise<boolean> => this.#answers();
-    while (!(await answers().catch(() => false))) {
-      if (ended !== undefined || Date.now() > untilMs)
-        throw new Error(`${command} does not answer (${String(ended)}): ${readFileSync(logFile, 'utf8').slice(-2000)}`);
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+    const responds = async (): Promise<boolean> => {
+      if (ended !== undefined) throw new Hopeless('it exited');
+      return this.#answers();
+    };
+    await eventually(command, responds, START_MS_MAX).catch((cause: unknown) => {
+      const log = readFileSync(logFile, 'utf8').slice(-2000);
+      throw new Error(`${command} does not answer (${String(ended)}): ${log}`, { cause });
+    });
   }
 
   signal(signal: NodeJS.Signals): void {

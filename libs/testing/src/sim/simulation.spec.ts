@@ -1,29 +1,23 @@
-import { AssertionFailure, systemClock } from '@coffer/kernel';
+import { AssertionFailure } from '@coffer/kernel';
 import { createRaft } from 'raft-ts';
+import { testSeed } from '../test-run.ts';
 import { decorated } from './planted/decorated.ts';
 import { runSchedules } from './schedule-run.ts';
-import type { ScheduleTotals } from './schedule-run.ts';
 import { scheduleSettings } from './schedule-settings.ts';
 import { simulate, SimulationFailure } from './simulation.ts';
 
-/** The short form is worth ten seconds, but as many schedules at least; `SIM_SCHEDULES` says how many instead. */
-const SHORT_FORM_MS = 10_000;
-const SCHEDULES_MIN = 100;
+/** Unless `SIM_SCHEDULES` says otherwise. */
+const SCHEDULES = 100;
 
 describe('the simulated cluster', () => {
   const settings = scheduleSettings(process.env);
   const steps = settings.steps === undefined ? {} : { steps: settings.steps };
 
   it('keeps the promises of Raft and a linearizable store over schedules of faults, and gets well after each', () => {
-    const startedAt = systemClock.monotonicMs();
-    const enough = ({ schedules }: ScheduleTotals): boolean =>
-      settings.schedules === undefined &&
-      schedules >= SCHEDULES_MIN &&
-      systemClock.monotonicMs() - startedAt >= SHORT_FORM_MS;
-    const totals = runSchedules({ createRaft, ...steps }, settings.seed, settings.schedules ?? 1e6, enough);
+    const totals = runSchedules({ createRaft, ...steps }, testSeed(settings.seed), settings.schedules ?? SCHEDULES);
     expect(totals.failures.map((failure) => failure.message)).toEqual([]);
     const count = totals.schedules;
-    expect(count).toBeGreaterThanOrEqual(settings.schedules ?? SCHEDULES_MIN);
+    expect(count).toBeGreaterThanOrEqual(settings.schedules ?? SCHEDULES);
     // A run in which nothing happens would keep all promises.
     expect(totals.answered).toBeGreaterThan(20 * count);
     expect(totals.applied).toBeGreaterThan(10 * count);

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApiClient } from '@coffer/api-client';
-import { ManualClock } from '@coffer/testing';
+import { ManualClock, until } from '@coffer/testing';
 import type { MethodConfig } from '../config/agent-config.ts';
-import { TestServer, until } from '../test-server.fixture.ts';
+import { TestServer } from '../test-server.fixture.ts';
 import { AutoAuth } from './auto-auth.ts';
 
 describe('auto-auth', () => {

@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { ManualClock } from '@coffer/testing';
+import { ManualClock, until } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
-import { TestServer, until } from '../test-server.fixture.ts';
+import { TestServer } from '../test-server.fixture.ts';
 import { AutoAuth } from './auto-auth.ts';
 
 describe('a login by a certificate', () => {

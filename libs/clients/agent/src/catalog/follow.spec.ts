@@ -1,12 +1,13 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { until } from '@coffer/testing';
 import { TestAuthority, consulProgram, runConsul } from '@coffer/testing/databases';
 import type { RunningConsul } from '@coffer/testing/databases';
 import { USUAL_SETTINGS } from '../config/read-templates.ts';
 import { AgentTemplate } from '../templates/agent-template.ts';
 import { TemplateRunner } from '../templates/template-runner.ts';
-import { TestServer, until } from '../test-server.fixture.ts';
+import { TestServer } from '../test-server.fixture.ts';
 import type { AgentWorld } from '../world.ts';
 
 const coffer = new TestServer();

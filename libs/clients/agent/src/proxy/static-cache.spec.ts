@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { ManualClock } from '@coffer/testing';
-import { TestServer, until } from '../test-server.fixture.ts';
+import { ManualClock, until } from '@coffer/testing';
+import { TestServer } from '../test-server.fixture.ts';
 import type { Forwarded } from './forward.ts';
 import type { CachedAnswer } from './lease-cache.ts';
 import { StaticCache } from './static-cache.ts';

@@ -1,5 +1,6 @@
+import { until } from '@coffer/testing';
 import { USUAL_SETTINGS } from '../config/read-templates.ts';
-import { TestServer, until } from '../test-server.fixture.ts';
+import { TestServer } from '../test-server.fixture.ts';
 import type { Query } from './query.ts';
 import { SecretStore } from './secret-store.ts';
 

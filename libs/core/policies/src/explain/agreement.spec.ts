@@ -1,4 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { testSeed } from '@coffer/testing';
 import { CompiledAcl } from '../compiled-acl.ts';
 import { parsePolicy } from '../parse-policy.ts';
 import { expected, numbers } from '../plain-rules.fixture.ts';
@@ -12,7 +13,7 @@ import { smallestGrant } from './smallest-grant.ts';
 const REQUESTS = Number(process.env.COFFER_POLICY_REQUESTS ?? 3000);
 /** Of refused requests, those for which a policy is proposed and tried: that takes the longest. */
 const PROPOSED_ONE_IN = REQUESTS > 100_000 ? 10 : 1;
-const SEED = Number(process.env.COFFER_POLICY_SEED ?? 20_261_223);
+const SEED = Number(process.env.COFFER_POLICY_SEED ?? testSeed(20_261_223));
 
 /** An hour, as long as a million take on a busy machine. */
 const TIMEOUT_MS = 3_600_000;

@@ -2,10 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import type { KeyService } from '@coffer/sdk';
-import { ManualClock, describeKeyService } from '@coffer/testing';
+import { ManualClock, describeKeyService, until } from '@coffer/testing';
 import { SoftHsm } from '@coffer/testing/clouds';
 import { keyNameOf } from '../key-name.ts';
 import { openSeal } from '../options.fixture.ts';
@@ -45,7 +44,7 @@ const libraryProcesses = (): readonly number[] =>
     .map(Number);
 
 async function untilGone(pids: readonly number[]): Promise<void> {
-  while (pids.some((pid) => existsSync(`/proc/${String(pid)}`))) await pause(10);
+  await until(() => !pids.some((pid) => existsSync(`/proc/${String(pid)}`)));
 }
 
 beforeEach(() => {

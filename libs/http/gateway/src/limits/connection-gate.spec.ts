@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { PassThrough, finished } from 'node:stream';
+import { until } from '@coffer/testing';
 import { jest } from '@jest/globals';
 import { GatewayLimits } from './gateway-limits.ts';
 import { Listener } from '../listener/listener.ts';
@@ -95,7 +96,7 @@ describe('messages on one connection', () => {
     for (const text of messages) {
       const talk = dial(port);
       talk.socket.write(text, 'latin1');
-      while (bodiesOf(talk.heard()).length === 0) await soon(1);
+      await until(() => bodiesOf(talk.heard()).length !== 0);
       talk.socket.destroy();
       alone.push(...bodiesOf(talk.heard()));
     }
@@ -119,11 +120,11 @@ describe('messages on one connection', () => {
     });
     const talk = dial(port);
     talk.socket.write(message('a').repeat(100_000));
-    while (begun === 0) await soon();
+    await until(() => begun !== 0);
     await soon(20);
     expect(begun).toBe(1);
     finish();
-    while (begun === 1) await soon();
+    await until(() => begun !== 1);
     expect(begun).toBe(2);
     talk.socket.resetAndDestroy();
     await soon(20);
@@ -237,7 +238,7 @@ describe('connections', () => {
     }, new GatewayLimits(3));
     const slow = dial(port);
     slow.socket.write(message('slow', true));
-    while (finishes.length === 0) await soon();
+    await until(() => finishes.length !== 0);
     const resting = [dial(port), dial(port)];
     await soon(20);
     const newcomer = dial(port);
@@ -254,12 +255,12 @@ describe('connections', () => {
     const port = await open(() => undefined, limits);
     const heads = Array.from({ length: 10 }, () => dial(port));
     for (const { socket } of heads) socket.write(`GET /v1/a HTTP/1.1\r\nA: ${'a'.repeat(60_000)}`);
-    while (limits.bodies.bytes < 10 * 120_000) await soon();
+    await until(() => limits.bodies.bytes >= 10 * 120_000);
     for (const { socket } of heads) socket.destroy();
-    while (limits.bodies.bytes > 0) await soon();
+    await until(() => limits.bodies.bytes === 0);
     const waiting = dial(port);
     waiting.socket.write(message('a').repeat(5000));
-    while (limits.bodies.bytes < 100_000) await soon();
+    await until(() => limits.bodies.bytes >= 100_000);
     waiting.socket.destroy();
   });
 
@@ -276,13 +277,13 @@ describe('connections', () => {
     ]) {
       const talk = dial(port);
       talk.socket.write(text);
-      while (answers.length === 0) await soon();
+      await until(() => answers.length !== 0);
       await soon(20);
       expect(limits.bodies.bytes).toBeGreaterThan(240_000);
       answers.pop()?.();
-      if (text.endsWith('\r\n\r\n')) while (limits.bodies.bytes > 0) await soon();
+      if (text.endsWith('\r\n\r\n')) await until(() => limits.bodies.bytes === 0);
       talk.socket.destroy();
-      while (limits.bodies.bytes > 0) await soon();
+      await until(() => limits.bodies.bytes === 0);
     }
   });
 });

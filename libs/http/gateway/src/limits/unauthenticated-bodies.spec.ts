@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import type { Secret } from '@coffer/kernel';
 import type { Rendered } from '@coffer/core-pipeline';
+import { until } from '@coffer/testing';
 import { BodyBudget } from './body-budget.ts';
 import { ask, closeServers, serve } from '../serving.fixture.ts';
 
@@ -15,15 +16,15 @@ describe('a request', () => {
     const served = await serve({ bodyBytesMax: 1_000_000 }, undefined, held.promise, bodies);
     const body = JSON.stringify({ a: 'x'.repeat(100_000) });
     const first = ask(served, 'POST', '/v1/a', KNOWN, body);
-    while (served.seen.length === 0) await new Promise((next) => setTimeout(next, 2));
+    await until(() => served.seen.length !== 0);
     const refused = await ask(served, 'POST', '/v1/b', KNOWN, body);
     expect([refused.status, refused.headers['retry-after'], refused.headers.connection]).toEqual([503, '1', 'close']);
     expect(refused.body).toContain('try again');
     const small = ask(served, 'POST', '/v1/small', {}, '{"a":1}');
-    while (served.seen.length === 1) await new Promise((next) => setTimeout(next, 2));
+    await until(() => served.seen.length !== 1);
     held.resolve({ status: 204, headers: {}, body: undefined });
     expect([(await first).status, (await small).status]).toEqual([204, 204]);
-    while (bodies.bytes > 0) await new Promise((next) => setTimeout(next, 2));
+    await until(() => bodies.bytes === 0);
     expect((await ask(served, 'POST', '/v1/c', KNOWN, body)).status).toBe(204);
   });
 
@@ -35,7 +36,7 @@ describe('a request', () => {
     for (let turn = 0; turn < 1000 && bodies.bytes === 0; turn++) await new Promise((next) => setTimeout(next, 2));
     expect(bodies.bytes).toBeGreaterThan(50_000);
     socket.write('0\r\n\r\n');
-    while (served.seen.length === 0) await new Promise((next) => setTimeout(next, 2));
+    await until(() => served.seen.length !== 0);
     expect(bodies.bytes).toBe(0);
     socket.destroy();
   });
@@ -51,7 +52,7 @@ describe('a request', () => {
     );
     stalling.on('data', (chunk: Buffer) => (heard += chunk.toString())).on('error', () => undefined);
     const ended = new Promise((resolve) => stalling.on('close', resolve));
-    while (bodies.bytes < 100_000) await new Promise((next) => setTimeout(next, 2));
+    await until(() => bodies.bytes >= 100_000);
     const body = JSON.stringify({ a: 'x'.repeat(100_000) });
     expect((await ask(served, 'POST', '/v1/b', KNOWN, body)).status).toBe(200);
     await ended;

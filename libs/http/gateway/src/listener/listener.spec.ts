@@ -1,4 +1,4 @@
-import { RecordWriter, recordHello } from '@coffer/testing';
+import { RecordWriter, recordHello, until } from '@coffer/testing';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -94,7 +94,7 @@ describe('a listener', () => {
     socket.on('data', (chunk: Buffer) => (heard += chunk.toString('latin1')));
     const ended = new Promise<void>((resolve) => socket.on('close', () => resolve()));
     socket.write(KEEP);
-    while (!heard.includes('served')) await new Promise((next) => setTimeout(next, 2));
+    await until(() => heard.includes('served'));
     expect(heard).toMatch(/connection: keep-alive/i);
     let gone = false;
     const sentAway = opened[0]?.sendAway(10_000).then(() => (gone = true));

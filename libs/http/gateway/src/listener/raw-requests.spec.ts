@@ -5,6 +5,7 @@ import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Namespaces } from '@coffer/core-api';
 import type { Pipeline, Rendered } from '@coffer/core-pipeline';
 import type { Request } from '@coffer/sdk';
+import { until } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
 import { BodyBudget } from '../limits/body-budget.ts';
 import { Listener } from './listener.ts';
@@ -245,10 +246,6 @@ function dial(port: number): { readonly socket: Socket; readonly heard: () => st
   let heard = '';
   socket.on('data', (chunk: Buffer) => (heard += chunk.toString('latin1'))).on('error', () => undefined);
   return { socket, heard: () => heard, ended: new Promise((resolve) => socket.on('close', () => resolve())) };
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((next) => setTimeout(next, 1));
 }
 
 describe('a connection', () => {

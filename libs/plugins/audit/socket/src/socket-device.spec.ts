@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { AuditDeviceContext } from '@coffer/sdk';
+import { until } from '@coffer/testing';
 import { SocketDevice } from './socket-device.ts';
 import { parseSocketOptions } from './socket-options.ts';
 
@@ -45,14 +46,6 @@ class Receiver {
     await closed;
   }
 }
-
-const until = async (holds: () => boolean): Promise<void> => {
-  const end = performance.now() + 120_000;
-  while (!holds()) {
-    if (performance.now() > end) throw new Error(`still not: ${holds.toString()}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-};
 
 describe('parseSocketOptions', () => {
   it('has the defaults of Vault', () => {

@@ -1,7 +1,8 @@
 import type { OpenEngine } from '@coffer/testing';
+import { until } from '@coffer/testing';
 import { connections } from './connection.ts';
 import { LATEST_MS } from './driver/database-driver.ts';
-import { CREATE, EngineWorld, until } from './engine-world.fixture.ts';
+import { CREATE, EngineWorld } from './engine-world.fixture.ts';
 import { staticRoles } from './static-role.ts';
 import { takingOver } from './static-roles.path.ts';
 import { makingUser } from './user.ts';

@@ -1,6 +1,6 @@
-import { describeEngine } from '@coffer/testing';
+import { describeEngine, until } from '@coffer/testing';
 import { DatabaseEngine } from './database.engine.ts';
-import { CREATE, EngineWorld, SYSTEM, until } from './engine-world.fixture.ts';
+import { CREATE, EngineWorld, SYSTEM } from './engine-world.fixture.ts';
 import { staticRoles } from './static-role.ts';
 
 describe('the database engine', () => {

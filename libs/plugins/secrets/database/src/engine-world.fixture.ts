@@ -75,12 +75,3 @@ export class EngineWorld {
     return letsIn(this.server.port, String(name), String(password));
   }
 }
-
-/** Waits for what goes on outside of the clock of the test. */
-export async function until(condition: () => Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 1200; attempt++) {
-    if (await condition()) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-  throw new Error('it did not come true within a minute');
-}

@@ -1,7 +1,8 @@
 import { jest } from '@jest/globals';
 import type { OpenEngine } from '@coffer/testing';
+import { until } from '@coffer/testing';
 import { connectionNamed, connections } from './connection.ts';
-import { EngineWorld, until } from './engine-world.fixture.ts';
+import { EngineWorld } from './engine-world.fixture.ts';
 import { dataSource } from './mysql/data-source.ts';
 
 describe('revocation with what was accepted earlier', () => {

@@ -1,11 +1,12 @@
 import type { AppliedBatch } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import { jest } from '@jest/globals';
 import type { RaftNode } from '../cluster.ts';
 import type { DiskChange } from '../disk/level-disk.ts';
 import { MEMBERS_KEY } from '../disk/disk-keys.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
 import { openLevel } from '../disk/open-level.ts';
-import { epochOf, put, read, TestCluster, tls, until } from './test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster, tls } from './test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,8 +1,9 @@
 import { cp, rename, rm } from 'node:fs/promises';
+import { until } from '@coffer/testing';
 import { jest } from '@jest/globals';
 import type { DiskChange } from '../disk/level-disk.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
-import { put, TestCluster, until } from './test-cluster.fixture.ts';
+import { put, TestCluster } from './test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,5 +1,6 @@
 import type { HaState, WriteOp } from '@coffer/storage';
-import { epochOf, put, read, TestCluster, until } from './test-cluster.fixture.ts';
+import { until } from '@coffer/testing';
+import { epochOf, put, read, TestCluster } from './test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

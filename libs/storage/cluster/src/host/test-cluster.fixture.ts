@@ -3,16 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Secret, silentLog, systemClock, systemRandom, type Clock } from '@coffer/kernel';
 import type { HaState, WriteResult } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { ClusterConfig, RaftNode } from '../cluster.ts';
 import { openRaftNode } from '../open-raft-node.ts';
 import { FakeNetwork, type FakeTransport } from './fake-network.fixture.ts';
 
 export const tls = { caCertificate: '', caKey: new Secret('') };
-
-/** Waits until something is so; the test's own timeout ends it. */
-export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
 
 export interface TestNode {
   readonly node: RaftNode;

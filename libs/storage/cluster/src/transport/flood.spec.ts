@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Clock } from '@coffer/kernel';
 import { LogGate, systemClock } from '@coffer/kernel';
-import { recordHello } from '@coffer/testing';
+import { recordHello, until } from '@coffer/testing';
 import { ownCurveChain } from '@coffer/testing/certificates';
 import { encodeMessage } from 'raft-ts';
 import type { Connection, ConnectionHandler } from './connection.ts';
@@ -11,7 +11,7 @@ import { requestHead } from './forward-frames.ts';
 import { FrameReader, FrameType } from './frame.ts';
 import { doorName } from './node-name.ts';
 import { receiveSnapshot } from './snapshot-receiver.ts';
-import { codec, heartbeat, recordingLog, TestCluster, until } from './test-transport.fixture.ts';
+import { codec, heartbeat, recordingLog, TestCluster } from './test-transport.fixture.ts';
 import type { RawClient, TestNode } from './test-transport.fixture.ts';
 
 let cluster: TestCluster;

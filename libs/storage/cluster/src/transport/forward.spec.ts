@@ -1,10 +1,10 @@
 import { getEventListeners } from 'node:events';
 import { systemClock } from '@coffer/kernel';
-import { freePort } from '@coffer/testing';
+import { freePort, until } from '@coffer/testing';
 import { ForwardError } from '../cluster.ts';
 import { failureHead, idHead, requestHead } from './forward-frames.ts';
 import { FrameType } from './frame.ts';
-import { addressAt, Tap, TestCluster, until } from './test-transport.fixture.ts';
+import { addressAt, Tap, TestCluster } from './test-transport.fixture.ts';
 import type { TestNode } from './test-transport.fixture.ts';
 import type { TransportLimits } from './transport-options.ts';
 

@@ -1,10 +1,10 @@
 import { Secret, systemClock, systemRandom } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
-import { freePort } from '@coffer/testing';
+import { freePort, until } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
 import { AddressBook } from './address-book.ts';
 import { bundleOf, certificatesOf, createClusterTls, fingerprintOf } from './cluster-ca.ts';
-import { addressAt, heartbeat, TestCluster, until } from './test-transport.fixture.ts';
+import { addressAt, heartbeat, TestCluster } from './test-transport.fixture.ts';
 import type { TestNode } from './test-transport.fixture.ts';
 import type { ClusterTls } from '../cluster.ts';
 

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
+import { until } from '@coffer/testing';
 import type { SnapshotMeta } from 'raft-ts';
 import { FrameType } from './frame.ts';
 import { encodeSnapshotEnd, SnapshotTransferError } from './snapshot-frames.ts';
-import { addressAt, codec, heartbeat, Tap, TestCluster, until } from './test-transport.fixture.ts';
+import { addressAt, codec, heartbeat, Tap, TestCluster } from './test-transport.fixture.ts';
 import type { RawClient, TestNode } from './test-transport.fixture.ts';
 
 const membership = { voters: [1, 2], votersOutgoing: [], learners: [], learnersNext: [] };

@@ -2,12 +2,12 @@ import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
-import { freePort } from '@coffer/testing';
+import { freePort, until } from '@coffer/testing';
 import type { ForwardChannel } from '../cluster.ts';
 import { ForwardPort } from './forward-port.ts';
 import { decodeHello, encodeHello, HELLO_BYTES_MAX } from './hello.ts';
 import { SourceAddresses } from './source-addresses.ts';
-import { CLUSTER_ID, codec, heartbeat, recordingLog, TestCluster, until } from './test-transport.fixture.ts';
+import { CLUSTER_ID, codec, heartbeat, recordingLog, TestCluster } from './test-transport.fixture.ts';
 import { TlsTransport } from './tls-transport.ts';
 
 /** The source address of all loopback connections. */

@@ -5,7 +5,7 @@ import type { TLSSocket } from 'node:tls';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock, Log, LogFields } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
-import { freePort } from '@coffer/testing';
+import { freePort, until } from '@coffer/testing';
 import { MESSAGE_FORM, decodeMessage, encodeMessage } from 'raft-ts';
 import type { Message, PeerId } from 'raft-ts';
 import type { ClusterTls } from '../cluster.ts';
@@ -39,14 +39,6 @@ export function recordingLog(): { readonly log: Log; readonly lines: LogLine[] }
     named: () => log,
   };
   return { log, lines };
-}
-
-/** Looks until something is so. Gives up later than jest does, so that nothing goes on for ever. */
-export async function until(what: () => boolean): Promise<void> {
-  for (let looks = 0; !what(); looks++) {
-    if (looks > 5000) throw new Error(`never so: ${String(what)}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
 }
 
 export function heartbeat(from: PeerId, to: PeerId, round: number): Message {

@@ -3,7 +3,7 @@ import { createServer } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemClock, systemRandom } from '@coffer/kernel';
-import { ManualClock, freePort } from '@coffer/testing';
+import { ManualClock, freePort, until } from '@coffer/testing';
 import { createClusterTls, issueNodeCertificate } from './cluster-ca.ts';
 import { FrameReader, FrameType } from './frame.ts';
 import { decodeRefusal, encodeHello } from './hello.ts';
@@ -16,7 +16,6 @@ import {
   recordingLog,
   Tap,
   TestCluster,
-  until,
 } from './test-transport.fixture.ts';
 import type { TestNode } from './test-transport.fixture.ts';
 import { TlsTransport } from './tls-transport.ts';

@@ -1,5 +1,6 @@
+import { until } from '@coffer/testing';
 import type { Message } from 'raft-ts';
-import { codec, heartbeat, TestCluster, until } from './test-transport.fixture.ts';
+import { codec, heartbeat, TestCluster } from './test-transport.fixture.ts';
 import type { MessageCodec } from './transport-options.ts';
 
 describe('nodes of two versions', () => {

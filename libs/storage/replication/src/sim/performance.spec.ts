@@ -1,3 +1,4 @@
+import { testSeed } from '@coffer/testing';
 import { enabledSite } from '../records.ts';
 import { awaitServingSites } from '../stale-sites.ts';
 import { Staleness } from '../staleness.ts';
@@ -5,7 +6,7 @@ import type { SimCluster } from './sim-cluster.fixture.ts';
 import { SimWorld } from './sim-world.fixture.ts';
 
 const BOUND_MS = 8000;
-const SEEDS = Array.from({ length: Number(process.env.REPLICATION_SEEDS ?? 6) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: Number(process.env.REPLICATION_SEEDS ?? 6) }, (_, at) => testSeed(at + 1));
 
 let world: SimWorld;
 let [a, b, c] = [] as unknown as [SimCluster, SimCluster, SimCluster];

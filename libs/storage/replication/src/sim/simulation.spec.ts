@@ -1,3 +1,4 @@
+import { testSeed } from '@coffer/testing';
 import { SET_KEY } from '../records.ts';
 import { runSchedule } from './schedules.fixture.ts';
 import type { Surroundings } from './sim-cluster.fixture.ts';
@@ -102,7 +103,7 @@ describe('three sites under faults', () => {
     'keep copies that the primary had, lose no write in a switchover, and come to one state',
     async () => {
       const failed: string[] = [];
-      for (let seed = 0; seed < SEEDS; seed++)
+      for (let seed = testSeed(0); seed < testSeed(SEEDS); seed++)
         for (const violation of await runSchedule(seed)) failed.push(`seed ${String(seed)}: ${violation}`);
       expect(failed).toEqual([]);
     },

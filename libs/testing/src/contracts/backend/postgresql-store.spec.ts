@@ -7,6 +7,7 @@ import { isTableName, postgresqlLock, postgresqlStore } from '@coffer/storage-re
 import type { Group, RemoteStore } from '@coffer/storage-remote';
 import { runPostgresql } from '../../databases/index.ts';
 import type { RunningPostgresql } from '../../databases/index.ts';
+import { until } from '../../eventually.ts';
 
 let server: RunningPostgresql;
 const stores: RemoteStore[] = [];
@@ -125,18 +126,12 @@ describe('a store in PostgreSQL', () => {
     server.run('ALTER SYSTEM SET default_transaction_read_only = on');
     server.run('SELECT pg_reload_conf()');
     const commit = (): Promise<unknown> => store.commit(group(1, 0, { a: 'b' })).catch((error: unknown) => error);
-    const eventually = async (good: (outcome: unknown) => boolean): Promise<void> => {
-      for (let round = 0; round < 3000; round++) {
-        if (good(await commit())) return;
-        await new Promise((resolve) => setTimeout(resolve, 20));
-      }
-      throw new Error('not in time');
-    };
+    const commitUntil = (good: (outcome: unknown) => boolean) => until(async () => good(await commit()));
     // The first one may come before the server has read its settings anew, and is written.
-    await eventually((outcome) => outcome instanceof Error && outcome.name === 'Unreachable');
+    await commitUntil((outcome) => outcome instanceof Error && outcome.name === 'Unreachable');
     server.run('ALTER SYSTEM RESET default_transaction_read_only');
     server.run('SELECT pg_reload_conf()');
-    await eventually((outcome) => typeof outcome === 'boolean');
+    await commitUntil((outcome) => typeof outcome === 'boolean');
     expect((await store.get('a')).value?.toString()).toBe('b');
   });
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@coffer/kernel';
-import { openEngine } from '@coffer/testing';
+import { eventually, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { TestAuthority, runMongodb } from '@coffer/testing/databases';
 import type { RunningMongodb } from '@coffer/testing/databases';
@@ -152,20 +152,19 @@ it('finds the primary of a replica set from a secondary, and follows a failover'
   const signal = new AbortController().signal;
   const open = (query: string) => new MongodbDriver(settingsFor(urlOf(second, query)), { clock: systemClock });
   const driver = open('?replicaSet=rs');
-  const until = async (port: number, state: string): Promise<void> => {
-    while (!(await command(port, 'admin', { hello: 1 }, null))[state]) await sleep(100);
-  };
+  const reaches = (port: number, state: string) =>
+    eventually(state, async () => (await command(port, 'admin', { hello: 1 }, null))[state]);
   const create = (name: string) =>
     driver.createUser({ name, password: 'pw', expiresMs: 0, statements: ['{"roles":["read"]}'] }, signal);
   try {
     const member = (port: number, _id: number) => ({ _id, host: `127.0.0.1:${String(port)}` });
     const settings = { electionTimeoutMillis: 600_000, heartbeatIntervalMillis: 200 };
     await command(first, 'admin', { replSetInitiate: { _id: 'rs', members: [member(first, 0)], settings } }, null);
-    await until(first, 'isWritablePrimary');
+    await reaches(first, 'isWritablePrimary');
     await createRoot(first);
     const both = { _id: 'rs', version: 2, members: [first, second].map(member), settings };
     await command(first, 'admin', { replSetReconfig: both, force: true });
-    await until(second, 'secondary');
+    await reaches(second, 'secondary');
     await create('before');
     await command(first, 'admin', { replSetStepDown: 600, secondaryCatchUpPeriodSecs: 120 });
     // The handover may fail on a busy machine.

@@ -2,12 +2,11 @@ import { readFileSync, renameSync } from 'node:fs';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { openEngine } from '@coffer/testing';
+import { openEngine, until } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { REDIS_ADMIN, TestAuthority, runRedis } from '@coffer/testing/databases';
 import type { RunningRedis } from '@coffer/testing/databases';
 import { DatabaseEngine } from '../database.engine.ts';
-import { until } from '../engine-world.fixture.ts';
 import { askAs } from './redis.fixture.ts';
 
 describe('the database engine on Redis', () => {

@@ -1,5 +1,6 @@
 import { systemClock } from '@coffer/kernel';
-import { recordingLog, TestCluster, until } from '../../transport/test-transport.fixture.ts';
+import { until } from '@coffer/testing';
+import { recordingLog, TestCluster } from '../../transport/test-transport.fixture.ts';
 import { ClockWatch } from './clock-watch.ts';
 
 let cluster: TestCluster;

@@ -1,7 +1,8 @@
 import { silentLog, systemClock } from '@coffer/kernel';
+import { until } from '@coffer/testing';
 import type { ForwardChannel, RaftNode } from '../../cluster.ts';
 import { ClockWatch } from './clock-watch.ts';
-import { epochOf, put, TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, TestCluster, tls } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

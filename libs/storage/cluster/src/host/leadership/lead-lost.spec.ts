@@ -1,5 +1,6 @@
+import { until } from '@coffer/testing';
 import { recordingLog } from '../../transport/test-transport.fixture.ts';
-import { TestCluster, until } from '../test-cluster.fixture.ts';
+import { TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,10 +1,11 @@
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import { ForwardError } from '../../cluster.ts';
 import type { ForwardChannel } from '../../cluster.ts';
 import type { Members } from '../../disk/members.ts';
 import { LeaderContact } from './leader-contact.ts';
-import { TestCluster, put, until } from '../test-cluster.fixture.ts';
+import { TestCluster, put } from '../test-cluster.fixture.ts';
 
 const TICK_MS = 20;
 type Handler = Parameters<ForwardChannel['serve']>[1];

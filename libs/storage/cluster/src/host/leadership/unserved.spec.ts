@@ -1,5 +1,6 @@
+import { until } from '@coffer/testing';
 import { ForwardError } from '../../cluster.ts';
-import { TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { TestCluster, tls } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -2,9 +2,10 @@
  * Nodes with zones and versions, on real disks: what autopilot decides is done, and outlives the leader that was told.
  */
 import { AUTOPILOT_DEFAULTS } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
 import type { MemberTraits } from '../../disk/members.ts';
-import { put, read, TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { put, read, TestCluster, tls } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,8 +1,9 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AUTOPILOT_DEFAULTS } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
-import { put, read, TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { put, read, TestCluster, tls } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,8 +1,9 @@
 /** A disk that went back, as after a snapshot of the machine was restored. */
 import { cp, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
-import { put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { put, read, TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

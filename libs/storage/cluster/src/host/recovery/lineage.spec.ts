@@ -1,7 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
-import { epochOf, put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,6 +1,7 @@
 import { systemClock } from '@coffer/kernel';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
-import { epochOf, put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 /** Where it is set, the monotonic clock stands there; timers run as ever. */

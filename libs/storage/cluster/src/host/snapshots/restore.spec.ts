@@ -1,10 +1,11 @@
 import type { AppliedBatch } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
 import { LevelDisk } from '../../disk/level-disk.ts';
 import { NO_MEMBERS } from '../../disk/members.ts';
 import { encodeSnapshot, type SnapshotRecord } from '../../disk/snapshot.codec.ts';
 import { replayLocally } from '../storage/replay.ts';
-import { epochOf, put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

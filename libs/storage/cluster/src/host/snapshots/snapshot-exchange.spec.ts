@@ -1,6 +1,7 @@
 import { jest } from '@jest/globals';
 import { silentLog } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { RaftNode, Transport } from '../../cluster.ts';
 import { LevelDisk } from '../../disk/level-disk.ts';
 import { StagedState } from '../../disk/staged-state.ts';
@@ -11,7 +12,7 @@ import type { StateView } from '../../disk/state-view.ts';
 import type { FakeTransport } from '../fake-network.fixture.ts';
 import type { RaftDriver } from '../driver/raft-driver.ts';
 import { SnapshotExchange } from './snapshot-exchange.ts';
-import { put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { put, read, TestCluster } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

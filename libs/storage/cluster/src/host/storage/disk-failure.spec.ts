@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import { StorageError } from '@coffer/storage';
 import type { AppliedBatch } from '@coffer/storage';
+import { until } from '@coffer/testing';
 import type { RaftNode } from '../../cluster.ts';
 import { LevelDisk } from '../../disk/level-disk.ts';
-import { epochOf, put, read, TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster, tls } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 

@@ -1,6 +1,6 @@
-import { describeBackend } from '@coffer/testing';
+import { describeBackend, until } from '@coffer/testing';
 import type { BackendUnderTest } from '@coffer/testing';
-import { TestCluster, epochOf, until } from '../test-cluster.fixture.ts';
+import { TestCluster, epochOf } from '../test-cluster.fixture.ts';
 
 /** Entries of the log are bounded, and so is a value. */
 const SIZES = { valueBytes: 900 << 10, valueBytesRefused: 1 << 20 };
