@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { GoTemplate, TemplateError, toBytesText } from '../../libs/base/go-template/dist/index.js';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
-import { root } from '../harness/program.mjs';
+import { root, testSeed } from '../harness/program.mjs';
 import { randomTemplate } from './random-templates.mjs';
 
-const { COFFER_TEMPLATES: count = '3000', COFFER_TEMPLATES_SEED: seed = '1' } = process.env;
+const { COFFER_TEMPLATES: count = '3000', COFFER_TEMPLATES_SEED: seed = String(testSeed(1)) } = process.env;
 const { data, vectors } = JSON.parse(readFileSync(join(root, 'libs/base/go-template/testdata/vectors.json'), 'utf8'));
 
 /** @returns {(string | null)[]} in base64; null where a template fails */

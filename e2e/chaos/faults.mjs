@@ -1,7 +1,9 @@
 /** How each kind of fault of a plan is done to a cluster, and undone. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { closeSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { call } from '../harness/cluster.mjs';
 import { eventually, pause } from '../harness/program.mjs';
 import { RECOVERY_MS_MAX } from './chaos-cluster.mjs';
@@ -207,6 +209,13 @@ const KINDS = {
     for (const node of cluster.nodes) cluster.freeze(node);
     await hold();
     for (const node of cluster.nodes) cluster.thaw(node);
+  },
+  'starve-all': async ({ note, hold }) => {
+    const length = 8 * availableParallelism();
+    note(`starve all nodes with ${length} busy loops`);
+    const loops = Array.from({ length }, () => new Worker('for (;;);', { eval: true }));
+    await hold();
+    await Promise.all(loops.map((loop) => loop.terminate()));
   },
   'older-disk': withStandby(olderDisk),
   'torn-log': withNode(tornLog),

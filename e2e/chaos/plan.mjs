@@ -59,6 +59,8 @@ export const FAULTS = {
     link: true,
     besides: ['kill-node', 'pause-node', 'isolate-node'],
   },
+  // Without a weight, so that only `--faults=starve-all` chooses it.
+  'starve-all': { weight: 0, forMs: [6000, 10_000] },
   'restart-database': { weight: 3, forMs: [50, 2500], needs: 'lasting-database' },
   'kill-database': { weight: 3, forMs: [50, 2500], needs: 'lasting-database' },
   'pause-database': { weight: 3, forMs: [100, 5000], needs: 'database' },
@@ -121,7 +123,9 @@ const drawRestore = (besides, random) => ({
 });
 
 function weighted(kinds, random) {
-  let left = random.below(kinds.reduce((sum, [, { weight }]) => sum + weight, 0));
+  const total = kinds.reduce((sum, [, { weight }]) => sum + weight, 0);
+  if (total === 0) return kinds[0];
+  let left = random.below(total);
   for (const kind of kinds) {
     left -= kind[1].weight;
     if (left < 0) return kind;

@@ -13,7 +13,7 @@
  * list: nothing is left out silently. The last line is "N passed, N failed".
  *
  *   run.mjs [--only TEXT]   only files whose name contains the text (the lists are not checked then)
- *           [--part NAME]   only one of the parts, which can run side by side: server, standby, commands
+ *           [--part NAME]   only one of the parts, which can run side by side: server, services, standby, commands
  *           [--record]      writes Vault's responses into the conversations, and Coffer's into steps marked `differs`
  */
 import { spawn } from 'node:child_process';
@@ -169,10 +169,10 @@ async function declarationCheck() {
   };
 }
 
-/** All conversations on one development server, after each other. */
-async function replayOnServer() {
+/** The conversations that need a service, or all others, on one development server. */
+async function replayOnServer(withServices) {
   if (only === undefined) checkLists('transcripts', '.cli', parts.transcripts, parts.leftOut.transcripts);
-  const conversations = chosen(conversationFiles);
+  const conversations = chosen(conversationFiles).filter((file) => needsOf(file).length > 0 === withServices);
   if (conversations.length === 0) return;
   const variables = await variablesFor(conversations);
   const server = await startDevServer();
@@ -180,7 +180,7 @@ async function replayOnServer() {
     const its = { addr: server.url, token: 'root', variables, declarations: await declarationCheck() };
     for (const part of conversations) await judge('dev', replayConversation, part, its);
     console.log(`${validated} responses checked against their declarations`);
-    if (only === undefined && validated < passed / 2)
+    if (only === undefined && !withServices && validated < passed / 2)
       fail('most steps should have a declared response: see routes.mjs');
   } finally {
     await server.stop();
@@ -248,7 +248,12 @@ async function stopServices() {
   services.clear();
 }
 
-const PARTS = { server: replayOnServer, standby: replayOnStandby, commands: replayCommands };
+const PARTS = {
+  server: () => replayOnServer(false),
+  services: () => replayOnServer(true),
+  standby: replayOnStandby,
+  commands: replayCommands,
+};
 if (wanted !== undefined && !(wanted in PARTS))
   throw new Error(`--part: expected one of ${Object.keys(PARTS).join(', ')}`);
 try {
@@ -259,4 +264,4 @@ try {
   rmSync(scratch, { recursive: true, force: true });
 }
 console.log(`${passed} passed, ${failed} failed`);
-process.exitCode = failed > 0 ? 1 : 0;
+process.exitCode = failed > 0 || (passed === 0 && !record) ? 1 : 0;

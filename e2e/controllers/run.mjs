@@ -14,6 +14,10 @@ execFileSync('go', ['build', '-mod=readonly', '-buildvcs=false', ...QUICK, '-o',
   stdio: 'inherit',
 });
 
-const test = [process.execPath, '--test-reporter=spec', join(import.meta.dirname, 'pages.mjs')];
+const reporters = ['spec', join(root, 'tools/test/count-reporter.mjs')].flatMap((name) => [
+  `--test-reporter=${name}`,
+  '--test-reporter-destination=stdout',
+]);
+const test = [process.execPath, ...reporters, join(import.meta.dirname, 'pages.mjs')];
 const env = { ...process.env, COFFER_CONTROLLER_CLIENTS: program };
 process.exitCode = spawnSync(join(root, 'e2e/document/sandbox.sh'), test, { env, stdio: 'inherit' }).status ?? 1;

@@ -8,7 +8,7 @@
  *
  * README.md describes the options. The exit code is 1 where something failed.
  */
-import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { coffer, root } from '../harness/program.mjs';
@@ -19,26 +19,25 @@ import { isPossible, runInSandboxes } from './sandboxes.mjs';
 
 const OPTIONS = ['program', 'only', 'json', 'document', 'setting'];
 
-const REFERENCE = join(root, '../shared/reference');
-
-/** The document is not ours, so it lies beside the repository. @returns undefined where it is absent */
-function referenceDocument() {
-  const name = existsSync(REFERENCE) ? readdirSync(REFERENCE).find((each) => each.endsWith('.txt')) : undefined;
-  return name && join(REFERENCE, name);
+/** The tutorial is not ours. `COFFER_TUTORIAL` names its file, or the directory that has it. @returns undefined where it is absent */
+function tutorialFile() {
+  const path = process.env.COFFER_TUTORIAL ?? '';
+  if (!existsSync(path)) return undefined;
+  if (!statSync(path).isDirectory()) return path;
+  const name = readdirSync(path).find((each) => each.endsWith('.txt'));
+  return name && join(path, name);
 }
 
-function skip(options, reason) {
-  console.log(`skipped: the document ${reason}`);
-  // nothing was tried, and nobody asked for it to be tried here
-  if (options.command === 'check') console.log('0 passed, 0 failed, 1 skipped');
-  else process.exitCode = 2;
+function refuse(reason) {
+  console.error(`the tutorial ${reason}`);
+  process.exitCode = 2;
 }
 
 function readArguments([command, ...rest]) {
   const options = {
     command,
     program: coffer,
-    document: referenceDocument(),
+    document: tutorialFile(),
   };
   for (let i = 0; i < rest.length; i += 2) {
     const name = rest[i].replace(/^--/, '');
@@ -112,7 +111,7 @@ async function run(options, sections) {
 
 const options = readArguments(process.argv.slice(2));
 const sections = options.document && parseDocument(readFileSync(options.document, 'utf8'));
-if (!sections) skip(options, `is not in ${REFERENCE}, and --document names no other`);
+if (!sections) refuse('was not found: set COFFER_TUTORIAL, or pass --document');
 else if (options.command === 'list') list(sections);
 else if (isPossible()) {
   const results = await run(options, sections);
@@ -122,5 +121,4 @@ else if (isPossible()) {
     console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
     process.exitCode = failed > 0 ? 1 : 0;
   }
-} else
-  skip(options, 'needs root on a Linux with unshare, ip and overlayfs, for a sandbox with its own ports and paths');
+} else refuse('needs root on a Linux with unshare, ip and overlayfs, for a sandbox with its own ports and paths');

@@ -7,7 +7,7 @@ import { expectations } from './expectations.mjs';
 import { cache, fetchPackages } from './packages.mjs';
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
-/** Linux divides the CPU among sessions, so in `npm test` all sandboxes together get the share of one task. */
+/** They wait for much of their time. */
 const SIDE_BY_SIDE = 3;
 
 /** Sections of a chapter that use one server share a sandbox; one with servers of its own has its own. */

@@ -1,8 +1,9 @@
 /** A server of the program under test, and a client for it that depends on nothing of the program's. */
-import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { ServerProcess } from '../harness/cluster.mjs';
+import { Hopeless } from '../harness/program.mjs';
 import { until } from './services.mjs';
 
 const START_SECONDS = 180;
@@ -63,22 +64,12 @@ export class Server {
   async start() {
     mkdirSync('/vault/data', { recursive: true });
     if (this.config) writeFileSync(this.file, this.config);
-    const log = openSync(this.logFile, 'a');
-    this.process = spawn('vault', ['server', `-config=${this.file}`], {
-      env: this.env,
-      stdio: ['ignore', log, log],
-      detached: true,
-    });
-    const ended = new Promise((_, reject) => {
-      this.process.on('exit', (code) =>
-        reject(new Error(`the server ended with ${code}: ${this.log().trim().split('\n').at(-1)}`)),
-      );
-    });
-    ended.catch(() => {});
-    await Promise.race([
-      ended,
-      until('the server', async () => (await this.api('GET', 'sys/seal-status')).status, START_SECONDS),
-    ]);
+    this.process = new ServerProcess(['vault', 'server', `-config=${this.file}`], this.logFile, this.env, {});
+    const responds = async () => {
+      if (this.process.alive) return (await this.api('GET', 'sys/seal-status')).status;
+      throw new Hopeless(`the server ended with ${await this.process.end()}: ${this.log().trim().split('\n').at(-1)}`);
+    };
+    await until('the server', responds, START_SECONDS);
   }
 
   /** Five shares of which three unseal, as in the document. A seal that opens by itself takes recovery shares. */
@@ -105,19 +96,6 @@ export class Server {
 
   /** Stops this server, and only this one. */
   async stop() {
-    const { process: child } = this;
-    if (!child || child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise((resolve) => child.on('exit', resolve));
-    const signal = (name) => {
-      try {
-        process.kill(-child.pid, name);
-      } catch {
-        // it has ended in the meantime
-      }
-    };
-    signal('SIGTERM');
-    const timer = setTimeout(signal, 10000, 'SIGKILL');
-    await ended;
-    clearTimeout(timer);
+    await this.process?.end('SIGTERM', 10_000);
   }
 }

@@ -16,9 +16,9 @@ import { createServer as createHttpsServer } from 'node:https';
 import { connect, createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
-import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { SET_UP_PODMAN } from '../containers/built.mjs';
+import { eventually } from '../harness/program.mjs';
 import { Kubernetes } from '../kubernetes/kubernetes.mjs';
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
@@ -39,20 +39,7 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Thrown where a check cannot be run here; its message names what is missing. */
 export class Missing extends Error {}
 
-export async function until(what, condition, seconds = 180) {
-  const end = Date.now() + 1000 * seconds;
-  let last;
-  while (Date.now() < end) {
-    try {
-      const result = await condition();
-      if (result) return result;
-    } catch (error) {
-      last = error;
-    }
-    await wait(150);
-  }
-  throw new Error(`${what}: not within ${seconds} s${last ? ` (${last.message})` : ''}`);
-}
+export const until = (what, condition, seconds = 180) => eventually(what, condition, 1000 * seconds, 150);
 
 const answers = (port, host = '127.0.0.1') =>
   new Promise((resolve) => {

@@ -2,22 +2,24 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Agent, request } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
 import { text } from 'node:stream/consumers';
 
 /** Idle connections end before servers end them. */
 const agent = new Agent({ keepAlive: true, timeout: 4000 });
+const tlsAgent = new TlsAgent({ keepAlive: true, timeout: 4000 });
 
 /**
  * One request. Not by `fetch`, which takes several times as much of the processor that the servers share.
  *
  * @returns {Promise<{status: number, body: any, headers: Headers}>}
  */
-export async function call(url, method, path, { token, body, headers = {}, timeoutMs = 60_000 } = {}) {
+export async function call(url, method, path, { token, body, ca, headers = {}, timeoutMs = 60_000 } = {}) {
   const signal = AbortSignal.timeout(timeoutMs);
   const type = body === undefined ? {} : { 'Content-Type': 'application/json' };
   const sent = request(`${url}/v1/${path}`, {
     method,
-    agent,
+    ...(url.startsWith('https:') ? { agent: tlsAgent, ca } : { agent }),
     signal,
     headers: { ...type, ...(token ? { 'X-Vault-Token': token } : {}), ...headers },
   });

@@ -1,95 +1,29 @@
 /**
- * Clusters of real processes for tests: 1–3 nodes on free ports with their data in a folder of their own, killed
- * and restarted at will. Also starts a development server, and, for comparisons, another program that reads the same
- * configuration.
+ * Clusters and development servers for tests, on free ports and in a folder of their own. `COFFER_TEST_DRIVER` says whether they
+ * run as the shipped program or in the test's process. For comparisons, they can be another program with the same configuration.
  */
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { call, must } from './call.mjs';
 import { Hopeless, coffer, eventually, freePort, serverCommand } from './program.mjs';
+import { ServerInProcess } from './server-in-process.mjs';
+import { ServerProcess, cleanEnvironment } from './server-process.mjs';
 
-export { call, must };
+export { ServerProcess, call, cleanEnvironment, must };
 
-/** Ends what tests left running when the test process itself ends. */
-const running = new Set();
-process.on('exit', () => {
-  for (const child of running) child.kill('SIGKILL');
-});
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
+const driver = process.env.COFFER_TEST_DRIVER ?? 'program';
+if (!['program', 'in-process'].includes(driver))
+  throw new Error(`COFFER_TEST_DRIVER: expected program or in-process, got "${driver}"`);
 
-/** A server process, its output in a file. */
-export class ServerProcess {
-  #child;
-  #exit;
-
-  /**
-   * @param {string[]} command
-   * @param {string} logFile
-   */
-  constructor(command, logFile, env = {}) {
-    const log = openSync(logFile, 'a');
-    this.logFile = logFile;
-    this.#child = spawn(command[0], command.slice(1), {
-      stdio: ['ignore', log, log],
-      // `pki/all-signed.mjs` has servers load a module first. Options of a person's own shell stay out.
-      env: { ...cleanEnvironment(), COFFER_NODE_OPTIONS: process.env.COFFER_TESTED_NODE_OPTIONS, ...env },
-    });
-    closeSync(log);
-    running.add(this.#child);
-    this.#exit = new Promise((resolve) => {
-      this.#child.once('error', (error) => resolve(String(error)));
-      this.#child.once('exit', (code, signal) => {
-        running.delete(this.#child);
-        resolve(code ?? signal);
-      });
-    });
-  }
-
-  get pid() {
-    return this.#child.pid;
-  }
-
-  get alive() {
-    return this.#child.exitCode === null && this.#child.signalCode === null && this.#child.pid !== undefined;
-  }
-
-  get log() {
-    return readFileSync(this.logFile, 'utf8');
-  }
-
-  /** Resident memory, in MiB. */
-  get residentMiB() {
-    return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${this.pid}/status`, 'utf8'))[1]) / 1024;
-  }
-
-  /** Processor time of all threads so far, in milliseconds. */
-  get processorMs() {
-    // after the name, which may hold spaces: utime and stime, in ticks of 10 ms
-    const fields = readFileSync(`/proc/${this.pid}/stat`, 'utf8').split(') ').at(-1).split(' ');
-    return (Number(fields[11]) + Number(fields[12])) * 10;
-  }
-
-  /** Sends the signal and waits for the end; SIGKILL after `withinMs`. @returns the exit code or signal */
-  async end(signal = 'SIGTERM', withinMs = 60_000) {
-    this.#child.kill(signal);
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), withinMs);
-    const exit = await this.#exit;
-    clearTimeout(timer);
-    return exit;
-  }
-
-  signal(signal) {
-    this.#child.kill(signal);
-  }
-}
-
-/** The environment without settings that would reach into a server or a client. */
-export function cleanEnvironment() {
-  const kept = Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_/.test(name));
-  // No test may reach the metadata service of a real instance. One that needs it sets up its own.
-  return { ...Object.fromEntries(kept), AWS_EC2_METADATA_DISABLED: 'true' };
+/** The task's driver runs this build's servers. Another program, or an environment of its own, needs a process. */
+function startServer(command, flags, logFile, { env = {}, runtime }) {
+  const isThisBuild = command.join() === serverCommand().join() && Object.keys(env).length === 0;
+  if (runtime && !isThisBuild) throw new Error('runtime: only this build, without `env`, runs in the test process');
+  return isThisBuild && (runtime || driver === 'in-process')
+    ? new ServerInProcess(flags, logFile, runtime)
+    : new ServerProcess([...command, ...flags], logFile, env);
 }
 
 /** A development server, ready to serve. @returns {Promise<{url, token, process, stop(): Promise<void>}>} */
@@ -103,17 +37,11 @@ export async function startDevServer({
   const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'coffer-dev-'));
   const url = `http://${host}:${port}`;
-  const server = new ServerProcess(
-    [
-      ...command,
-      '-dev',
-      `-dev-root-token-id=${token}`,
-      '-dev-no-store-token',
-      `-dev-listen-address=${host}:${port}`,
-      ...flags,
-    ],
+  const server = startServer(
+    command,
+    ['-dev', `-dev-root-token-id=${token}`, '-dev-no-store-token', `-dev-listen-address=${host}:${port}`, ...flags],
     join(folder, 'server.log'),
-    env,
+    { env },
   );
   const stop = async () => {
     await server.end();
@@ -138,6 +66,8 @@ export class Cluster {
   keys = [];
   settings = '';
   token = '';
+  /** For nodes whose `url` is https. */
+  ca = undefined;
 
   constructor(folder, command) {
     this.folder = folder;
@@ -156,6 +86,7 @@ export class Cluster {
    * @param {(node) => string} options.storageLines more lines of raft's storage stanza
    * @param {(node) => number} options.advertise the cluster port that the node gives to its peers, for a proxy between
    * @param {string} options.auditFolder where audit files may be, in the place of the cluster's folder
+   * @param {(node) => {clock?, random?}} options.runtime injected into each node, which then runs in this process
    */
   static async start({
     nodes = 3,
@@ -164,16 +95,18 @@ export class Cluster {
     auditFolder,
     storage,
     storageLines,
+    env,
+    runtime,
     settings = '',
     initialise = true,
   } = {}) {
     const cluster = new Cluster(mkdtempSync(join(tmpdir(), 'coffer-cluster-')), command);
-    cluster.settings = settings;
+    Object.assign(cluster, { settings, runtime });
     try {
       for (let number = 1; number <= nodes; number++) await cluster.place(`node-${number}`);
       for (const node of cluster.nodes) {
         node.advertisedPort = advertise ? await advertise(node) : node.clusterPort;
-        node.auditFolder = auditFolder;
+        Object.assign(node, { auditFolder, env });
         if (storageLines) node.storageLines = storageLines(node);
         cluster.configure(node, storage?.(node));
       }
@@ -232,11 +165,8 @@ export class Cluster {
   /** Starts the process of a node. */
   spawn(node) {
     const command = node.command ?? (typeof this.command === 'function' ? this.command(node) : this.command);
-    node.process = new ServerProcess(
-      [...command, `-config=${node.configFile}`],
-      join(this.folder, `${node.id}.log`),
-      node.env,
-    );
+    const options = { env: node.env, runtime: this.runtime?.(node) };
+    node.process = startServer(command, [`-config=${node.configFile}`], join(this.folder, `${node.id}.log`), options);
   }
 
   /** Starts the process of a node and waits until it answers. */
@@ -244,7 +174,7 @@ export class Cluster {
     this.spawn(node);
     await eventually(`${node.id} answers`, async () => {
       if (!node.process.alive) throw new Hopeless(`it ended: ${node.process.log.slice(-2000)}`);
-      return (await call(node.url, 'GET', 'sys/seal-status')).status === 200;
+      return (await call(node.url, 'GET', 'sys/seal-status', { ca: this.ca })).status === 200;
     });
   }
 
@@ -338,7 +268,7 @@ export class Cluster {
   }
 
   request(node, method, path, options = {}) {
-    return call(node.url, method, path, { token: this.token, ...options });
+    return call(node.url, method, path, { token: this.token, ca: this.ca, ...options });
   }
 
   /** A request to the active node that has to succeed. @returns {Promise<any>} the body of the answer */

@@ -4,9 +4,10 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, startDevServer } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
+import { testSeed } from '../harness/program.mjs';
 import { signInByToken } from './person.mjs';
 
-const SEED = Number(process.env.COFFER_JSON_SEED ?? 1);
+const SEED = Number(process.env.COFFER_JSON_SEED ?? testSeed(1));
 const ROUNDS = isLong ? 12 : 3;
 const SCALARS = [
   'null',

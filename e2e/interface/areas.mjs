@@ -2,7 +2,7 @@
  * What each area of the web UI adds to the tests that cover all of it:
  *
  * - `screens` and `fill(ask, folder)`: as `SCREENS` and `fillScreens` of screens.mjs
- * - `prepare(write)` and `requests(responses)`: as `BEFORE` and `asked` of api.test.mjs
+ * - `prepare(write)`, `requests(responses)` and `testedElsewhere`: as `BEFORE`, `asked` and `ELSEWHERE` of api.test.mjs
  */
 import account from './areas/account.mjs';
 import admin from './areas/admin.mjs';

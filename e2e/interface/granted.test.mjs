@@ -8,9 +8,10 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
+import { testSeed } from '../harness/program.mjs';
 import { signInByToken } from './person.mjs';
 
-const SEED = Number(process.env.COFFER_POLICY_SEED ?? 1);
+const SEED = Number(process.env.COFFER_POLICY_SEED ?? testSeed(1));
 const POLICIES = 50;
 
 const PATHS = [

@@ -1,10 +1,10 @@
 /** The engine `acme` as a client of the cluster's own ACME server, with the name server Knot, while the active node dies. */
 import assert from 'node:assert/strict';
 import { X509Certificate, createPrivateKey } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import { after, before, it } from 'node:test';
 import { runKnot } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 
 const RECORD = '_acme-challenge.example.test';
 let cluster;
@@ -17,15 +17,12 @@ async function ask(method, path, body) {
   return answer?.data;
 }
 
-/** @returns the status of the certificate, once `holds` */
-async function until(holds) {
-  let status;
-  for (let tries = 0; tries < 600; tries++, await pause(200)) {
-    status = await ask('GET', 'acme/certificates/web');
-    if (await holds(status)) return status;
-  }
-  assert.fail(`${JSON.stringify(status)}\n${cluster.logs(3000)}`);
-}
+const statusWhen = (holds) =>
+  eventually('the certificate', async () => {
+    const status = await ask('GET', 'acme/certificates/web');
+    assert.ok(await holds(status), `${JSON.stringify(status)}\n${cluster.logs(3000)}`);
+    return status;
+  });
 
 before(async () => {
   [cluster, knot] = await Promise.all([Cluster.start(), runKnot({ 'example.test': [] })]);
@@ -64,21 +61,21 @@ it('gets a certificate though the active node is killed while its records lie, a
     dns_provider: 'knot',
     domains: 'example.test,*.example.test',
   });
-  await until(async ({ status }) => status === 'valid' || (await knot.texts(RECORD)).length > 0);
+  await statusWhen(async ({ status }) => status === 'valid' || (await knot.texts(RECORD)).length > 0);
   await cluster.kill(await cluster.active());
-  const status = await until((now) => now.next_order_by === 'authority');
+  const status = await statusWhen((now) => now.next_order_by === 'authority');
   assert.equal(status.status, 'valid');
   const { certificate, private_key: key } = await ask('GET', 'acme/creds/web');
   const leaf = new X509Certificate(certificate);
   assert.ok(leaf.verify(new X509Certificate(root.certificate).publicKey));
   assert.ok(leaf.checkPrivateKey(createPrivateKey(key)));
   assert.equal(leaf.checkHost('www.example.test'), '*.example.test');
-  await until(async () => (await knot.texts(RECORD)).length === 0);
+  await statusWhen(async () => (await knot.texts(RECORD)).length === 0);
 });
 
 it('revokes it, and gets another in its place', async () => {
   const { serial_number: serial } = await ask('POST', 'acme/revoke/web');
   assert.ok((await ask('GET', `pki/cert/${serial}`)).revocation_time > 0);
-  const status = await until((now) => now.status === 'valid');
+  const status = await statusWhen((now) => now.status === 'valid');
   assert.notEqual(status.serial_number, serial);
 });

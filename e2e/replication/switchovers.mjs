@@ -83,6 +83,7 @@ try {
       `writes paused for ${pausesMs[rounds >> 1]} ms (median), ${pausesMs.at(-1)} ms (longest)\n`,
   );
   assert.equal(verdict, 'linearizable');
+  console.log(`${rounds} passed, 0 failed`);
 } finally {
   isRunning = false;
   await Promise.all(sites.map((site) => site.stop()));

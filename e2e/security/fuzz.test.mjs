@@ -11,9 +11,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { call, startDevServer } from '../harness/cluster.mjs';
+import { testSeed } from '../harness/program.mjs';
 
 const SECONDS = Number(process.env.COFFER_FUZZ_SECONDS ?? 10);
-const SEED = Number(process.env.COFFER_FUZZ_SEED ?? 20261124);
+const SEED = Number(process.env.COFFER_FUZZ_SEED ?? testSeed(20261124));
 /** Of no value that is sent: it must not be revoked. */
 const ROOT = 'fuzzing-root-token';
 

@@ -10,6 +10,7 @@ import { it } from 'node:test';
 import { TestNameServer } from '../../libs/testing/dist/name-server.js';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { startDevServer } from '../harness/cluster.mjs';
+import { testSeed } from '../harness/program.mjs';
 import { acmeTargets } from './parsers/acme.mjs';
 import { askerOf } from './parsers/asker.mjs';
 import { sshTargets, totpTargets, transitTargets } from './parsers/keys.mjs';
@@ -18,7 +19,7 @@ import { makeSamples } from './parsers/samples.mjs';
 
 const IS_LONG = process.env.COFFER_FUZZ_SECONDS !== undefined;
 const SECONDS = Number(process.env.COFFER_FUZZ_SECONDS ?? 0);
-const SEED = Number(process.env.COFFER_FUZZ_SEED ?? 20261226);
+const SEED = Number(process.env.COFFER_FUZZ_SEED ?? testSeed(20261226));
 const ROUNDS = 10;
 /** Then all mounts are made anew: they fill up, and ACME limits what one account orders. */
 const ROUNDS_OF_MOUNTS = 400;

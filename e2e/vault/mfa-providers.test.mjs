@@ -8,12 +8,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { certify } from '../../libs/testing/dist/certificates/index.js';
 import { codeOf } from '../harness/authenticator.mjs';
 import { call, must } from '../harness/cluster.mjs';
-import { coffer } from '../harness/program.mjs';
+import { coffer, until } from '../harness/program.mjs';
 import { startServer } from './import-auth/servers.mjs';
 import { DUO, OKTA, PASSCODE, PING_KEY, PING_SETTINGS, startProviders } from './mfa/providers.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
@@ -72,10 +71,6 @@ function assertDenied({ status, body }, reason) {
 /** What the mocks got since the last call, without timestamps. */
 const requests = () =>
   JSON.parse(JSON.stringify(providers.requests.splice(0), (name, value) => (name === 'timestamp' ? '' : value)));
-
-async function until(condition) {
-  while (!condition()) await sleep(20);
-}
 
 /** Begins a login whose push notification the user does not respond to until `isHeld` is cleared. */
 async function held(login) {

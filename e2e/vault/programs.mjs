@@ -1,4 +1,4 @@
-/** Vault, Terraform and Terraform's Vault provider, as tools/test.sh installs them from conda-forge. */
+/** Vault, Terraform and Terraform's Vault provider, as `npm test -- setup/vault` installs them from conda-forge. */
 import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ export const terraform = join(prefix, 'bin/terraform');
 /** The directory for Terraform's `filesystem_mirror`. */
 export const providerMirror = join(prefix, 'plugins');
 
-/** Python with hvac. The first call needs the network, so isolated.mjs makes it. */
+/** Python with hvac. The first call needs the network, so `setup/hvac` makes it. */
 export const hvacPython = () =>
   join(pythonPrograms('e2e-python', join(root, 'e2e/clients/python/requirements.txt')), 'python');
 
@@ -37,8 +37,7 @@ const hasLoopbackOnly = () =>
  */
 export function skipWithout(...paths) {
   const missing = paths.filter((path) => !existsSync(path));
-  if (missing.length > 0)
-    return `needs ${missing.join(' and ')}, which npm test installs where micromamba is in the PATH`;
+  if (missing.length > 0) return `needs ${missing.join(' and ')}, which "npm test -- setup/vault" installs`;
   return hasLoopbackOnly() ? false : 'needs a network namespace with loopback only: root on Linux, with unshare and ip';
 }
 

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from './tasks.mjs';
+import { root } from '../install-packages.mjs';
 
 function run(...args) {
   const env = { ...process.env, NX_DAEMON: 'false' };

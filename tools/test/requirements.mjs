@@ -1,130 +1,111 @@
-/** The programs that tests need, and which tests need each. Runs on the system's Node, before anything is installed. */
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
-import { isLong } from '../../e2e/harness/long.mjs';
+/** What the manifest's `needs` can ask of the machine. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, globSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { hasCommit } from '../git.mjs';
+import { root } from '../install-packages.mjs';
+import { readReleases } from '../release/release-list.mjs';
 
-const PATH = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
+/** @typedef {{isMet: () => boolean, remedy: string, packages?: string[]}} Requirement */
 
-const programs =
-  (...names) =>
-  () =>
-    names.every((name) => PATH.some((directory) => existsSync(join(directory, name))));
-const files =
-  (...paths) =>
-  () =>
-    paths.every((path) => existsSync(path));
-/** For paths with a version or an architecture in the middle. */
-const below = (parent, rest) => () =>
-  existsSync(parent) && readdirSync(parent).some((name) => existsSync(join(parent, name, rest)));
+/** @param {string} name @returns {string | undefined} */
+export const findProgram = (name) =>
+  [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'].map((folder) => join(folder, name)).find(existsSync);
 
-/**
- * @typedef {object} Requirement
- * @property {string[]} packages
- * @property {() => boolean} isInstalled
- * @property {RegExp} usedBy matches the source of each test that needs it, or of a fixture that the test imports
- */
+const isPresent = (name) => (name.startsWith('/') ? globSync(name).length > 0 : findProgram(name) !== undefined);
+const succeeds = (program, ...args) => spawnSync(program, args).status === 0;
 
-/** @type {[string, () => boolean, RegExp][]} */
-const DEBIAN_TABLE = [
-  ['curl jq', programs('curl', 'jq'), /['"`]curl[ '"`]|\| jq /],
-  [
-    'python3-venv python3-pip',
-    () => spawnSync('python3', ['-c', 'import venv, pip']).status === 0,
-    /pythonPrograms|python-venv|runMoto/,
-  ],
-  ['openssl', programs('openssl'), /'openssl'/],
-  ['iproute2', programs('ip'), /\('ip'/],
-  ['procps', programs('ps'), /\('ps'/],
-  ['postgresql', below('/usr/lib/postgresql', 'bin/initdb'), /runPostgresql|--storage=postgresql/],
-  ['pgbouncer', programs('pgbouncer'), /runPgbouncer/],
-  ['etcd-server', programs('etcd'), /runEtcd|runKubernetes|--storage=etcd/],
-  ['mariadb-server', programs('mariadb-install-db'), /runMariadb/],
-  ['redis-server', programs('redis-server'), /runRedis/],
-  ['influxdb', programs('influxd'), /runInfluxdb/],
-  ['rabbitmq-server', files('/usr/lib/rabbitmq/bin/rabbitmq-server'), /runRabbitmq/],
-  ['slapd', programs('slapd'), /runSlapd/],
-  ['freeradius', programs('freeradius'), /runFreeradius/],
-  ['krb5-kdc krb5-admin-server krb5-user', programs('krb5kdc', 'kadmin.local', 'kvno'), /runKerberos/],
-  [
-    'samba samba-ad-provision samba-dsdb-modules samba-vfs-modules',
-    files('/usr/sbin/samba', '/usr/share/samba/setup'),
-    /runSamba/,
-  ],
-  ['tinyproxy-bin', programs('tinyproxy'), /runProxy/],
-  ['libnss-wrapper', below('/usr/lib', 'libnss_wrapper.so'), /runProxy/],
-  ['nginx', programs('nginx'), /sbin\/nginx/],
-  ['prometheus', programs('prometheus'), /promtool|prometheus\.mjs/],
-  ['openssh-client', programs('ssh-keygen'), /'ssh-keygen'/],
-  ['openssh-server sshpass', programs('sshd', 'sshpass'), /sbin\/sshd/],
-  ['systemd', programs('systemd-analyze'), /systemd-analyze/],
-  [
-    'podman podman-compose buildah crun iptables dnsmasq-base containernetworking-plugins ' +
-      'golang-github-containernetworking-plugin-dnsname',
-    () =>
-      programs('podman', 'podman-compose', 'buildah', 'crun', 'iptables', 'dnsmasq')() &&
-      files('/usr/lib/cni/bridge', '/usr/lib/cni/dnsname')(),
-    /'podman'/,
-  ],
-  [
-    'mmdebstrap debootstrap debian-archive-keyring',
-    () => programs('mmdebstrap', 'debootstrap')() && files('/usr/share/keyrings/debian-archive-keyring.gpg')(),
-    /'mmdebstrap'/,
-  ],
-  ['lego certbot dehydrated uacme', programs('lego', 'certbot', 'dehydrated', 'uacme'), /certbot/],
-  ['strongswan-pki libstrongswan-standard-plugins', programs('pki'), /strongSwan/],
-  ['pebble', programs('pebble'), /runPebble/],
-  ['knot', programs('knotd'), /runKnot/],
-  ['rsyslog', programs('rsyslogd'), /rsyslogd/],
-  ['softhsm2 opensc', programs('softhsm2-util', 'pkcs11-tool'), /soft-?hsm/i],
-  ['oathtool', programs('oathtool'), /'oathtool'/],
-  ['chromium', programs('chromium'), /chromium\.mjs/],
-  ['default-jre-headless', programs('keytool'), /'keytool'/],
-  ...(isLong ? [['maven default-jdk-headless', programs('mvn', 'javac'), /'spring'/]] : []),
-  ['wrk', programs('wrk'), /'wrk'/],
-  ['strace', programs('strace'), /'strace'/],
-  ['faketime', programs('faketime'), /faketime/],
-];
+/** @param {string} packages @param {string} [evidence] programs, or patterns of absolute paths @returns {Requirement} */
+const debian = (packages, evidence = packages) => ({
+  packages: packages.split(' '),
+  isMet: () => evidence.split(' ').every(isPresent),
+  remedy: 'npm run test:install',
+});
 
-/** @type {Requirement[]} what `npm test` installs where it runs as root */
-export const DEBIAN = DEBIAN_TABLE.map(([names, isInstalled, usedBy]) => ({
-  packages: names.split(' '),
-  isInstalled,
-  usedBy,
-}));
+/** @param {string} name @returns {Requirement} */
+const pathIn = (name) => ({ isMet: () => existsSync(process.env[name] ?? ''), remedy: `set ${name} to its path` });
 
-/** @type {Requirement[]} */
-export const REQUIREMENTS = [
-  ...DEBIAN,
-  { packages: ['npm'], isInstalled: programs('npm'), usedBy: /npmPackages|runAzurite/ },
-  {
-    packages: ['micromamba'],
-    isInstalled: programs('micromamba'),
-    usedBy: /condaPrograms|runMongodb|runMysql|runNewestPostgresql|runKubernetes|runConsul|runNomad/,
+/** @type {Record<string, Requirement>} */
+export const REQUIREMENTS = {
+  root: { isMet: () => process.getuid?.() === 0, remedy: 'run as root' },
+  // The task runs in one that has loopback only.
+  netns: {
+    ...debian('iproute2'),
+    isMet: () => isPresent('ip') && succeeds('unshare', '--net', 'true'),
+    remedy: 'run as root, with iproute2',
   },
-];
+  history: { isMet: () => hasCommit(root, readReleases(root)[0].commit), remedy: 'use a full git clone' },
+  go: { isMet: () => isPresent('go'), remedy: 'install Go 1.26.1 or later' },
+  micromamba: { isMet: () => isPresent('micromamba'), remedy: 'install micromamba' },
+  tutorial: pathIn('COFFER_TUTORIAL'),
+  limbo: pathIn('COFFER_LIMBO'),
+  openbao: pathIn('COFFER_REFERENCE'),
+  python: { ...debian('python3-venv python3-pip'), isMet: () => succeeds('python3', '-c', 'import venv, pip') },
+  'acme-clients': debian('lego certbot dehydrated uacme'),
+  chromium: debian('chromium'),
+  curl: debian('curl jq'),
+  debootstrap: debian(
+    'mmdebstrap debootstrap debian-archive-keyring',
+    'mmdebstrap debootstrap /usr/share/keyrings/debian-archive-keyring.gpg',
+  ),
+  etcd: debian('etcd-server', 'etcd'),
+  faketime: debian('faketime'),
+  freeradius: debian('freeradius'),
+  git: debian('git'),
+  influxdb: debian('influxdb', 'influxd'),
+  ip: debian('iproute2', 'ip'),
+  java: debian('default-jre-headless', 'keytool'),
+  kerberos: debian('krb5-kdc krb5-admin-server krb5-user', 'krb5kdc kadmin.local kvno'),
+  knot: debian('knot', 'knotd'),
+  mariadb: debian('mariadb-server', 'mariadb-install-db'),
+  maven: debian('maven default-jdk-headless', 'mvn javac'),
+  nginx: debian('nginx'),
+  oathtool: debian('oathtool'),
+  openssl: debian('openssl'),
+  pebble: debian('pebble'),
+  pgbouncer: debian('pgbouncer'),
+  podman: debian(
+    'podman podman-compose buildah crun iptables dnsmasq-base containernetworking-plugins golang-github-containernetworking-plugin-dnsname',
+    'podman podman-compose buildah crun iptables dnsmasq /usr/lib/cni/bridge /usr/lib/cni/dnsname',
+  ),
+  postgresql: debian('postgresql', '/usr/lib/postgresql/*/bin/initdb'),
+  procps: debian('procps', 'ps'),
+  prometheus: debian('prometheus'),
+  qemu: debian(
+    'qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross',
+    'qemu-aarch64-static /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
+  ),
+  rabbitmq: debian('rabbitmq-server', '/usr/lib/rabbitmq/bin/rabbitmq-server'),
+  redis: debian('redis-server'),
+  rsyslog: debian('rsyslog', 'rsyslogd'),
+  samba: debian('samba samba-ad-provision samba-dsdb-modules samba-vfs-modules', 'samba /usr/share/samba/setup'),
+  slapd: debian('slapd'),
+  softhsm: debian('softhsm2 opensc', 'softhsm2-util pkcs11-tool'),
+  ssh: debian('openssh-client', 'ssh-keygen'),
+  sshd: debian('openssh-server sshpass', 'sshd sshpass'),
+  strace: debian('strace'),
+  strongswan: debian('strongswan-pki libstrongswan-standard-plugins', 'pki'),
+  systemd: debian('systemd', 'systemd-analyze'),
+  tinyproxy: debian('tinyproxy-bin libnss-wrapper', 'tinyproxy /usr/lib/*/libnss_wrapper.so'),
+  wrk: debian('wrk'),
+};
 
-/** @param {Requirement[]} requirements */
-export const missingOf = (requirements) => requirements.filter(({ isInstalled }) => !isInstalled());
+/** @param {{needs: string[]}[]} tasks @returns {string[]} the requirements that this machine does not meet */
+export const unmetBy = (tasks) =>
+  [...new Set(tasks.flatMap(({ needs }) => needs))].filter((name) => !REQUIREMENTS[name].isMet());
 
-/** A test's source, and that of the test code that it imports by a relative path. */
-function sourcesOf(file, found = new Map()) {
-  if (found.has(file) || !existsSync(file)) return found;
-  const source = readFileSync(file, 'utf8');
-  found.set(file, source);
-  for (const [, path] of source.matchAll(/from '(\.[^']*(?:\.mjs|\.fixture\.ts))'/g))
-    sourcesOf(join(dirname(file), path), found);
-  return found;
-}
+/** @param {string[]} names @returns {string} */
+export const describeUnmet = (names) => names.map((name) => `${name} (${REQUIREMENTS[name].remedy})`).join(', ');
 
-/**
- * @param {string} file a spec or an end-to-end test
- * @param {Requirement[]} requirements
- * @param {string[]} [args] of the test, which may name a storage backend
- * @returns {string[]} the packages of those requirements that the test needs
- */
-export function packagesFor(file, requirements, args = []) {
-  if (requirements.length === 0) return [];
-  const source = [...sourcesOf(file).values(), ...args].join('\n');
-  return requirements.filter(({ usedBy }) => usedBy.test(source)).flatMap(({ packages }) => packages);
+/** `npm run test:install`, the only command that installs system packages. @param {{needs: string[]}[]} tasks */
+export function installFor(tasks) {
+  const packages = unmetBy(tasks).flatMap((name) => REQUIREMENTS[name].packages ?? []);
+  if (packages.length > 0) {
+    if (!REQUIREMENTS.root.isMet() || !isPresent('apt-get'))
+      throw new Error(`installing these Debian packages needs root and apt-get: ${packages.join(' ')}`);
+    console.log(`installing with apt-get: ${packages.join(' ')}`);
+    execFileSync('sh', [join(import.meta.dirname, 'apt-install.sh'), ...packages], { stdio: ['ignore', 'ignore', 2] });
+  }
+  const unmet = unmetBy(tasks);
+  if (unmet.length > 0) console.log(`still missing: ${describeUnmet(unmet)}`);
 }

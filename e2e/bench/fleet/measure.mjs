@@ -22,7 +22,7 @@ async function wrk({ url, file, connections }, seconds) {
 /**
  * One run against the active node or, with `spread`, against all nodes, which share the connections.
  *
- * @param {{cluster: import('./cluster.mjs').Cluster, pods: object[]}} server
+ * @param {{cluster: import('./cluster.mjs').FleetCluster, pods: object[]}} server
  * @param {{workload: string, seconds: number, spread?: boolean}} load
  * @returns `microseconds` is the processor time of all nodes for a request, `busiest` the part of the busiest node
  */

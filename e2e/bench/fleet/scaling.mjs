@@ -20,7 +20,7 @@ async function ratesOf(program, nodes) {
   try {
     // Without the limit, under which the JIT compiler would need minutes.
     for (const workload of WORKLOADS) await measure(server, { workload, seconds: 3 + 2 * nodes, spread: true });
-    for (const { child } of cluster.nodes) limits.apply(child.pid, '200m');
+    for (const { process } of cluster.nodes) limits.apply(process.pid, '200m');
     const runs = [];
     for (const workload of WORKLOADS) runs.push(await measure(server, { workload, seconds: SECONDS, spread: true }));
     const failed = runs.reduce((sum, run) => sum + run.failed, 0);

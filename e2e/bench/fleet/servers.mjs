@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { root } from '../../harness/program.mjs';
-import { Cluster } from './cluster.mjs';
+import { FleetCluster } from './cluster.mjs';
 import { fill } from './workloads.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'fleet-'));
@@ -19,10 +19,10 @@ export function installedPeers() {
   return ['vault', 'bao'].flatMap((name) => folders.map((each) => join(each, name)).find(existsSync) ?? []);
 }
 
-/** @returns {Promise<{cluster: Cluster, pods: object[]}>} */
+/** @returns {Promise<{cluster: FleetCluster, pods: object[]}>} */
 export async function startServer(program, { nodes, apps, port = 23000 }) {
   const index = clusters.length;
-  const cluster = new Cluster(program, join(folder, String(index)));
+  const cluster = new FleetCluster(program, join(folder, String(index)));
   clusters.push(cluster);
   console.error(`starting ${cluster.version} on ${nodes} nodes with ${apps} applications`);
   await cluster.start(nodes, port + index * 20);

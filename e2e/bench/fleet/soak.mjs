@@ -52,9 +52,9 @@ const directoryMebibytes = (directory) =>
     .reduce((sum, size) => sum + size / 2 ** 20, 0);
 
 const RESOURCES = {
-  'memory, MiB': ({ child }) => anonymousMebibytes(child.pid),
+  'memory, MiB': ({ process }) => anonymousMebibytes(process.pid),
   'disk, MiB': ({ id }) => directoryMebibytes(join(cluster.folder, id)),
-  'open files': ({ child }) => readdirSync(`/proc/${child.pid}/fd`).length,
+  'open files': ({ process }) => readdirSync(`/proc/${process.pid}/fd`).length,
 };
 
 /** @returns {Promise<number[]>} for each resource, the median over time of the node that uses most */

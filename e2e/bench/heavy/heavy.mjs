@@ -72,7 +72,7 @@ async function measure(site, observer, name, data, millicores) {
 const options = readOptions(OPERATIONS, { millicores: '500' });
 const site = await startSite(options);
 const { cluster } = site;
-const nodes = cluster.nodes.map(({ url, child }) => ({ url, pid: child.pid }));
+const nodes = cluster.nodes.map(({ url, process }) => ({ url, pid: process.pid }));
 const observer = new Worker(new URL('observer.mjs', import.meta.url), {
   workerData: { nodes, ca: site.ca, token: site.roles[0].token },
 });

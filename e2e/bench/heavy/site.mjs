@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
-import { Cluster } from '../fleet/cluster.mjs';
+import { FleetCluster } from '../fleet/cluster.mjs';
 import { SECRETS, agentOf, range, secretBody, send, tally } from './client.mjs';
 
 const HEAVY_TIMEOUT_MS = 30_000;
@@ -91,7 +91,7 @@ export const standbyOf = (site) => site.cluster.nodes.find(({ url }) => url !== 
 /** The cluster is stopped and removed when this process exits. */
 export async function startSite(options) {
   const folder = mkdtempSync(join(tmpdir(), 'heavy-'));
-  const cluster = new Cluster(options.subject, folder);
+  const cluster = new FleetCluster(options.subject, folder);
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
   process.on('exit', () => {
     cluster.stop();

@@ -16,7 +16,7 @@ const MEMORY_SAMPLE_MS = 20;
 /** Runs a case against one node, and prints its row. */
 async function measure(site, { name, data, sentTo, limitMs }) {
   const { nodes, folder } = site.cluster;
-  const fileOf = ({ child }) => join(folder, `${child.pid}.stalls`);
+  const fileOf = ({ process }) => join(folder, `${process.pid}.stalls`);
   const longestMs = (node) =>
     readFileSync(fileOf(node), 'utf8')
       .split('\n')
@@ -33,7 +33,7 @@ async function measure(site, { name, data, sentTo, limitMs }) {
 
   let mebibytes = 0;
   const sampler = setInterval(() => {
-    mebibytes = Math.max(mebibytes, ...nodes.map(({ child }) => anonymousMebibytes(child.pid)));
+    mebibytes = Math.max(mebibytes, ...nodes.map(({ process }) => anonymousMebibytes(process.pid)));
   }, MEMORY_SAMPLE_MS);
   const { size, error } = await CASES[name].run(site, data).then(
     (size) => ({ size }),

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Balancer } from '../../harness/sites.mjs';
 import { coffer, eventually } from '../../harness/program.mjs';
 import { check, quantile, spread } from '../figures.mjs';
-import { Cluster } from '../fleet/cluster.mjs';
+import { FleetCluster } from '../fleet/cluster.mjs';
 import { compare, measure } from '../fleet/measure.mjs';
 import { APPS, fill } from '../fleet/workloads.mjs';
 import { needWrk } from '../wrk.mjs';
@@ -46,7 +46,7 @@ async function lagsWhile(work, primary, secondary) {
 export async function load() {
   needWrk();
   const folder = mkdtempSync(join(tmpdir(), 'replication-'));
-  const [plain, primary, secondary] = ['plain', 'a', 'b'].map((name) => new Cluster(coffer, join(folder, name)));
+  const [plain, primary, secondary] = ['plain', 'a', 'b'].map((name) => new FleetCluster(coffer, join(folder, name)));
   const stop = () => [plain, primary, secondary].forEach((cluster) => cluster.stop());
   process.once('exit', stop);
   try {

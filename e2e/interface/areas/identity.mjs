@@ -76,4 +76,5 @@ export default {
       'DELETE identity/entity/id/{id}': () => created('entity'),
     };
   },
+  testedElsewhere: [],
 };

@@ -29,4 +29,5 @@ export default {
       'GET sys/incidents/exposed/{path}': () => ({ path: 'kv/shop/a' }),
     };
   },
+  testedElsewhere: ['DELETE sys/incidents/exposed/{path}'],
 };

@@ -41,4 +41,5 @@ export default {
     'GET sys/metrics': () => ({ format: 'history' }),
     'GET sys/tasks/failing': () => ({}),
   }),
+  testedElsewhere: [],
 };

@@ -15,4 +15,5 @@ export default {
   },
   prepare: async () => undefined,
   requests: () => ({}),
+  testedElsewhere: [],
 };

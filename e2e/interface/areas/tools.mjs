@@ -20,4 +20,5 @@ export default {
   fill: async () => undefined,
   prepare: async () => undefined,
   requests: () => ({}),
+  testedElsewhere: [],
 };

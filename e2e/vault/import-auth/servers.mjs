@@ -1,17 +1,15 @@
 /** Vault and Coffer with the same configuration, and the services that their auth methods ask. */
 import { sign } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer as createPlainServer } from 'node:http';
 import { createServer, request } from 'node:https';
 import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { certify } from '../../../libs/testing/dist/certificates/index.js';
 import { runFreeradius, runSlapd } from '../../../libs/testing/dist/databases/index.js';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../harness/cluster.mjs';
-import { environment } from '../programs.mjs';
+import { startNode } from '../import-catch-up/servers.mjs';
 
 export const ACCOUNT = '123456789012';
 export const INSTANCE = 'i-0123456789abcdef0';
@@ -94,38 +92,15 @@ export async function startServices(folder) {
   return { folder, ca, aws, webPort, plainPort, ldapPort: ldap.port, radiusPort: radius.port, stop };
 }
 
-async function until(process, url, path, status, token) {
-  while ((await call(url, 'GET', path, { token }).catch(() => undefined))?.status !== status) {
-    if (!process.alive) throw new Error(`the server exited: ${process.log.slice(-2000)}`);
-    await sleep(100);
-  }
-}
-
 /** One unsealed Raft node, with a plain listener (`url`) and one for client certificates (`tlsPort`). */
 export async function startServer(program, name, folder, moreEnv = {}) {
-  const [port, clusterPort, tlsPort] = [await freePort(), await freePort(), await freePort()];
-  const url = `http://127.0.0.1:${port}`;
+  const tlsPort = await freePort();
   const at = (file) => join(folder, file);
-  mkdirSync(at(name));
-  writeFileSync(
-    at(`${name}.hcl`),
-    `storage "raft" {\n path = "${at(name)}"\n node_id = "${name}"\n performance_multiplier = 1\n}
-    listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:${clusterPort}"\n tls_disable = true\n}
-    listener "tcp" {\n address = "127.0.0.1:${tlsPort}"\n cluster_address = "127.0.0.1:${await freePort()}"
+  const settings = `listener "tcp" {\n address = "127.0.0.1:${tlsPort}"\n cluster_address = "127.0.0.1:${await freePort()}"
       tls_cert_file = "${at('cert.pem')}"\n tls_key_file = "${at('key.pem')}"\n}
-    api_addr = "${url}"
-    cluster_addr = "https://127.0.0.1:${clusterPort}"
-    disable_mlock = true
-    raw_storage_endpoint = true`,
-  );
-  const env = environment({ SSL_CERT_FILE: at('ca.pem'), NODE_EXTRA_CA_CERTS: at('ca.pem'), ...moreEnv });
-  const process = new ServerProcess([program, 'server', `-config=${at(`${name}.hcl`)}`], at(`${name}.log`), env);
-  await until(process, url, 'sys/health', 501);
-  const { keys, root_token: token } = await must({ url }, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 });
-  await must({ url }, 'PUT', 'sys/unseal', { key: keys[0] });
-  await until(process, url, 'sys/health', 200);
-  await until(process, url, 'sys/mounts', 200, token);
-  return { url, tlsPort, token, key: keys[0], stop: () => process.end() };
+    raw_storage_endpoint = true`;
+  const env = { SSL_CERT_FILE: at('ca.pem'), NODE_EXTRA_CA_CERTS: at('ca.pem'), ...moreEnv };
+  return { ...(await startNode(program, name, folder, settings, env)), tlsPort };
 }
 
 /** A POST with a client certificate. */

@@ -1,45 +1,28 @@
 /** A Vault on Raft to take snapshots of, and the command that imports them. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
-import { freePort } from '../../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../../harness/cluster.mjs';
-import { eventually } from '../../harness/program.mjs';
+import { Cluster } from '../../harness/cluster.mjs';
+import { serverCommand } from '../../harness/program.mjs';
 import { coffer } from '../../harness/program.mjs';
 import { environment } from '../programs.mjs';
 
 /** One unsealed Raft node of Vault or Coffer. Its unseal key is in the file `<name>.keys`. */
-export async function startNode(program, name, folder, settings = '') {
-  const [port, clusterPort] = [await freePort(), await freePort()];
-  const url = `http://127.0.0.1:${port}`;
-  const at = (file) => join(folder, file);
-  mkdirSync(at(name));
-  writeFileSync(
-    at(`${name}.hcl`),
-    `storage "raft" {\n path = "${at(name)}"\n node_id = "${name}"\n performance_multiplier = 1\n}
-    listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:${clusterPort}"\n tls_disable = true\n}
-    api_addr = "${url}"
-    cluster_addr = "https://127.0.0.1:${clusterPort}"
-    disable_mlock = true
-    ${settings}`,
-  );
-  const process = new ServerProcess(
-    [program, 'server', `-config=${at(`${name}.hcl`)}`],
-    at(`${name}.log`),
-    environment({ VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES: 'true' }),
-  );
-  const until = (path, status, token) =>
-    eventually(`${name}: ${path}`, async () => (await call(url, 'GET', path, { token })).status === status);
-  await until('sys/health', 501);
-  const { keys, root_token: token } = await must({ url }, 'PUT', 'sys/init', { secret_shares: 1, secret_threshold: 1 });
-  await must({ url }, 'PUT', 'sys/unseal', { key: keys[0] });
-  await until('sys/health', 200);
-  await until('sys/mounts', 200, token);
-  writeFileSync(at(`${name}.keys`), keys[0]);
-  return { url, token, name, folder, process, stop: () => process.end('SIGKILL') };
+export async function startNode(program, name, folder, settings = '', env = {}) {
+  const cluster = Object.assign(new Cluster(folder, serverCommand(program)), { settings });
+  const node = Object.assign(await cluster.place(name), {
+    storageLines: '  performance_multiplier = 1\n',
+    env: environment({ VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES: 'true', ...env }),
+  });
+  cluster.configure(node);
+  await cluster.launch(node);
+  await cluster.initialise();
+  const [{ url, process }, { token, keys }] = [node, cluster];
+  writeFileSync(join(folder, `${name}.keys`), keys[0]);
+  return { url, token, key: keys[0], name, folder, process, stop: () => process.end('SIGKILL') };
 }
 
 /** @returns a promise of the outcome, with the process as its `child` */

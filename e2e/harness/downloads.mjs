@@ -1,0 +1,32 @@
+/** `downloads.mjs NAME` puts a program into node_modules/.cache, for the set-up tasks of the manifest. */
+import {
+  condaPrograms,
+  kubernetesPrograms,
+  mongodbPrograms,
+  motoRequirements,
+  nomadPrograms,
+  pythonPrograms,
+} from '../../libs/testing/dist/databases/index.js';
+import { buildPlugins } from '../plugins/programs.mjs';
+import { programOf, supportedReleases } from '../releases/releases.mjs';
+import { hvacPython } from '../vault/programs.mjs';
+
+const DOWNLOADS = {
+  actionlint: () => condaPrograms('actionlint', ['actionlint']),
+  consul: () => condaPrograms('consul', ['consul']),
+  'go-plugins': () => buildPlugins(),
+  'google-plugin': () => buildPlugins(['gcp']),
+  hvac: hvacPython,
+  kubernetes: kubernetesPrograms,
+  mongodb: mongodbPrograms,
+  moto: () => pythonPrograms('e2e-moto', motoRequirements),
+  nomad: nomadPrograms,
+  async releases() {
+    for (const release of supportedReleases) await programOf(release);
+  },
+  vault: () => condaPrograms('vault', ['vault=2.0.1', 'terraform=1.15', 'terraform-provider-vault=5.9.0']),
+};
+
+const [name] = process.argv.slice(2);
+if (!Object.hasOwn(DOWNLOADS, name)) throw new Error(`NAME: expected one of ${Object.keys(DOWNLOADS).join(', ')}`);
+await DOWNLOADS[name]();

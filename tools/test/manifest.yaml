@@ -1,0 +1,667 @@
+# Every test task. See docs/internals/testing.md.
+#
+# A task SUBJECT/NAME runs e2e/SUBJECT/NAME.test.mjs against the shipped program, and in-process/SUBJECT/NAME runs the
+# same file with its servers in the test's process.
+#
+#   tier     fast, core or rotating; optional if it needs a file or program that we cannot install; setup
+#   seconds  measured on two 2 GHz cores: npm test -- --record NAME
+#   cores    how many it keeps busy (default 1); all if a pause would fail it, or if it uses all that there are
+#   needs    names of requirements.mjs, or of set-up tasks. With netns it runs in a network with loopback only
+#   skips    parts of the names or reasons of tests that may be skipped
+#   env      variables
+#   specs    files and directories for Jest, in place of the file. A spec belongs to the longest path that contains it
+#   run      arguments for Node, in place of the file. The run's seed is added to a --seed
+#   check    its exit code is its result. Every other task must print "N passed, N failed"
+
+# In seconds on two cores, for the sum of the tasks. The rest of each command's time is for installing and building.
+budgets: { changed: 110, fast: 420, ci: 2160 }
+
+# Into how many parts the rotating tier is divided.
+shares: 8
+
+# Each directory of e2e is an Nx project. These are the paths that it covers.
+subjects:
+  abuse: [libs/http, libs/base/handshakes]
+  agent: [libs/clients/agent, libs/base/go-template, libs/formats/go-encodings]
+  audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
+  auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
+  bench: []
+  chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]
+  clients: [apps/cli, libs/clients/api-client, libs/http, libs/base/grpc-socket]
+  cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
+  conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
+  containers: [Dockerfile, deploy/image]
+  controllers: [docs/kubernetes, libs/plugins/auth/kubernetes]
+  document: [apps/cli, libs/base/config, Dockerfile]
+  engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
+  harness: [libs/testing]
+  interface: [apps/ui]
+  kit: [libs/sdk, tools, .github, .ci]
+  kubernetes: [apps/csi-provider, apps/injector, apps/operator, libs/clients/workload-access, helm]
+  lifetime: [libs/node, libs/storage/replication]
+  namespaces: [libs/core/namespaces, libs/core/quotas]
+  openapi: []
+  operations: [apps/server, libs/base/config, libs/base/metrics, libs/base/outbound, deploy, tools/release, Dockerfile]
+  pki: [libs/plugins/secrets/pki, libs/plugins/secrets/acme, libs/formats/x509]
+  plugins: [libs/core/plugins, libs/integrations/plugin-protocol]
+  releases: [apps/server, libs/node, libs/sdk, helm, releases.json]
+  replication: [libs/storage/replication, libs/node, libs/core/pipeline]
+  seals: [libs/encryption, libs/node, libs/core/managed-keys]
+  security:
+    - libs/base/handshakes
+    - libs/core/authorizer
+    - libs/core/lockout
+    - libs/core/pipeline
+    - libs/core/policies
+    - libs/core/tokens
+    - libs/core/wrapping
+    - libs/encryption/barrier
+    - libs/http
+  snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/node]
+  storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
+  vault: [libs/clients/import, libs/core/system, apps/cli]
+
+# The variables of `npm run test:long`. The environment overrides them.
+long:
+  COFFER_TEST_LONG: 1
+  COFFER_AGENT_MINUTES: 10
+  COFFER_FAULT_ROUNDS: 20
+  COFFER_FLOOD_SECONDS: 10
+  COFFER_FUZZ_SECONDS: 600
+  COFFER_KILLS: 100
+  COFFER_KUBERNETES_LONG: 1
+  COFFER_MOVES_LONG: 1
+  COFFER_NAMESPACES: 1000
+  COFFER_PAUSES_LONG: 1
+  COFFER_POLICY_REQUESTS: 100000
+  COFFER_REVOCATION_ROUNDS: 100
+  COFFER_SCHEMATHESIS: pki,transit
+  COFFER_TEMPLATES: 100000
+  REPLICATION_SEEDS: 2000
+  SIM_SCHEDULES: 10000
+
+tasks:
+  build: { tier: setup, seconds: 70, cores: all, check: true, run: tools/build.mjs }
+
+  setup/actionlint:
+    tier: setup
+    seconds: 20
+    needs: [micromamba]
+    check: true
+    run: e2e/harness/downloads.mjs actionlint
+  setup/consul: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs consul }
+  setup/go-plugins:
+    tier: setup
+    seconds: 20
+    cores: all
+    needs: [go]
+    check: true
+    run: e2e/harness/downloads.mjs go-plugins
+  setup/google-plugin:
+    tier: setup
+    seconds: 20
+    cores: all
+    needs: [go]
+    check: true
+    run: e2e/harness/downloads.mjs google-plugin
+  setup/hvac: { tier: setup, seconds: 20, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
+  setup/image:
+    tier: setup
+    seconds: 200
+    needs: [root, ip, curl, openssl, podman, debootstrap]
+    check: true
+    run: e2e/containers/prebuild.mjs
+  setup/kubernetes:
+    tier: setup
+    seconds: 20
+    needs: [micromamba, etcd]
+    check: true
+    run: e2e/harness/downloads.mjs kubernetes
+  setup/mongodb: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs mongodb }
+  setup/moto: { tier: setup, seconds: 20, needs: [python], check: true, run: e2e/harness/downloads.mjs moto }
+  setup/nomad: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
+  setup/releases: { tier: setup, seconds: 20, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
+  setup/vault: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
+
+  lint: { tier: core, seconds: 300, needs: [history], check: true, run: tools/test/lint.mjs }
+  format: { tier: core, seconds: 100, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
+
+  specs/apps: { tier: fast, seconds: 100, specs: [apps] }
+  specs/auth: { tier: fast, seconds: 100, specs: [libs/plugins] }
+  specs/backends:
+    tier: rotating
+    seconds: 90
+    needs: [consul, etcd, kubernetes, micromamba, moto, pgbouncer, postgresql]
+    specs:
+      - apps/server/src/storage/kubernetes.spec.ts
+      - libs/testing/src/contracts/backend/consul-store.spec.ts
+      - libs/testing/src/contracts/backend/consul.spec.ts
+      - libs/testing/src/contracts/backend/dynamodb.spec.ts
+      - libs/testing/src/contracts/backend/etcd-auth.spec.ts
+      - libs/testing/src/contracts/backend/etcd-store.spec.ts
+      - libs/testing/src/contracts/backend/etcd-tls.spec.ts
+      - libs/testing/src/contracts/backend/etcd.spec.ts
+      - libs/testing/src/contracts/backend/pgbouncer.spec.ts
+      - libs/testing/src/contracts/backend/postgresql-parameters.spec.ts
+  specs/base: { tier: fast, seconds: 100, specs: [libs] }
+  specs/clients: { tier: fast, seconds: 100, specs: [libs/clients] }
+  specs/clouds:
+    tier: rotating
+    seconds: 90
+    needs: [moto, openssl]
+    specs:
+      - libs/encryption/seals/src/awskms/awskms.spec.ts
+      - libs/node/src/snapshots/cloud-stores.spec.ts
+      - libs/plugins/auth/aws/src/aws.login.spec.ts
+      - libs/plugins/auth/aws/src/aws.spec.ts
+      - libs/plugins/auth/aws/src/instances.spec.ts
+      - libs/plugins/secrets/aws/src/aws.spec.ts
+  specs/cluster: { tier: fast, seconds: 100, specs: [libs/storage/cluster] }
+  specs/core: { tier: fast, seconds: 100, specs: [libs/core, libs/node] }
+  specs/databases:
+    tier: rotating
+    seconds: 90
+    needs: [influxdb, mariadb, micromamba, mongodb, postgresql, redis]
+    specs:
+      - libs/plugins/secrets/database/src/driver/driver.spec.ts
+      - libs/plugins/secrets/database/src/influxdb/influxdb.driver.spec.ts
+      - libs/plugins/secrets/database/src/mongodb/deployment.spec.ts
+      - libs/plugins/secrets/database/src/mongodb/mongodb.spec.ts
+      - libs/plugins/secrets/database/src/mongodb/response-limits.spec.ts
+      - libs/plugins/secrets/database/src/mysql/mysql-server.spec.ts
+      - libs/plugins/secrets/database/src/mysql/mysql.driver.spec.ts
+      - libs/plugins/secrets/database/src/new-credential.spec.ts
+      - libs/plugins/secrets/database/src/postgresql/newest-server.spec.ts
+      - libs/plugins/secrets/database/src/redis/redis.driver.spec.ts
+  specs/engines: { tier: fast, seconds: 100, specs: [libs/plugins/secrets] }
+  specs/hsm:
+    tier: rotating
+    seconds: 90
+    needs: [softhsm]
+    specs:
+      - apps/server/src/managed-keys.spec.ts
+      - libs/encryption/seals/src/pkcs11/cryptoki.spec.ts
+      - libs/encryption/seals/src/pkcs11/pkcs11.spec.ts
+      - libs/encryption/seals/src/pkcs11/token-login.spec.ts
+  specs/ldap:
+    tier: core
+    seconds: 90
+    needs: [slapd]
+    specs:
+      - libs/plugins/auth/kerberos/src/kerberos.spec.ts
+      - libs/plugins/auth/ldap/src/check.spec.ts
+      - libs/plugins/auth/ldap/src/ldap.spec.ts
+      - libs/plugins/auth/ldap/src/rotate-root.spec.ts
+      - libs/plugins/secrets/ldap/src/ldap.spec.ts
+      - libs/plugins/secrets/ldap/src/nested-names.spec.ts
+      - libs/plugins/secrets/ldap/src/self-managed.spec.ts
+      - libs/plugins/secrets/ldap/src/silent-server.spec.ts
+      - libs/plugins/shared/ldap-client/src/directory-pool.spec.ts
+      - libs/plugins/shared/ldap-client/src/directory.spec.ts
+  specs/postgresql:
+    tier: core
+    seconds: 90
+    needs: [postgresql]
+    specs:
+      - libs/plugins/secrets/database/src/database-faults.spec.ts
+      - libs/plugins/secrets/database/src/database.spec.ts
+      - libs/plugins/secrets/database/src/mssql/mssql.spec.ts
+      - libs/plugins/secrets/database/src/postgresql/answer-limit.spec.ts
+      - libs/plugins/secrets/database/src/postgresql/leads-elsewhere.spec.ts
+      - libs/plugins/secrets/database/src/postgresql/open-client.spec.ts
+      - libs/plugins/secrets/database/src/postgresql/postgresql.driver.spec.ts
+      - libs/plugins/secrets/database/src/revocation.spec.ts
+      - libs/testing/src/contracts/backend/postgresql-store.spec.ts
+      - libs/testing/src/contracts/backend/postgresql.spec.ts
+  specs/server: { tier: fast, seconds: 100, specs: [apps/server] }
+  specs/services:
+    tier: rotating
+    seconds: 90
+    needs: [consul, freeradius, java, knot, moto, openssl, pebble, rabbitmq, tinyproxy]
+    specs:
+      - libs/clients/agent/src/catalog/follow.spec.ts
+      - libs/integrations/http-client/src/proxies.spec.ts
+      - libs/plugins/auth/radius/src/radius.spec.ts
+      - libs/plugins/secrets/acme/src/acme.spec.ts
+      - libs/plugins/secrets/acme/src/dns/providers.spec.ts
+      - libs/plugins/secrets/acme/src/txt-records.spec.ts
+      - libs/plugins/secrets/consul/src/consul.spec.ts
+      - libs/plugins/secrets/pki/src/acme/dns-challenge.spec.ts
+      - libs/plugins/secrets/pki/src/issuing/pkcs12.spec.ts
+      - libs/plugins/secrets/rabbitmq/src/rabbitmq.spec.ts
+  specs/simulation: { tier: fast, seconds: 100, specs: [libs/testing] }
+  specs/storage: { tier: fast, seconds: 100, specs: [libs/storage, libs/encryption] }
+  specs/tools:
+    tier: core
+    seconds: 90
+    needs: [curl, openssl, python, ssh]
+    specs:
+      - apps/cli/src/command-words.spec.ts
+      - apps/cli/src/dry-run.spec.ts
+      - apps/cli/src/http-flags.spec.ts
+      - apps/cli/src/pki/health/run-health-check.spec.ts
+      - apps/cli/src/pki/template.spec.ts
+      - apps/server/src/settings/client-certificates.spec.ts
+      - apps/server/src/settings/renewable-tls.spec.ts
+      - apps/ui/src/certificates/certificate.spec.ts
+      - apps/ui/src/ssh/ssh-certificate.spec.ts
+      - libs/base/config/src/diagnose/diagnose-config.spec.ts
+      - libs/clients/agent/src/secrets/pki-query.spec.ts
+      - libs/formats/go-encodings/src/yaml.spec.ts
+      - libs/formats/x509/src/certificate.spec.ts
+      - libs/http/gateway/src/listener/listener.spec.ts
+      - libs/plugins/auth/cert/src/ocsp.spec.ts
+      - libs/plugins/secrets/pki/src/acme/acme.spec.ts
+      - libs/plugins/secrets/pki/src/acme/exchange.spec.ts
+      - libs/plugins/secrets/pki/src/acme/hostile-members.spec.ts
+      - libs/plugins/secrets/pki/src/acme/import.path.spec.ts
+      - libs/plugins/secrets/pki/src/acme/management.spec.ts
+      - libs/plugins/secrets/pki/src/costs.spec.ts
+      - libs/plugins/secrets/pki/src/inventory/metadata.spec.ts
+      - libs/plugins/secrets/pki/src/issuers/authorities.spec.ts
+      - libs/plugins/secrets/pki/src/issuers/bundles.spec.ts
+      - libs/plugins/secrets/pki/src/issuers/import-issuer.path.spec.ts
+      - libs/plugins/secrets/pki/src/issuers/issuer-settings.spec.ts
+      - libs/plugins/secrets/pki/src/issuers/rotation.spec.ts
+      - libs/plugins/secrets/pki/src/issuing/requests.spec.ts
+      - libs/plugins/secrets/pki/src/issuing/usual-requests.spec.ts
+      - libs/plugins/secrets/pki/src/names/check-constraints.spec.ts
+      - libs/plugins/secrets/pki/src/names/sent-names.spec.ts
+      - libs/plugins/secrets/pki/src/pki.spec.ts
+      - libs/plugins/secrets/pki/src/revocation/crl-limit.spec.ts
+      - libs/plugins/secrets/pki/src/revocation/issuer-revocation.spec.ts
+      - libs/plugins/secrets/pki/src/revocation/large-crls.spec.ts
+      - libs/plugins/secrets/pki/src/revocation/revocation.spec.ts
+      - libs/plugins/secrets/pki/src/tidy/auto-tidy.spec.ts
+      - libs/plugins/secrets/pki/src/tidy/tidy.spec.ts
+      - libs/plugins/secrets/pki/src/vault-fields.spec.ts
+      - libs/plugins/secrets/ssh/src/ssh.spec.ts
+      - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
+
+  in-process/audit/entries: { tier: fast, seconds: 20 }
+  in-process/auth/certificate-logins: { tier: fast, seconds: 20 }
+  in-process/auth/openid-client: { tier: fast, seconds: 20 }
+  in-process/clients/unknown-members: { tier: fast, seconds: 20 }
+  in-process/clients/vault-node: { tier: fast, seconds: 20 }
+  in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
+  in-process/cluster/data-format: { tier: fast, seconds: 20 }
+  in-process/cluster/events: { tier: fast, seconds: 20 }
+  in-process/cluster/failover: { tier: fast, seconds: 20 }
+  in-process/cluster/mistaken-recovery: { tier: fast, seconds: 20 }
+  in-process/cluster/quorum: { tier: fast, seconds: 20 }
+  in-process/cluster/repeated-reads: { tier: fast, seconds: 20 }
+  in-process/cluster/revocation: { tier: fast, seconds: 20 }
+  in-process/engines/secrets: { tier: fast, seconds: 20 }
+  in-process/namespaces/tenant-quotas: { tier: fast, seconds: 20 }
+  in-process/replication/dr: { tier: fast, seconds: 20 }
+  in-process/replication/lost-writes-status: { tier: fast, seconds: 20 }
+  in-process/replication/performance: { tier: fast, seconds: 20 }
+  in-process/seals/changed-seal: { tier: fast, seconds: 20 }
+  in-process/security/joining: { tier: fast, seconds: 20 }
+  in-process/security/judged-again: { tier: fast, seconds: 20 }
+  in-process/security/known-classes: { tier: fast, seconds: 20 }
+  in-process/security/plaintext: { tier: fast, seconds: 20 }
+  in-process/security/policies: { tier: fast, seconds: 20 }
+  in-process/security/standby-rules: { tier: fast, seconds: 20 }
+  in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 20 }
+  in-process/snapshots/restore: { tier: fast, seconds: 20 }
+  in-process/storage/releases: { tier: fast, seconds: 20 }
+
+  agent/agent: { tier: rotating, seconds: 20 }
+  agent/changes: { tier: rotating, seconds: 20 }
+  agent/go-tables: { tier: rotating, seconds: 20, needs: [go] }
+  agent/go-templates: { tier: rotating, seconds: 20, needs: [go] }
+  agent/nginx: { tier: rotating, seconds: 20, needs: [nginx] }
+  agent/settings: { tier: rotating, seconds: 20 }
+
+  audit/coverage: { tier: rotating, seconds: 20, needs: [root] }
+  audit/devices: { tier: rotating, seconds: 20, needs: [python] }
+  audit/disk: { tier: rotating, seconds: 20, needs: [root] }
+  audit/entries: { tier: rotating, seconds: 20 }
+  audit/incident: { tier: rotating, seconds: 20, needs: [postgresql, root, slapd] }
+  audit/incident-sites: { tier: rotating, seconds: 20, needs: [root] }
+  audit/search: { tier: rotating, seconds: 20, needs: [root] }
+
+  auth/aws-login: { tier: rotating, seconds: 20, needs: [moto, netns] }
+  auth/certificate-logins: { tier: rotating, seconds: 20 }
+  auth/consent-page: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
+  auth/kerberos-login: { tier: rotating, seconds: 20, needs: [curl, kerberos, slapd] }
+  auth/kubernetes-login: { tier: rotating, seconds: 20, needs: [kubernetes] }
+  auth/openid-client: { tier: rotating, seconds: 20 }
+  auth/openid-recipes: { tier: rotating, seconds: 20, needs: [curl] }
+  auth/passkey: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  auth/second-factor: { tier: rotating, seconds: 20, needs: [oathtool] }
+
+  chaos/agent: { tier: rotating, seconds: 20, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }
+  chaos/cut-off: { tier: rotating, seconds: 20 }
+  chaos/harness: { tier: rotating, seconds: 20, needs: [strace] }
+  chaos/restore-judge: { tier: rotating, seconds: 20 }
+  chaos/rounds: { tier: rotating, seconds: 100, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
+  chaos/starvation:
+    tier: core
+    seconds: 20
+    cores: all
+    run: e2e/chaos/run.mjs --faults=starve-all --faults-per-round=1 --round-ms=12000 --rounds=1 --seed=1
+
+  clients/agents: { tier: rotating, seconds: 20 }
+  clients/calendar: { tier: rotating, seconds: 20, needs: [curl, python] }
+  clients/cli-flags: { tier: rotating, seconds: 20 }
+  clients/manual-programs: { tier: rotating, seconds: 20, needs: [go, maven, python] }
+  clients/manual-tools: { tier: rotating, seconds: 20, needs: [curl, mariadb, micromamba, openssl, python] }
+  clients/openapi: { tier: rotating, seconds: 20 }
+  clients/scim: { tier: rotating, seconds: 20, needs: [python] }
+  clients/unknown-members: { tier: rotating, seconds: 20 }
+  clients/vault-go: { tier: rotating, seconds: 20, needs: [go] }
+  clients/vault-hvac:
+    tier: rotating
+    seconds: 20
+    needs: [consul, freeradius, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
+  clients/vault-node: { tier: rotating, seconds: 20 }
+  clients/workload-api: { tier: rotating, seconds: 20, needs: [python] }
+
+  cluster/authority: { tier: rotating, seconds: 20 }
+  cluster/autopilot-zones: { tier: rotating, seconds: 20 }
+  cluster/changed-disks: { tier: rotating, seconds: 20 }
+  cluster/clock: { tier: rotating, seconds: 20, needs: [faketime] }
+  cluster/data-format: { tier: rotating, seconds: 20 }
+  cluster/dead-server: { tier: rotating, seconds: 20 }
+  cluster/events: { tier: rotating, seconds: 20 }
+  cluster/failover: { tier: rotating, seconds: 20, cores: all }
+  cluster/faults: { tier: rotating, seconds: 20, needs: [root] }
+  cluster/floods: { tier: rotating, seconds: 20, cores: all }
+  cluster/forwarding: { tier: rotating, seconds: 20 }
+  cluster/join-aws: { tier: rotating, seconds: 20, needs: [moto] }
+  cluster/join-kubernetes: { tier: rotating, seconds: 20 }
+  cluster/large-requests: { tier: rotating, seconds: 20, needs: [openssl] }
+  cluster/lost-members: { tier: rotating, seconds: 20 }
+  cluster/membership: { tier: rotating, seconds: 20 }
+  cluster/mistaken-recovery: { tier: rotating, seconds: 20 }
+  cluster/moves: { tier: rotating, seconds: 20 }
+  cluster/nearly-full-disk: { tier: rotating, seconds: 20, needs: [root] }
+  cluster/pauses: { tier: rotating, seconds: 20 }
+  cluster/quorum: { tier: rotating, seconds: 20 }
+  cluster/repeated-reads: { tier: rotating, seconds: 20 }
+  cluster/revocation: { tier: rotating, seconds: 20 }
+  cluster/steady-writes: { tier: rotating, seconds: 20 }
+
+  conformance/commands:
+    tier: rotating
+    seconds: 200
+    needs: [curl, openssl, ssh]
+    run: e2e/conformance/run.mjs --part=commands
+  conformance/server: { tier: fast, seconds: 50, run: e2e/conformance/run.mjs --part=server }
+  conformance/services:
+    tier: core
+    seconds: 20
+    needs: [postgresql, slapd, mariadb]
+    run: e2e/conformance/run.mjs --part=services
+  conformance/standby:
+    tier: core
+    seconds: 20
+    needs: [postgresql, slapd, mariadb]
+    run: e2e/conformance/run.mjs --part=standby
+
+  controllers:
+    tier: rotating
+    seconds: 300
+    needs: [root, ip, go, kubernetes, openssl, curl]
+    run: e2e/controllers/run.mjs
+
+  document:
+    tier: core
+    seconds: 300
+    cores: all
+    needs: [tutorial, image, kubernetes, consul, postgresql, slapd, prometheus, python, go]
+    run: e2e/document/document.mjs check
+
+  engines/aws-federation: { tier: rotating, seconds: 20 }
+  engines/database: { tier: rotating, seconds: 20, needs: [postgresql] }
+  engines/killed-makers:
+    tier: rotating
+    seconds: 20
+    needs: [consul, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
+  engines/kv-upgrade: { tier: rotating, seconds: 20 }
+  engines/secrets: { tier: rotating, seconds: 20 }
+  engines/ssh: { tier: rotating, seconds: 20, needs: [root, softhsm, ssh, sshd] }
+  engines/standby-encryption: { tier: rotating, seconds: 20, needs: [root] }
+
+  interface/admin: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/any-json: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/api: { tier: rotating, seconds: 20 }
+  interface/attacks: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/audit: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/copies: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
+  interface/crowd: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/developer: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
+  interface/editors: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/engines: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
+  interface/first-load: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/granted: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/identity: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/import: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/incident: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/kept: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/layouts: { tier: rotating, seconds: 20, needs: [slapd] }
+  interface/leftovers: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/logins: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
+  interface/looks:
+    tier: rotating
+    seconds: 20
+    needs: [chromium, faketime, netns]
+    skips: [Only landmarks are compared]
+  interface/manual: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/new-cluster: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/overview: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/previews: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/replication: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/secret-life: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/sessions: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/settings: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/setup: { tier: rotating, seconds: 20, needs: [chromium, netns, postgresql, slapd] }
+  interface/snapshots: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
+  interface/tabs: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/tasks: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
+  interface/tools: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/tries: { tier: rotating, seconds: 20, needs: [chromium, netns, slapd] }
+  interface/usage: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+
+  kit/faults: { tier: rotating, seconds: 20 }
+  kit/generator: { tier: rotating, seconds: 20 }
+  kit/lint-rules: { tier: rotating, seconds: 20, needs: [history] }
+  kit/outside: { tier: rotating, seconds: 20 }
+  kit/protocols: { tier: rotating, seconds: 20 }
+  kit/releasing: { tier: rotating, seconds: 20, needs: [actionlint, history] }
+  kit/test-run: { tier: rotating, seconds: 20 }
+  kit/writing-an-engine: { tier: rotating, seconds: 20 }
+
+  kubernetes/admission: { tier: rotating, seconds: 20, needs: [kubernetes] }
+  kubernetes/container: { tier: rotating, seconds: 20 }
+  kubernetes/csi: { tier: rotating, seconds: 20, needs: [go, image, kubernetes, redis] }
+  kubernetes/csi-provider: { tier: rotating, seconds: 20, needs: [go] }
+  kubernetes/helm: { tier: rotating, seconds: 20, needs: [image, kubernetes, micromamba] }
+  kubernetes/injector: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/load: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/operator: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/replication: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/rights: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/startup-probes: { tier: rotating, seconds: 20, needs: [kubernetes] }
+
+  lifetime/harness: { tier: rotating, seconds: 20 }
+  lifetime/short: { tier: rotating, seconds: 20, needs: [postgresql, releases, root] }
+
+  namespaces/lifecycle: { tier: rotating, seconds: 20, needs: [oathtool] }
+  namespaces/names: { tier: rotating, seconds: 20 }
+  namespaces/tenant-quotas: { tier: rotating, seconds: 20 }
+
+  operations/canary: { tier: rotating, seconds: 20 }
+  operations/containers: { tier: rotating, seconds: 20, needs: [image] }
+  operations/dev-start: { tier: rotating, seconds: 20 }
+  operations/first-secret: { tier: rotating, seconds: 20, needs: [root] }
+  operations/generated-docs: { tier: rotating, seconds: 20 }
+  operations/import: { tier: rotating, seconds: 20 }
+  operations/initialize: { tier: rotating, seconds: 20 }
+  operations/install: { tier: rotating, seconds: 20, needs: [curl, git, ip, openssl, root] }
+  operations/lean-start: { tier: rotating, seconds: 20 }
+  operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
+  operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
+  operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
+  operations/npm-start: { tier: rotating, seconds: 20 }
+  operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
+  operations/other-platforms:
+    tier: rotating
+    seconds: 20
+    needs: [python, qemu]
+    env: { COFFER_PLATFORMS: linux-arm64 }
+  operations/outbound: { tier: rotating, seconds: 20, needs: [tinyproxy] }
+  operations/process-name: { tier: rotating, seconds: 20, needs: [procps] }
+  operations/production-cluster: { tier: rotating, seconds: 20, needs: [curl, ip, openssl, root] }
+  operations/proxies-and-harnesses: { tier: rotating, seconds: 20, needs: [curl] }
+  operations/recovery-mode: { tier: rotating, seconds: 20, needs: [postgresql] }
+  operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
+  operations/release: { tier: rotating, seconds: 20, needs: [root, softhsm, systemd] }
+  operations/saved-files: { tier: rotating, seconds: 20, needs: [openssl] }
+  operations/syslog: { tier: rotating, seconds: 20, needs: [root, rsyslog] }
+
+  pki/acme: { tier: rotating, seconds: 20, needs: [acme-clients, openssl] }
+  pki/acme-client: { tier: rotating, seconds: 20, needs: [knot] }
+  pki/est: { tier: rotating, seconds: 20, needs: [openssl, strongswan] }
+  pki/linters: { tier: rotating, seconds: 20, needs: [curl, go, openssl, python] }
+  pki/linters-long:
+    tier: rotating
+    seconds: 20
+    needs: [acme-clients, go, java, knot, openssl, python, strongswan]
+    env: { COFFER_LINT_ALL: dist/linted-certificates }
+  pki/post-quantum: { tier: rotating, seconds: 20, needs: [micromamba, openssl] }
+
+  plugins/cluster: { tier: rotating, seconds: 20, needs: [go-plugins] }
+  plugins/faults: { tier: rotating, seconds: 20, needs: [go-plugins] }
+  plugins/features: { tier: rotating, seconds: 20, needs: [go-plugins, oathtool, openssl] }
+  plugins/google: { tier: rotating, seconds: 20, needs: [google-plugin, netns] }
+  plugins/published: { tier: rotating, seconds: 20, needs: [go-plugins, redis] }
+  plugins/replication: { tier: rotating, seconds: 20, needs: [go-plugins] }
+  plugins/soak: { tier: rotating, seconds: 200, needs: [go-plugins], run: e2e/plugins/soak.mjs }
+
+  releases/forks: { tier: rotating, seconds: 20, needs: [releases] }
+  releases/mixed-cluster: { tier: rotating, seconds: 20, needs: [releases] }
+  releases/requests: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, releases, slapd] }
+  releases/rolling-upgrade: { tier: rotating, seconds: 20, cores: all, needs: [releases] }
+  releases/surface: { tier: rotating, seconds: 20 }
+  releases/terraform:
+    tier: rotating
+    seconds: 20
+    needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
+  releases/upgrades: { tier: rotating, seconds: 20, cores: all, needs: [releases] }
+
+  replication/copy-authority: { tier: rotating, seconds: 20, needs: [releases] }
+  replication/disaster: { tier: rotating, seconds: 20, needs: [postgresql] }
+  replication/disks: { tier: rotating, seconds: 20, needs: [root] }
+  replication/dr: { tier: rotating, seconds: 20 }
+  replication/lost-writes: { tier: rotating, seconds: 20, needs: [curl, postgresql, releases] }
+  replication/lost-writes-status: { tier: rotating, seconds: 20 }
+  replication/performance: { tier: rotating, seconds: 20 }
+  replication/redaction: { tier: rotating, seconds: 20, needs: [releases] }
+  replication/switchovers: { tier: rotating, seconds: 20, run: e2e/replication/switchovers.mjs --rounds=10 }
+  replication/trial: { tier: rotating, seconds: 20 }
+  replication/waits: { tier: rotating, seconds: 20, needs: [postgresql] }
+
+  seals/auto-unseal: { tier: rotating, seconds: 20, needs: [moto] }
+  seals/behind-proxy: { tier: rotating, seconds: 20, needs: [tinyproxy] }
+  seals/changed-seal: { tier: rotating, seconds: 20 }
+  seals/cloud-seals: { tier: rotating, seconds: 20 }
+  seals/hsm-seal: { tier: rotating, seconds: 20, needs: [softhsm] }
+  seals/managed-keys: { tier: rotating, seconds: 20, needs: [openssl, softhsm] }
+  seals/seal-lost: { tier: rotating, seconds: 20 }
+
+  security/acme-strangers: { tier: rotating, seconds: 20 }
+  security/active-directory: { tier: rotating, seconds: 20, needs: [root, samba] }
+  security/bad-input: { tier: rotating, seconds: 20 }
+  security/certificates: { tier: rotating, seconds: 20, needs: [openssl] }
+  security/dear-certificates: { tier: rotating, seconds: 20, needs: [curl, openssl] }
+  security/derived-keys: { tier: rotating, seconds: 20 }
+  security/directory-logins: { tier: rotating, seconds: 20, cores: all, needs: [slapd] }
+  security/false-servers: { tier: rotating, seconds: 20 }
+  security/fips: { tier: rotating, seconds: 20, needs: [micromamba, openssl, root] }
+  security/fuzz: { tier: rotating, seconds: 20 }
+  security/handshakes: { tier: rotating, seconds: 20, needs: [openssl] }
+  security/joining: { tier: rotating, seconds: 20 }
+  security/judged-again: { tier: rotating, seconds: 20 }
+  security/known-classes: { tier: rotating, seconds: 20 }
+  security/listener-settings: { tier: rotating, seconds: 20 }
+  security/logins: { tier: rotating, seconds: 20 }
+  security/openid-logins: { tier: rotating, seconds: 20 }
+  security/parsers: { tier: rotating, seconds: 20, needs: [openssl, ssh] }
+  security/plaintext: { tier: rotating, seconds: 20 }
+  security/plaintext-buffers: { tier: rotating, seconds: 20 }
+  security/policies: { tier: rotating, seconds: 20 }
+  security/process: { tier: rotating, seconds: 20, needs: [root] }
+  security/schemathesis: { tier: rotating, seconds: 20, needs: [python] }
+  security/sealed: { tier: rotating, seconds: 20 }
+  security/spelling: { tier: rotating, seconds: 20 }
+  security/standby-rules: { tier: rotating, seconds: 20 }
+  security/storage-not-trusted: { tier: rotating, seconds: 20, needs: [etcd, faketime, postgresql] }
+  security/strangers: { tier: rotating, seconds: 20 }
+  security/terminal: { tier: rotating, seconds: 20 }
+  security/wycheproof: { tier: rotating, seconds: 20, needs: [python], skips: [COFFER_WYCHEPROOF] }
+  security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
+
+  snapshots/clouds: { tier: rotating, seconds: 20 }
+  snapshots/foreign-snapshot: { tier: rotating, seconds: 20 }
+  snapshots/restore: { tier: rotating, seconds: 20 }
+  snapshots/restore-authority: { tier: rotating, seconds: 20 }
+  snapshots/restore-seals: { tier: rotating, seconds: 20, needs: [releases] }
+  snapshots/s3: { tier: rotating, seconds: 20, needs: [moto] }
+
+  storage/ailing-database: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/audit-devices: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/authority: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/consul: { tier: rotating, seconds: 20, needs: [consul] }
+  storage/database-away: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/downgrade: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
+  storage/dynamodb: { tier: rotating, seconds: 20, cores: all, needs: [moto] }
+  storage/etcd: { tier: rotating, seconds: 20, needs: [etcd] }
+  storage/etcd-cluster: { tier: rotating, seconds: 20, needs: [etcd] }
+  storage/file: { tier: rotating, seconds: 20 }
+  storage/ha-storage: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
+  storage/migrate: { tier: rotating, seconds: 20, needs: [consul, etcd, moto, postgresql] }
+  storage/pgbouncer: { tier: rotating, seconds: 20, needs: [pgbouncer, postgresql] }
+  storage/postgresql: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/postgresql-failover: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/postgresql-tls: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/releases: { tier: rotating, seconds: 20 }
+  storage/rounds-on-etcd:
+    tier: rotating
+    seconds: 20
+    needs: [etcd]
+    run: e2e/chaos/run.mjs --storage=etcd --rounds=2 --seed=208
+  storage/rounds-on-postgresql:
+    tier: rotating
+    seconds: 20
+    needs: [postgresql]
+    run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
+
+  vault/agent: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/catalog-templates: { tier: rotating, seconds: 20, needs: [consul, netns, vault] }
+  vault/cloud-logins: { tier: rotating, seconds: 20, needs: [freeradius, netns, slapd, vault] }
+  vault/cut-over: { tier: rotating, seconds: 20, needs: [hvac, netns, postgresql, vault] }
+  vault/database-drivers: { tier: rotating, seconds: 20, needs: [mongodb, netns, vault] }
+  vault/import-auth: { tier: rotating, seconds: 20, needs: [freeradius, netns, openssl, slapd, vault] }
+  vault/import-catch-up: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/import-engines:
+    tier: rotating
+    seconds: 20
+    needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
+  vault/import-plugins: { tier: rotating, seconds: 20, needs: [go-plugins, netns, vault] }
+  vault/import-sources: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/mfa-providers: { tier: rotating, seconds: 20, needs: [freeradius, netns, oathtool, slapd, vault] }
+  vault/nomad: { tier: rotating, seconds: 20, needs: [freeradius, netns, nomad, slapd, vault] }
+  vault/operator: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/plugins: { tier: rotating, seconds: 20, needs: [go-plugins, netns, vault] }
+  vault/replication: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/second-run: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, slapd, vault] }
+  vault/surface: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/terraform:
+    tier: rotating
+    seconds: 20
+    cores: all
+    needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
+  vault/typescript-plugin: { tier: rotating, seconds: 20, needs: [netns, root, vault] }

@@ -1,0 +1,31 @@
+/**
+ * Runs tasks so that together they never claim more cores than there are. Set-up comes first, then the tasks that need most
+ * cores, then the longest, so that no core is left idle at the end.
+ *
+ * @template {Pick<import('./manifest.mjs').Task, 'name' | 'tier' | 'cores' | 'seconds' | 'after'>} T
+ * @param {T[]} tasks
+ * @param {number} cores
+ * @param {(task: T) => Promise<void>} run
+ */
+export async function schedule(tasks, cores, run) {
+  const claimOf = (task) => Math.min(task.cores, cores);
+  const isSetup = ({ tier }) => Number(tier === 'setup');
+  const waiting = tasks.toSorted((a, b) => isSetup(b) - isSetup(a) || claimOf(b) - claimOf(a) || b.seconds - a.seconds);
+  const unfinished = new Set(tasks.map(({ name }) => name));
+  const running = new Set();
+  let free = cores;
+  const canStart = (task) => claimOf(task) <= free && !task.after.some((name) => unfinished.has(name));
+  while (unfinished.size > 0) {
+    for (let at; (at = waiting.findIndex(canStart)) !== -1;) {
+      const [task] = waiting.splice(at, 1);
+      free -= claimOf(task);
+      const done = run(task).then(() => {
+        free += claimOf(task);
+        unfinished.delete(task.name);
+        running.delete(done);
+      });
+      running.add(done);
+    }
+    await Promise.race(running);
+  }
+}

@@ -1,0 +1,46 @@
+/** Which tasks a command runs. */
+import { isWithin } from './source-files.mjs';
+
+/** @typedef {import('./manifest.mjs').Task} Task @typedef {import('./manifest.mjs').Manifest} Manifest */
+
+/** @param {Task[]} tasks @returns {number} the seconds that they take on two cores */
+export const costOf = (tasks) => tasks.reduce((sum, { seconds, cores }) => sum + seconds * Math.min(cores, 2), 0) / 2;
+
+/** @param {Manifest} manifest @param {...string} tiers @returns {Task[]} */
+export const ofTier = ({ tasks }, ...tiers) => tasks.filter(({ tier }) => tiers.includes(tier));
+
+/** @param {Manifest} manifest @param {Task[]} tasks @returns {Task[]} with the set-up that they need */
+export const withSetup = (manifest, tasks) => [
+  ...new Set([...manifest.tasks.filter(({ name }) => tasks.some(({ after }) => after.includes(name))), ...tasks]),
+];
+
+/** @param {Manifest} manifest @returns {Task[][]} the rotating tier in parts of about equal cost, counting their set-up */
+export function sharesOf(manifest) {
+  const core = ofTier(manifest, 'core');
+  const shares = Array.from({ length: manifest.shares }, () => []);
+  const costWith = (...tasks) => costOf(withSetup(manifest, [...core, ...tasks]));
+  const tasks = ofTier(manifest, 'rotating').map((task) => ({ task, cost: costWith(task) }));
+  for (const { task } of tasks.sort((a, b) => b.cost - a.cost)) {
+    const costs = shares.map((share) => costWith(...share, task));
+    shares[costs.indexOf(Math.min(...costs))].push(task);
+  }
+  return shares;
+}
+
+/** @param {Manifest} manifest @param {string} commit its hash @returns {number} from 1 */
+export const shareOfCommit = ({ shares }, commit) => (parseInt(commit.slice(0, 8), 16) % shares) + 1;
+
+/** @param {Manifest} manifest @param {number} share from 1 @returns {Task[]} what CI runs after `npm test` */
+export function ciTasks(manifest, share) {
+  const tasks = sharesOf(manifest)[share - 1];
+  if (!tasks) throw new Error(`--share: expected a number from 1 to ${manifest.shares}`);
+  return [...ofTier(manifest, 'core'), ...tasks];
+}
+
+/** @param {Manifest} manifest @param {string[]} names of tasks, subjects or tiers @returns {Task[]} */
+export function namedTasks({ tasks }, names) {
+  const matches = (task, name) => isWithin(task.name, name) || task.tier === name;
+  const unknown = names.find((name) => !tasks.some((task) => matches(task, name)));
+  if (unknown !== undefined) throw new Error(`no task is named "${unknown}": see npm run test:all -- --list`);
+  return tasks.filter((task) => names.some((name) => matches(task, name)));
+}
