@@ -63,6 +63,9 @@ function questionsIn(folder, { paths }) {
 const unnamed = (path) =>
   path.replace(/^(auth\/)?\{(\w+)\}\//, (place, auth = '', name) => (name in MOUNTS ? `${auth}${name}/` : place));
 
+/** @returns {string[]} sorted */
+export const requestsOfUi = (document) => questionsIn(UI, document);
+
 /** The type of a field, as its schema says. */
 function typeOf({ type, format: form, enum: values, items, additionalProperties }) {
   if (values) return values.map((value) => JSON.stringify(value)).join(' | ');
@@ -98,7 +101,7 @@ function fieldsOf(document, question) {
 }
 
 function requestTypes(document) {
-  const lines = questionsIn(UI, document).map((question) => {
+  const lines = requestsOfUi(document).map((question) => {
     const fields = fieldsOf(document, question);
     return `'${question}': ${fields.length === 0 ? 'Record<string, never>' : `{ ${fields.join('; ')} }`};`;
   });

@@ -14,7 +14,9 @@ import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
 import { eventually, pause } from '../harness/program.mjs';
 
 const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
-const TIMES = LONG ? 20 : 1;
+const TIMES = LONG ? 20 : 3;
+/** Followers wait for up to two election timeouts of 1.1 s. A split vote doubles that. */
+const GAP_MS_MAX = 2500;
 const WRITERS = 30;
 
 /** A write that is repeated for as long as it gets 503. Its key makes it take effect once. */
@@ -151,5 +153,7 @@ describe('an active node that', () => {
       for (let round = 0; round < TIMES; round++) gapsMs.push(await oneAbsence(begin, index * TIMES + round));
       gapsMs.sort((a, b) => a - b);
       console.log(`${name}: longest gap in good writes each time, ms: ${gapsMs.map(Math.round).join(' ')}`);
+      assert.ok(gapsMs[TIMES >> 1] < GAP_MS_MAX, `median ${gapsMs[TIMES >> 1]} ms`);
+      assert.ok(gapsMs.at(-1) < 2 * GAP_MS_MAX, `longest ${gapsMs.at(-1)} ms`);
     });
 });

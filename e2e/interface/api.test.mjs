@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { generatedFiles, operationOf, startServer } from '../../apps/ui/requests.mjs';
+import { generatedFiles, operationOf, requestsOfUi, startServer } from '../../apps/ui/requests.mjs';
 import { ask } from '../../apps/ui/src/api/ask.ts';
 import { responseValidator } from '../openapi/validate.mjs';
 import { AREAS } from './areas.mjs';
@@ -128,6 +128,36 @@ const asked = (told) => ({
 const accessorOf = (told) => told['POST auth/{userpass}/login/{username}'].auth.accessor;
 const leaseOf = (told) => `${ANN.path}/${told['LIST sys/leases/lookup/{prefix}'].data.keys[0]}`;
 
+/**
+ * These need a person, an issuer, a database, another server or a new node: `logins`, `engines`, `import` and `new-cluster` here see the
+ * page use their answers.
+ */
+const ELSEWHERE = [
+  'GET {database}/config/{name}',
+  'GET {database}/creds/{name}',
+  'GET {database}/roles/{name}',
+  'GET {database}/static-creds/{name}',
+  'GET {database}/static-roles/{name}',
+  'GET {ssh}/public_key',
+  'POST sys/import-job/keys',
+  'POST sys/import-job/run',
+  'POST sys/import-job/server',
+  'POST sys/import-job/snapshot',
+  'POST sys/import-job/verify',
+  'POST sys/import-job/verify-audit-log',
+  'POST sys/init',
+  'POST {database}/rotate-role/{name}',
+  'POST {database}/rotate-root/{name}',
+  'GET auth/{oidc}/oidc/callback',
+  'POST auth/{cert}/login',
+  'POST auth/{github}/login',
+  'POST auth/{oidc}/oidc/auth_url',
+  'POST auth/{okta}/login/{username}',
+  'POST auth/{passkey}/login',
+  'POST sys/mfa/validate',
+  ...AREAS.flatMap(({ testedElsewhere }) => testedElsewhere),
+];
+
 describe('what the interface knows of the API', () => {
   let cluster;
   let document;
@@ -165,6 +195,11 @@ describe('what the interface knows of the API', () => {
     for (const [question, fields] of Object.entries(asked(told))) {
       told[question] = await ask(question, fields()).catch((error) => assert.fail(`${question}: ${error.message}`));
     }
+    assert.deepEqual(
+      [...new Set([...Object.keys(told), ...ELSEWHERE])].sort(),
+      requestsOfUi(document),
+      'each request is tested',
+    );
     const validate = responseValidator(document);
     const violations = Object.entries(told).flatMap(([question, body]) =>
       validate(operationOf(document, question), body).map((violation) => `${question}: ${violation}`),

@@ -239,10 +239,10 @@ const TASKS = {
     const headers = await sessionHeaders(page);
     const status = async () => (await fetch(`${url}/ui/v1/auth/token/lookup-self`, { headers })).status;
     assert.equal(await status(), 200);
-    await hand.press('Lock');
+    await Promise.all([page.waitForResponse('**/auth/token/revoke-self'), hand.press('Lock')]);
+    assert.equal(await status(), 403);
     await page.getByRole('textbox', { name: 'Password' }).waitFor();
     await assertNowhere(page, 'api_key');
-    await eventually('the session has ended', async () => (await status()) === 403);
   },
 };
 
