@@ -1,22 +1,17 @@
 /** Each method of docs/getting-started/install.md, as printed, gives a program that needs no checkout. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { cleanEnvironment } from '../harness/cluster.mjs';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
-import { isLong } from '../harness/long.mjs';
 import { blocksOf, inOwnTerminal, runScript } from '../harness/printed-commands.mjs';
 import { root } from '../harness/program.mjs';
+import { PATH, copySource } from './source-copy.mjs';
 
 const printed = (heading) => blocksOf('getting-started/install.md', heading).join('');
-
-/** With the machine's Node: `npm test` puts the checkout's own first. */
-const PATH = process.env.PATH.split(':')
-  .filter((folder) => !folder.includes('node_modules'))
-  .join(':');
 
 const START = inOwnTerminal(printed('Start a server'), 'curl -so /dev/null http://127.0.0.1:8200/v1/sys/health');
 const retried = (command) => `for try in $(seq 100); do ${command} && break; sleep 0.2; done`;
@@ -47,12 +42,7 @@ describe('installing', { skip: !isPossible() && 'needs root and overlayfs', time
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'coffer-install-'));
     checkout = join(folder, 'checkout');
-    mkdirSync(checkout);
-    // A fresh clone, with what is not committed yet.
-    const script = `git -C '${root}' ls-files -z --cached --others --exclude-standard |
-        tar -C '${root}' --null --ignore-failed-read -T - -cf - | tar -xf -
-      git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm test`;
-    runScript(script, { cwd: checkout, env: { PATH }, sandbox: false });
+    copySource(checkout);
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -78,19 +68,10 @@ describe('installing', { skip: !isPossible() && 'needs root and overlayfs', time
     return assertServes(`${licence}\nmount -t tmpfs none '${checkout}'${SERVE}${more}`, path);
   }
 
-  it(
-    'from a git URL',
-    { timeout: 1_500_000, skip: !isLong && 'repeats npm ci and the build: see npm run test:long' },
-    () => {
-      assertInstalledByNpm('npm, from git');
-      assert.ok(!existsSync(join(checkout, 'node_modules')), 'the checkout is left alone');
-    },
-  );
-
   it('from a tarball, whose program also starts the trial cluster', { timeout: 1_500_000 }, () => {
-    // Saves a second `npm ci`: the install from git covers a clone without packages.
+    // Saves a second `npm ci`: npm-versions.test.mjs covers a clone without packages.
     const copy = `cd '${root}'
-      set -- node_modules/{*,.bin} $(find apps libs tools -name node_modules -prune)
+      set -- node_modules/{*,.bin,.package-lock.json} $(find apps libs tools -name node_modules -prune)
       cp -al --parents "$@" '${checkout}' 2>/dev/null || cp -a --parents --remove-destination "$@" '${checkout}'`;
     runScript(copy, { cwd: checkout, env: { PATH }, sandbox: false });
     const output = assertInstalledByNpm('npm, from a tarball', TRIAL);
