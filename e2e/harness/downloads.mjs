@@ -7,6 +7,7 @@ import {
   nomadPrograms,
   pythonPrograms,
 } from '../../libs/testing/dist/databases/index.js';
+import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { programOf, supportedReleases } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
@@ -17,6 +18,7 @@ const DOWNLOADS = {
   'go-plugins': () => buildPlugins(),
   'google-plugin': () => buildPlugins(['gcp']),
   hvac: hvacPython,
+  'hvac-suite': hvacSuite,
   kubernetes: kubernetesPrograms,
   mongodb: mongodbPrograms,
   moto: () => pythonPrograms('e2e-moto', motoRequirements),
