@@ -1,4 +1,4 @@
-name: All tests
+name: CI
 on:
   push:
     branches: [main]
@@ -9,10 +9,12 @@ jobs:
   full:
     runs-on: ubuntu-24.04
     # The tests install Debian packages, and create network namespaces and loop devices.
-    container: { image: 'node:24-bookworm', options: --privileged --init }
-    timeout-minutes: 180
+    # Their image store is in /tmp, and cannot be on the container's overlayfs.
+    container: { image: 'node:24-bookworm', options: --privileged --init --volume /tmp }
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: ./.github/actions/full-suite
-      - run: .ci/run
+      # The tutorial is not part of the repository.
+      - run: .ci/run --without=tutorial

@@ -9,22 +9,22 @@ jobs:
   long:
     runs-on: ubuntu-24.04
     # The tests install Debian packages, and create network namespaces and loop devices.
-    container: { image: 'node:24-bookworm', options: --privileged --init }
+    # Their image store is in /tmp, and cannot be on the container's overlayfs.
+    container: { image: 'node:24-bookworm', options: --privileged --init --volume /tmp }
     timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
         command:
-          - npm run test:long
+          - npm run test:all -- --without=tutorial
+          - npm run test:long -- --without=tutorial --cores=2
           - npm run test:releases
           - npm run test:chaos -- --minutes=60 --rounds=0
           - npm run test:lifetime
-          - npm run test:plugins
-          - npm run test:controllers
           - npm run simulate
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: ./.github/actions/full-suite
-      - run: bash tools/test.sh --install && npm run build
+      - run: npm run test:install && npm run build
       - run: ${{ matrix.command }}

@@ -14,6 +14,6 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v5
         with: { node-version-file: .node-version }
-      - run: npm run test:quick
+      - run: npm test
       - run: npm run lint
       - run: node --test e2e/kit/releasing.test.mjs

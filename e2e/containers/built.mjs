@@ -1,12 +1,14 @@
 /** The release of this checkout and its image. Both are slow to build, so the tests of a run share them. */
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { node, root } from '../harness/program.mjs';
 
 export const SET_UP_PODMAN = join(import.meta.dirname, 'set-up-podman.sh');
+
+const OVERLAYFS = 0x794c7630;
 
 let shared = process.env.COFFER_TEST_SHARED;
 
@@ -67,6 +69,9 @@ export function lackedForContainers() {
   const programs = ['podman', 'buildah', 'crun', 'podman-compose', 'mmdebstrap'];
   const missing = programs.filter((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
   if (missing.length > 0) return missing.join(', ');
+  // The image store is an overlay itself.
+  if (statfsSync(sharedFolder()).type === OVERLAYFS)
+    return `a TMPDIR that is not on overlayfs: mount a volume at ${tmpdir()}`;
   const network = 'ip link add own type bridge && ip link add one type veth peer two && iptables -t nat -N own';
   const env = { PATH: `${process.env.PATH}:/usr/sbin` };
   const { status, stderr } = spawnSync('unshare', ['--net', 'sh', '-c', network], { encoding: 'utf8', env });

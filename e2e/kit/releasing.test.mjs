@@ -10,6 +10,7 @@ import { buildDate } from '../../tools/build-date.mjs';
 import { git, hasCommit } from '../../tools/git.mjs';
 import { checkVersionNotReused, readReleases } from '../../tools/release/release-list.mjs';
 import { outdatedCopies, versionOf } from '../../tools/release/version.mjs';
+import { resumeProgress, saveProgress } from '../../tools/test/progress.mjs';
 import { node, root } from '../harness/program.mjs';
 import { ScratchRepository } from './scratch-repository.mjs';
 
@@ -48,6 +49,7 @@ describe('release:prepare', () => {
       encoding: 'utf8',
       env: { ...process.env, ...env },
     });
+  const passAllTests = () => saveProgress(repository.root, { ...resumeProgress(repository.root), isComplete: true });
   function assertFails(args, message, env) {
     const result = prepare(args, env);
     assert.match(result.stderr, message);
@@ -56,7 +58,7 @@ describe('release:prepare', () => {
 
   before(() => {
     repository = new ScratchRepository([
-      ...['tools/release', 'tools/git.mjs', 'libs/base/kernel/src/product-version.ts', 'releases.json'],
+      ...['tools/release', 'tools/test', 'tools/git.mjs', 'libs/base/kernel/src/product-version.ts', 'releases.json'],
       ...['package.json', 'package-lock.json', 'helm/Chart.yaml', 'helm/values.yaml', 'deploy/compose.yaml'],
     ]);
     symlinkSync(join(root, 'node_modules'), join(repository.root, 'node_modules'));
@@ -86,7 +88,16 @@ describe('release:prepare', () => {
     repository.commit();
   });
 
+  it('requires that all tests have passed on this source', () => {
+    passAllTests();
+    repository.write('libs/b.ts', '');
+    const commit = repository.commit();
+    assertFails(['90.0.0'], /"npm run test:all" has not passed/);
+    assert.deepEqual([head(), status()], [commit, '']);
+  });
+
   it('continues after a failure, and then changes nothing', () => {
+    passAllTests();
     assertFails(['90.0.0'], /write.mjs/, { WRITER_FAILS: '1' });
     assert.deepEqual(readReleases(repository.root), readReleases(root));
     const commit = head();
@@ -125,6 +136,7 @@ describe('release:prepare', () => {
     assert.throws(() => checkVersionNotReused(repository.root), /changed since release 90.0.0 \(libs\/a.ts\)/);
     const commit = repository.commit();
     assertFails(['90.0.0'], /raise the version/);
+    passAllTests();
     assertFails(['90.1.0'], /CHANGELOG.md: expected/);
     assert.equal(prepare(['90.1.0', '--version-only']).status, 0);
     assert.doesNotThrow(() => checkVersionNotReused(repository.root));

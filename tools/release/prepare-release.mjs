@@ -7,6 +7,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { changedFiles, git } from '../git.mjs';
+import { hasPassedAll } from '../test/progress.mjs';
 import { checkVersionNotReused, readReleases } from './release-list.mjs';
 import { setVersion, versionOf } from './version.mjs';
 
@@ -55,6 +56,9 @@ async function newestFormat() {
 async function release(version, earlier) {
   const uncommitted = changedFiles(root, 'HEAD').filter((file) => !RECORDS.test(file));
   if (uncommitted.length > 0) throw new Error(`commit or remove these changes first: ${uncommitted.join(', ')}`);
+  const isContinued = git(root, 'log', '-1', '--format=%s') === `Release ${version}`;
+  if (!isContinued && !hasPassedAll(root))
+    throw new Error('"npm run test:all" has not passed on this source: run it first');
   closeSections(version);
   setVersion(root, version);
   formatPages();

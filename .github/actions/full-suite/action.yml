@@ -1,5 +1,5 @@
 name: Set up the full test suite
-description: Installs what tools/test.sh does not install itself.
+description: Installs what npm run test:install does not.
 runs:
   using: composite
   steps:
