@@ -1,108 +1,120 @@
-/** What `npm test` makes of what its tasks say, and what it runs side by side. */
+/** How the runner schedules tasks, and what it accepts as evidence. */
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { countsOf } from '../../tools/test/counts.mjs';
 import { excerptOf } from '../../tools/test/excerpt.mjs';
-import { runInLanes } from '../../tools/test/lanes.mjs';
-import { REQUIREMENTS, packagesFor } from '../../tools/test/requirements.mjs';
-import { mayTryAgain } from '../../tools/test/second-try.mjs';
-import { endToEnd } from '../../tools/test/tasks.mjs';
-import { eventually, pause, root } from '../harness/program.mjs';
+import { hasPassedAll, resumeProgress, saveProgress } from '../../tools/test/progress.mjs';
+import { schedule } from '../../tools/test/scheduler.mjs';
+import { argumentsOf } from '../../tools/test/task-command.mjs';
+import { runProcess } from '../../tools/test/task-process.mjs';
+import { TestRun } from '../../tools/test/test-run.mjs';
+import { pause } from '../harness/program.mjs';
 
-test('tasks fill the lanes in their order, and what is to run alone does', async () => {
-  const tasks = ['a', 'alone', 'b', 'c', 'd', 'also alone'].map((name) => ({
-    name,
-    alone: name.includes('alone') ? 'it measures' : undefined,
-  }));
-  const running = new Set();
-  const seen = [];
-  const run = async ({ name }) => {
-    running.add(name);
-    seen.push([name, running.size]);
-    await pause(name === 'a' ? 30 : 10);
-    running.delete(name);
-  };
-  await runInLanes(tasks, 3, run, () => pause(1));
-  assert.deepEqual(seen, [['a', 1], ['b', 2], ['c', 3], ['d', 3], ['alone', 1], ['also alone', 1]]); // prettier-ignore
-});
+const folder = mkdtempSync(join(tmpdir(), 'coffer-runner-'));
+after(() => rmSync(folder, { recursive: true }));
 
-test('while processors are idle, up to twice as many run', async () => {
-  const tasks = Array.from({ length: 12 }, (_, number) => ({ number }));
-  const ends = [];
-  const run = () => new Promise((resolve) => ends.push(resolve));
-  let isIdle = true;
-  const done = runInLanes(tasks, 2, run, () => pause(1).then(() => isIdle));
-  await eventually('four run', () => ends.length === 4);
-  await pause(20);
-  assert.equal(ends.length, 4);
-  isIdle = false;
-  for (const end of ends.slice(0, 4)) end();
-  await pause(20);
-  assert.equal(ends.length, 6);
-  isIdle = true;
-  await eventually('all have run', () => {
-    for (const end of ends) end();
-    return ends.length === tasks.length;
+const TASK = {
+  name: 'sample',
+  tier: 'core',
+  seconds: 1,
+  cores: 1,
+  needs: [],
+  after: [],
+  files: [],
+  skips: [],
+  env: {},
+};
+
+test('tasks use all cores and no more, and wait for their set-up', async () => {
+  const claims = [1, Infinity, 0.5, 2, 1, 0.5, 1, 1];
+  const tasks = claims.map((cores, at) => ({ ...TASK, name: `t${at}`, cores, after: at % 2 ? [] : ['image'] }));
+  const done = [];
+  let [used, most] = [0, 0];
+  await schedule([...tasks, { ...TASK, name: 'image', tier: 'setup' }], 3, async ({ name, cores, after }) => {
+    assert.ok(after.every((setup) => done.includes(setup)));
+    most = Math.max(most, (used += Math.min(cores, 3)));
+    await pause(name === 'image' ? 20 : 2);
+    used -= Math.min(cores, 3);
+    done.push(name);
   });
-  await done;
+  assert.deepEqual([most, done.length, new Set(done).size], [3, 9, 9]);
 });
 
-const RUNNER = ['ℹ tests 5', 'ℹ pass 2', 'ℹ fail 1', 'ℹ cancelled 1', 'ℹ skipped 0', 'ℹ todo 1', 'ℹ duration_ms 1.5'];
-
-for (const [what, text, exit, passed, failed] of [
-  ['its own line counts, the last of them', '1 passed, 1 failed\n7 passed, 0 failed\n', 0, 7, 0],
-  ['a bad end is a failure, whatever passed', '7 passed, 0 failed\n', 1, 7, 1],
-  ['so is a signal', '7 passed, 2 failed\n', 'SIGKILL', 7, 2],
-  ['nothing said and a good end is one that passed', 'all is well\n', 0, 1, 0],
-  ['nothing said and a bad end is one that failed', '', 'spawn ENOENT', 0, 1],
-  ['what was cancelled or is to be done did not pass', RUNNER.join('\n'), 1, 2, 3],
-  ['a file whose tests are all skipped passed none', 'ℹ pass 0\nℹ fail 0\nℹ cancelled 0\nℹ todo 0\n', 0, 0, 0],
+for (const [what, output, exit, passed, failed, fields] of [
+  ['the last line counts', '1 passed, 1 failed\n7 passed, 0 failed\n', 0, 7, 0],
+  ['a bad exit is a failure, whatever passed', '7 passed, 0 failed\n', 1, 7, 1],
+  ['an exit code alone is no evidence', 'all is well\n', 0, 0, 1],
+  ['except for a check', '', 0, 1, 0, { check: true }],
+  ['a check can fail', '', 'SIGKILL', 0, 1, { check: true }],
+  ['an unnamed skip is not listed', 'skipped: a\n7 passed, 0 failed, 3 skipped\n', 0, 7, 1, { skips: ['a '] }],
 ])
   test(`counts: ${what}`, () => {
-    const { passed: good, failed: bad } = countsOf(text, exit);
-    assert.deepEqual([good, bad], [passed, failed]);
+    const counts = countsOf({ ...TASK, ...fields }, output.replace(': a', ': a test'), exit, true);
+    assert.deepEqual([counts.passed, counts.failed], [passed, failed]);
   });
 
-test('what was skipped is said, with its reason', () => {
-  const text =
-    'skipped: no Go\n﹣ a node with a wrong clock (0.9ms) # faketime is not installed\nknown difference x\nmore\n';
-  assert.deepEqual(countsOf(text, 0).remarks, text.trim().split('\n').slice(0, 3));
+const PASSING = "it('passes', () => {});";
+const SKIPPED_SUITE = "describe('disks', { skip: 'needs root' }, () => it('fills', () => {}));";
+const FAILS_ONCE = `const mark = import.meta.filename + '.ran';
+  it('is flaky', () => { if (!fs.existsSync(mark)) { fs.writeFileSync(mark, ''); throw new Error('EADDRINUSE'); } });`;
+const USES_AWK = "it('uses awk', () => void process.getBuiltinModule('child_process').execSync('awk BEGIN{}'));";
+
+for (const [what, source, fields, isStrict, expected] of [
+  ['a test that passes', PASSING, {}, true, /^1 passed, 0 failed$/m],
+  ['a file without tests', '', {}, false, /it ran no test/],
+  ['only a listed skip', SKIPPED_SUITE, { skips: ['disks'] }, true, /it ran no test/],
+  ['an unlisted skip in CI', PASSING + SKIPPED_SUITE, {}, true, /does not list this skip: disks \(needs root\)/],
+  ['an unlisted skip elsewhere', PASSING + SKIPPED_SUITE, {}, false, /^1 passed, 0 failed, 1 skipped$/m],
+  ['a listed skip in CI', PASSING + SKIPPED_SUITE, { skips: ['disks'] }, true, /^1 passed, 0 failed, 1 skipped$/m],
+  ['a test that is still to do', `${PASSING} it.todo('later');`, {}, true, /^1 passed, 1 failed$/m],
+  ['a test that would pass a second try', FAILS_ONCE, {}, false, /^0 passed, 1 failed$/m],
+  ['an unmet requirement in CI', PASSING, { needs: ['tutorial'] }, true, /FAILED: needs tutorial \(set COFFER_TUT/],
+  ['an unmet requirement elsewhere', PASSING, { needs: ['tutorial'] }, false, /^0 passed, 0 failed, 1 skipped$/m],
+  ['a fast task that uses a system package', USES_AWK, { tier: 'fast' }, true, /awk.*not found/],
+])
+  test(`a run with ${what}`, async (t) => {
+    delete process.env.COFFER_TUTORIAL;
+    const file = join(folder, 'sample.test.mjs');
+    writeFileSync(file, `import fs from 'node:fs'; import { describe, it } from 'node:test'; ${source}`);
+    const { mock } = t.mock.method(console, 'log', () => undefined);
+    const run = new TestRun({ isStrict });
+    await run.run([{ ...TASK, ...fields, files: [file] }]);
+    assert.equal(run.finish([]), expected.source.startsWith('^1 passed, 0 failed'));
+    assert.match(mock.calls.map((call) => call.arguments[0]).join('\n'), expected);
+  });
+
+test('a task that hangs fails, even if it exits with 0 when it is stopped', async () => {
+  const args = ['-e', "process.on('SIGTERM', () => process.exit(0)); setInterval(() => {}, 1000)"];
+  const { exit } = await runProcess(args, { env: {}, log: join(folder, 'hang.log'), limitSeconds: 0 });
+  assert.equal(exit, 'a timeout');
+});
+
+test("the run's seed is added to a task's, and a task can have its own network", () => {
+  const args = argumentsOf({ ...TASK, run: 'a.mjs --seed=100', needs: ['netns'] }, { seed: 7 });
+  assert.deepEqual(args, ['e2e/harness/isolated.mjs', 'a.mjs', '--seed=107']);
+});
+
+test('test:all resumes with its seed until it is complete, or the source changes', () => {
+  const begun = { ...resumeProgress(folder), passed: ['a'] };
+  saveProgress(folder, begun);
+  assert.deepEqual([resumeProgress(folder), hasPassedAll(folder)], [begun, false]);
+  assert.deepEqual(resumeProgress(folder, { seed: begun.seed + 1 }).passed, []);
+  assert.deepEqual(resumeProgress(folder, { isLong: true }).passed, []);
+  saveProgress(folder, { ...begun, isComplete: true });
+  assert.deepEqual([resumeProgress(folder).passed, hasPassedAll(folder)], [[], true]);
+  assert.notEqual(resumeProgress(folder).seed, begun.seed);
+  writeFileSync(join(folder, 'new.ts'), '');
+  assert.equal(hasPassedAll(folder), false);
+  saveProgress(folder, begun);
+  assert.deepEqual(resumeProgress(folder).passed, []);
 });
 
 test('the summary shows the first failure of a task, or else its last lines', () => {
   const failure = (name) => ['', `✖ ${name}`, '    at Test.run (node:internal/test:1:1)', `  Error: ${name} failed`];
   const failures = [...failure('apply'), ...failure('destroy')];
-  assert.deepEqual(excerptOf([...RUNNER, '✖ failing tests:', ...failures], 2), ['✖ apply', '  Error: apply failed']);
+  assert.deepEqual(excerptOf(['ℹ tests 5', '✖ failing tests:', ...failures], 2), ['✖ apply', '  Error: apply failed']);
   assert.deepEqual(excerptOf(failures, 2), ['✖ destroy', '  Error: destroy failed']);
-});
-
-test('skipped tests are counted', () => {
-  assert.equal(countsOf('7 passed, 0 failed, 3 skipped\n', 0).skipped, 3);
-  assert.equal(countsOf(RUNNER.join('\n').replace('skipped 0', 'skipped 2'), 1).skipped, 2);
-});
-
-for (const [name, output, expected] of [
-  ['cluster/quorum', 'Error: listen EADDRINUSE', true],
-  ['cluster/quorum', 'Error: listen EADDRINUSE\nAssertionError [ERR_ASSERTION]: 403 !== 200', false],
-  ['security/tokens', 'Error: listen EADDRINUSE', false],
-  ['chaos/rounds', 'not linearizable', false],
-  ['storage/rounds-on-etcd', 'not linearizable', false],
-  ['document', 'FAIL', false],
-])
-  test(`${name} gets ${expected ? 'a' : 'no'} second try after ${JSON.stringify(output)}`, () => {
-    assert.equal(mayTryAgain(name, output), expected);
-  });
-
-test('a test needs the packages of what it and its fixtures start', () => {
-  const needs = (file, args) => packagesFor(join(root, file), REQUIREMENTS, args);
-  assert.deepEqual(needs('libs/core/pipeline/src/lifecycle.spec.ts'), []);
-  assert.ok(needs('libs/plugins/secrets/database/src/driver/driver.spec.ts').includes('redis-server'));
-  assert.ok(needs('e2e/interface/looks.test.mjs').includes('chromium'));
-});
-
-test('tests with Vault or a browser get a network of their own', () => {
-  const isIsolated = (name) => endToEnd(`e2e/${name}.test.mjs`)[0].endsWith('isolated.mjs');
-  const names = ['vault/agent', 'interface/tasks', 'clients/passkey', 'kubernetes/load', 'cluster/failover'];
-  assert.deepEqual(names.filter(isIsolated), names.slice(0, 3));
 });

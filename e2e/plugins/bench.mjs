@@ -1,11 +1,13 @@
-/** Reads through the same plugin under Vault and Coffer, with wrk. Each read makes one storage call. Run it by isolated.mjs. */
+/** Reads through the same plugin under Vault and Coffer, with wrk. Each read makes one storage call. Run it by isolated.mjs,
+ * after `npm test -- setup/go-plugins`. */
 import { execFileSync } from 'node:child_process';
 import { must, startDevServer } from '../harness/cluster.mjs';
 import { skipWithout, startVault, vault } from '../vault/programs.mjs';
-import { devFlags, pluginDirectory, register, removeDirectory } from './programs.mjs';
+import { buildPlugins, devFlags, pluginDirectory, register, removeDirectory } from './programs.mjs';
 
 const problem = skipWithout(vault);
 if (problem) throw new Error(problem);
+buildPlugins(['secrets'], []);
 
 function read({ url, token }, seconds) {
   const args = ['-t1', '-c32', `-d${seconds}s`, '-H', `X-Vault-Token: ${token}`, `${url}/v1/app/items/a`];

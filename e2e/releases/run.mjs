@@ -1,9 +1,7 @@
 /** `npm run test:releases -- [FILE…] [--test-name-pattern=…]`: the tests of this directory, for each supported release. */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { motoRequirements, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 import { root } from '../harness/program.mjs';
-import { programOf, supportedReleases } from './releases.mjs';
 
 const ALL = [
   'surface.test.mjs',
@@ -18,8 +16,8 @@ const { flags = [], files = ALL } = Object.groupBy(process.argv.slice(2), (word)
 );
 
 // These may need the network, which the tests do not have.
-for (const release of supportedReleases) await programOf(release);
-if (files.includes('terraform.test.mjs')) pythonPrograms('e2e-moto', motoRequirements);
+for (const name of ['releases', ...(files.some((file) => file.startsWith('terraform')) ? ['moto', 'vault'] : [])])
+  execFileSync(process.execPath, ['e2e/harness/downloads.mjs', name], { cwd: root, stdio: 'inherit' });
 
 const paths = files.map((file) => join(import.meta.dirname, file));
 const args = ['e2e/harness/isolated.mjs', '--test', '--test-concurrency=1', '--test-reporter=spec', ...flags, ...paths];

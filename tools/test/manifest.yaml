@@ -105,6 +105,12 @@ tasks:
     check: true
     run: e2e/harness/downloads.mjs google-plugin
   setup/hvac: { tier: setup, seconds: 20, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
+  setup/hvac-suite:
+    tier: setup
+    seconds: 20
+    needs: [python]
+    check: true
+    run: e2e/harness/downloads.mjs hvac-suite
   setup/image:
     tier: setup
     seconds: 200
@@ -286,6 +292,7 @@ tasks:
   in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
   in-process/cluster/data-format: { tier: fast, seconds: 20 }
   in-process/cluster/events: { tier: fast, seconds: 20 }
+  in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 20 }
   in-process/cluster/mistaken-recovery: { tier: fast, seconds: 20 }
   in-process/cluster/quorum: { tier: fast, seconds: 20 }
@@ -346,6 +353,7 @@ tasks:
   clients/agents: { tier: rotating, seconds: 20 }
   clients/calendar: { tier: rotating, seconds: 20, needs: [curl, python] }
   clients/cli-flags: { tier: rotating, seconds: 20 }
+  clients/hvac-suite: { tier: rotating, seconds: 200, needs: [consul, hvac-suite, java, netns] }
   clients/manual-programs: { tier: rotating, seconds: 20, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 20, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 20 }
@@ -378,7 +386,7 @@ tasks:
   cluster/mistaken-recovery: { tier: rotating, seconds: 20 }
   cluster/moves: { tier: rotating, seconds: 20 }
   cluster/nearly-full-disk: { tier: rotating, seconds: 20, needs: [root] }
-  cluster/pauses: { tier: rotating, seconds: 20 }
+  cluster/pauses: { tier: rotating, seconds: 20, cores: all }
   cluster/quorum: { tier: rotating, seconds: 20 }
   cluster/repeated-reads: { tier: rotating, seconds: 20 }
   cluster/revocation: { tier: rotating, seconds: 20 }
@@ -468,10 +476,12 @@ tasks:
   kit/faults: { tier: rotating, seconds: 20 }
   kit/generator: { tier: rotating, seconds: 20 }
   kit/lint-rules: { tier: rotating, seconds: 20, needs: [history] }
+  kit/manifest: { tier: fast, seconds: 5 }
   kit/outside: { tier: rotating, seconds: 20 }
   kit/protocols: { tier: rotating, seconds: 20 }
   kit/releasing: { tier: rotating, seconds: 20, needs: [actionlint, history] }
-  kit/test-run: { tier: rotating, seconds: 20 }
+  kit/set-up: { tier: fast, seconds: 5 }
+  kit/test-run: { tier: fast, seconds: 5 }
   kit/writing-an-engine: { tier: rotating, seconds: 20 }
 
   kubernetes/admission: { tier: rotating, seconds: 20, needs: [kubernetes] }
@@ -506,6 +516,7 @@ tasks:
   operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
   operations/npm-start: { tier: rotating, seconds: 20 }
+  operations/npm-versions: { tier: rotating, seconds: 400, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
   operations/other-platforms:
     tier: rotating

@@ -2,19 +2,15 @@
  * Checks the docs: each package has a short README, the overview stays short, and whatever a page refers to is there (links with
  * their headings, and files that it names as `libs/…`); no table has a row twice. Prints what is wrong; the exit code is then 1.
  */
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { sourceFiles } from '../test/source-files.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const LINES_MAX = new Map([['docs/internals/architecture.md', 100]]);
 const README_LINES_MAX = 30;
 
-const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  cwd: root,
-  encoding: 'utf8',
-  maxBuffer: 1 << 26,
-}).split('\n');
+const tracked = sourceFiles(root);
 const text = (path) => readFileSync(join(root, path), 'utf8');
 
 /** Folders of packages, and the other folders of `tools`. */

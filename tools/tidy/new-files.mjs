@@ -37,7 +37,11 @@ export function newFileRules(root, baseline = BASELINE) {
     console.warn('The lint rules for new files are off: they need the git history (git fetch --unshallow).');
     return [];
   }
-  const added = changedFiles(root, baseline, '--find-renames', '--diff-filter=A').map((file) => join(root, file));
+  // A program of all new files takes half a minute, so `test:changed` names its own.
+  const linted = process.env.COFFER_LINT_FILES && JSON.parse(process.env.COFFER_LINT_FILES);
+  const added = changedFiles(root, baseline, '--find-renames', '--diff-filter=A')
+    .filter((file) => !linted || linted.includes(file))
+    .map((file) => join(root, file));
   const typed = added.filter((file) => /\.tsx?$/.test(file));
   const { ui = [], node = [] } = Object.groupBy(typed, (file) =>
     file.startsWith(join(root, 'apps/ui/')) ? 'ui' : 'node',

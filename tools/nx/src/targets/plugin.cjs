@@ -1,47 +1,50 @@
 'use strict';
 
-const { readFileSync, readdirSync } = require('node:fs');
+const { globSync, readFileSync } = require('node:fs');
 const { dirname, join } = require('node:path');
 const { createNodesFromFiles } = require('@nx/devkit');
+const { parse } = require('yaml');
 
-const CONVERSATIONS = 'e2e/conformance/conversations';
-const RECORDED = 'e2e/conformance/parts.json';
+const MANIFEST = 'tools/test/manifest.yaml';
 
-/** What a package of an engine, an auth method or a core service is about: `kv`, `userpass`, `polic`. */
-function subjectOf(folder) {
-  const [, name] = folder.match(/^libs\/(?:plugins\/secrets|plugins\/auth|core)\/([^/]+)$/) ?? [];
-  // folders have the plural, recordings one or the other
-  return name?.replace(/(?:y|ies|s)$/, '');
-}
-
-/** Names of the recorded conversations and sessions that are replayed. */
-function recordings(workspaceRoot) {
-  const { transcripts } = JSON.parse(readFileSync(join(workspaceRoot, RECORDED), 'utf8'));
-  const conversations = readdirSync(join(workspaceRoot, CONVERSATIONS), { recursive: true });
-  return [...conversations, ...transcripts].map((part) => (typeof part === 'string' ? part : part.file));
-}
+const lintOf = (folder) => ({ command: `node node_modules/eslint/bin/eslint.js --max-warnings 0 ${folder}` });
 
 /** The targets of one package; `targetDefaults` in nx.json say what they depend on. */
-function targetsOf(folder, names) {
-  const subject = subjectOf(folder);
-  const isRecorded = subject && names.some((name) => name.includes(subject));
-  return {
-    typecheck: { command: `node node_modules/tsc-native/bin/tsc -b ${folder}` },
-    lint: { command: `node node_modules/eslint/bin/eslint.js --max-warnings 0 ${folder}` },
-    test: { command: `node node_modules/jest/bin/jest.js --ci --passWithNoTests ${folder}/` },
-    ...(isRecorded ? { e2e: { command: `node e2e/conformance/run.mjs --only ${subject}` } } : {}),
-  };
+const targetsOf = (folder) => ({
+  typecheck: { command: `node node_modules/tsc-native/bin/tsc -b ${folder}` },
+  lint: lintOf(folder),
+  test: { command: `node node_modules/jest/bin/jest.js --ci --passWithNoTests ${folder}/` },
+});
+
+/** A project for each directory of `e2e`, which depends on the packages that the manifest says it covers. */
+function subjectProjects(workspaceRoot) {
+  const { subjects, tasks } = parse(readFileSync(join(workspaceRoot, MANIFEST), 'utf8'));
+  const packagesIn = (path) =>
+    globSync(`${path}{,/*,/*/*}/package.json`, { cwd: workspaceRoot })
+      .filter((file) => !/\/(dist|node_modules)\//.test(file))
+      .map((file) => JSON.parse(readFileSync(join(workspaceRoot, file), 'utf8')).name);
+  return Object.entries(subjects).map(([subject, covered]) => {
+    const names = Object.keys(tasks).filter((name) => name.replace(/^in-process\//, '').split('/')[0] === subject);
+    const e2e = { command: `node tools/test/run.mjs ${names.join(' ')}`, parallelism: false };
+    const project = {
+      name: `e2e-${subject}`,
+      implicitDependencies: [...covered.flatMap(packagesIn), ...(subject === 'harness' ? [] : ['e2e-harness'])],
+      targets: { lint: lintOf(`e2e/${subject}`), ...(names.length > 0 && { e2e }) },
+    };
+    return [`e2e/${subject}`, project];
+  });
 }
 
 /** Gives each package its targets, so that none has to list them. A package.json can add some, or replace one. */
 exports.createNodesV2 = [
-  '{apps,libs}/**/tsconfig.json',
+  `{apps/**/tsconfig.json,libs/**/tsconfig.json,${MANIFEST}}`,
   (files, _, context) => {
-    const names = recordings(context.workspaceRoot);
-    const nodesOf = (file) => {
-      const folder = dirname(file);
-      return { projects: { [folder]: { targets: targetsOf(folder, names) } } };
-    };
+    const nodesOf = (file) => ({
+      projects:
+        file === MANIFEST
+          ? Object.fromEntries(subjectProjects(context.workspaceRoot))
+          : { [dirname(file)]: { targets: targetsOf(dirname(file)) } },
+    });
     return createNodesFromFiles(nodesOf, files, undefined, context);
   },
 ];

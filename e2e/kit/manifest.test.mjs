@@ -1,0 +1,83 @@
+/** The test manifest: its rules, its budgets, and which tasks each command selects. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { planForChange } from '../../tools/test/change-plan.mjs';
+import { checkManifest, readManifest } from '../../tools/test/manifest.mjs';
+import { ciTasks, costOf, ofTier, shareOfCommit, sharesOf, withSetup } from '../../tools/test/selection.mjs';
+import { isWithin, sourceFiles } from '../../tools/test/source-files.mjs';
+import { node, root } from '../harness/program.mjs';
+
+const manifest = readManifest();
+const namesOf = (tasks) => tasks.map(({ name }) => name).sort();
+
+test('the fast tier and each CI run fit their budgets', () => {
+  const fast = costOf(ofTier(manifest, 'fast'));
+  assert.ok(fast <= manifest.budgets.fast, `the fast tier takes ${fast} s`);
+  for (const [at, share] of sharesOf(manifest).entries()) {
+    const cost = costOf(withSetup(manifest, [...ofTier(manifest, 'core'), ...share]));
+    assert.ok(cost <= manifest.budgets.ci, `the core and share ${at + 1} take ${cost} s: raise "shares"`);
+  }
+});
+
+test('each rotating task is in one share, and commits select every share', () => {
+  const commits = Array.from({ length: manifest.shares }, (_, at) => (0xabcdef00 + at).toString(16).padEnd(40, '0'));
+  const selected = commits.flatMap((commit) => ciTasks(manifest, shareOfCommit(manifest, commit)));
+  assert.deepEqual(namesOf(selected.filter(({ tier }) => tier !== 'core')), namesOf(ofTier(manifest, 'rotating')));
+});
+
+test('each directory of e2e is a subject, and each package has one that covers it', () => {
+  const files = sourceFiles(root);
+  const directories = new Set(files.filter((file) => isWithin(file, 'e2e')).map((file) => file.split('/')[1]));
+  assert.deepEqual(new Set(Object.keys(manifest.subjects)), directories);
+  const covered = Object.values(manifest.subjects).flat();
+  const packages = files.filter((file) => /^(apps|libs)\/.*package\.json$/.test(file));
+  assert.deepEqual(
+    packages.filter((file) => !covered.some((path) => isWithin(file, path))),
+    [],
+  );
+  assert.deepEqual(
+    covered.filter((path) => !files.some((file) => isWithin(file, path))),
+    [],
+  );
+});
+
+for (const [fields, file, message] of [
+  [{}, 'e2e/new/deep/b.test.mjs', /e2e\/new\/deep\/b.test.mjs has no tier/],
+  [{}, 'apps/ui/src/b.spec.tsx', /b.spec.tsx has no tier/],
+  [{ tier: 'weekly' }, '', /a\/b: tier: expected one of/],
+  [{ seconds: undefined }, '', /a\/b: seconds:/],
+  [{ cores: 0 }, '', /a\/b: cores:/],
+  [{ need: ['root'] }, '', /unknown field "need"/],
+  [{ needs: ['oracle'] }, '', /unknown requirement "oracle"/],
+  [{ tier: 'fast', needs: ['root'] }, '', /the fast tier may need nothing/],
+  [{ specs: ['libs/gone'] }, '', /libs\/gone does not exist/],
+])
+  test(`rejects a manifest: ${message.source}`, () => {
+    const tasks = { 'a/b': { tier: 'core', seconds: 1, ...fields } };
+    assert.throws(() => checkManifest({ tasks }, ['e2e/a/b.test.mjs', file]), message);
+  });
+
+test('a change runs its own specs whatever the budget, and names the other tasks that cover it', () => {
+  const nodes = { audit: { data: { root: 'libs/core/audit' } }, cli: { data: { root: 'apps/cli' } } };
+  const graph = { nodes, dependencies: { cli: [{ target: 'audit' }] } };
+  const plan = (budget) => planForChange(manifest, graph, ['libs/core/audit/src/index.ts'], budget);
+  const { tasks, further } = plan(0);
+  assert.deepEqual(namesOf(tasks), ['specs/core']);
+  assert.ok(tasks[0].files.every((file) => isWithin(file, 'libs/core/audit')));
+  const among = (some) => ['audit/search', 'specs/apps', 'pki/acme'].filter((name) => namesOf(some).includes(name));
+  assert.deepEqual(among(further), ['audit/search', 'specs/apps']);
+  assert.deepEqual(among(plan(Infinity).tasks), ['specs/apps']);
+});
+
+test('the command line names what is wrong', () => {
+  for (const [argument, message] of [
+    ['cluster/nothing', /no task is named "cluster\/nothing"/],
+    ['--cores=0', /--cores: expected a whole number from 1/],
+    ['--share=999', /--share: expected a number from 1 to/],
+  ]) {
+    const { status, stderr } = spawnSync(node, ['tools/test/run.mjs', '--list', argument], { cwd: root });
+    assert.match(String(stderr), message);
+    assert.equal(status, 1);
+  }
+});
