@@ -53,8 +53,8 @@ function problemsOf(task, entry, files) {
     ...Object.keys(entry).map((field) => !FIELDS.includes(field) && `unknown field "${field}"`),
     !TIERS.includes(task.tier) && `tier: expected one of ${TIERS.join(', ')}`,
     !(task.seconds > 0) && 'seconds: expected a positive number',
-    !(task.cores > 0 && (task.cores === Infinity || task.cores % 0.5 === 0)) &&
-      'cores: expected 0.5, 1, 1.5, … or "all"',
+    !(task.cores > 0 && (task.cores === Infinity || task.cores % 0.25 === 0)) &&
+      'cores: expected a multiple of 0.25, or "all"',
     ...task.needs.map((need) => !Object.hasOwn(REQUIREMENTS, need) && `needs: unknown requirement "${need}"`),
     task.tier === 'fast' && entry.needs && 'needs: the fast tier may need nothing',
     ...paths.map((path) => !files.some((file) => isWithin(file, path)) && `${path} does not exist`),

@@ -132,6 +132,11 @@ tasks:
   lint: { tier: core, seconds: 300, needs: [history], check: true, run: tools/test/lint.mjs }
   format: { tier: core, seconds: 100, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
 
+  specs/all-routes:
+    tier: core
+    seconds: 70
+    run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts
+    env: { COFFER_TEST_LONG: 1 }
   specs/apps: { tier: fast, seconds: 100, specs: [apps] }
   specs/auth: { tier: fast, seconds: 100, specs: [libs/plugins] }
   specs/backends:
@@ -374,7 +379,7 @@ tasks:
   cluster/data-format: { tier: rotating, seconds: 20 }
   cluster/dead-server: { tier: rotating, seconds: 20 }
   cluster/events: { tier: rotating, seconds: 20 }
-  cluster/failover: { tier: rotating, seconds: 20, cores: all }
+  cluster/failover: { tier: core, seconds: 20, cores: all }
   cluster/faults: { tier: rotating, seconds: 20, needs: [root] }
   cluster/floods: { tier: rotating, seconds: 20, cores: all }
   cluster/forwarding: { tier: rotating, seconds: 20 }
@@ -423,7 +428,7 @@ tasks:
     run: e2e/document/document.mjs check
 
   engines/aws-federation: { tier: rotating, seconds: 20 }
-  engines/database: { tier: rotating, seconds: 20, needs: [postgresql] }
+  engines/database: { tier: core, seconds: 20, needs: [postgresql] }
   engines/killed-makers:
     tier: rotating
     seconds: 20
@@ -435,7 +440,7 @@ tasks:
 
   interface/admin: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/any-json: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/api: { tier: rotating, seconds: 20 }
+  interface/api: { tier: core, seconds: 20 }
   interface/attacks: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/audit: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
@@ -468,7 +473,7 @@ tasks:
   interface/setup: { tier: rotating, seconds: 20, needs: [chromium, netns, postgresql, slapd] }
   interface/snapshots: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
   interface/tabs: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/tasks: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
+  interface/tasks: { tier: core, seconds: 20, needs: [chromium, curl, netns] }
   interface/tools: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/tries: { tier: rotating, seconds: 20, needs: [chromium, netns, slapd] }
   interface/usage: { tier: rotating, seconds: 20, needs: [chromium, netns] }
@@ -479,7 +484,7 @@ tasks:
   kit/manifest: { tier: fast, seconds: 5 }
   kit/outside: { tier: rotating, seconds: 20 }
   kit/protocols: { tier: rotating, seconds: 20 }
-  kit/releasing: { tier: rotating, seconds: 20, needs: [actionlint, history] }
+  kit/releasing: { tier: core, seconds: 20, needs: [actionlint, history] }
   kit/set-up: { tier: fast, seconds: 5 }
   kit/test-run: { tier: fast, seconds: 5 }
   kit/writing-an-engine: { tier: rotating, seconds: 20 }
@@ -488,7 +493,7 @@ tasks:
   kubernetes/container: { tier: rotating, seconds: 20 }
   kubernetes/csi: { tier: rotating, seconds: 20, needs: [go, image, kubernetes, redis] }
   kubernetes/csi-provider: { tier: rotating, seconds: 20, needs: [go] }
-  kubernetes/helm: { tier: rotating, seconds: 20, needs: [image, kubernetes, micromamba] }
+  kubernetes/helm: { tier: core, seconds: 20, needs: [image, kubernetes, micromamba] }
   kubernetes/injector: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
   kubernetes/load: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
   kubernetes/operator: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
@@ -507,7 +512,7 @@ tasks:
   operations/containers: { tier: rotating, seconds: 20, needs: [image] }
   operations/dev-start: { tier: rotating, seconds: 20 }
   operations/first-secret: { tier: rotating, seconds: 20, needs: [root] }
-  operations/generated-docs: { tier: rotating, seconds: 20 }
+  operations/generated-docs: { tier: core, seconds: 20 }
   operations/import: { tier: rotating, seconds: 20 }
   operations/initialize: { tier: rotating, seconds: 20 }
   operations/install: { tier: rotating, seconds: 20, needs: [curl, git, ip, openssl, root] }
@@ -553,10 +558,10 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 200, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/forks: { tier: rotating, seconds: 20, needs: [releases] }
-  releases/mixed-cluster: { tier: rotating, seconds: 20, needs: [releases] }
+  releases/mixed-cluster: { tier: core, seconds: 20, needs: [releases] }
   releases/requests: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, releases, slapd] }
-  releases/rolling-upgrade: { tier: rotating, seconds: 20, cores: all, needs: [releases] }
-  releases/surface: { tier: rotating, seconds: 20 }
+  releases/rolling-upgrade: { tier: core, seconds: 20, cores: all, needs: [releases] }
+  releases/surface: { tier: core, seconds: 20 }
   releases/terraform:
     tier: rotating
     seconds: 20
@@ -635,7 +640,7 @@ tasks:
   storage/ha-storage: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
   storage/migrate: { tier: rotating, seconds: 20, needs: [consul, etcd, moto, postgresql] }
   storage/pgbouncer: { tier: rotating, seconds: 20, needs: [pgbouncer, postgresql] }
-  storage/postgresql: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/postgresql: { tier: core, seconds: 20, needs: [postgresql] }
   storage/postgresql-failover: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/postgresql-tls: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/releases: { tier: rotating, seconds: 20 }
@@ -671,7 +676,7 @@ tasks:
   vault/second-run: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, slapd, vault] }
   vault/surface: { tier: rotating, seconds: 20, needs: [netns, vault] }
   vault/terraform:
-    tier: rotating
+    tier: core
     seconds: 20
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]

@@ -1,5 +1,5 @@
 /**
- * Runs tasks so that together they never claim more cores than there are. Set-up comes first, then the tasks that need most
+ * Runs tasks so that together they never claim more cores than there are. Set-up comes first, then the tasks that need all
  * cores, then the longest, so that no core is left idle at the end.
  *
  * @template {Pick<import('./manifest.mjs').Task, 'name' | 'tier' | 'cores' | 'seconds' | 'after'>} T
@@ -9,8 +9,8 @@
  */
 export async function schedule(tasks, cores, run) {
   const claimOf = (task) => Math.min(task.cores, cores);
-  const isSetup = ({ tier }) => Number(tier === 'setup');
-  const waiting = tasks.toSorted((a, b) => isSetup(b) - isSetup(a) || claimOf(b) - claimOf(a) || b.seconds - a.seconds);
+  const rankOf = (task) => (task.tier === 'setup' ? 2 : 0) + (claimOf(task) === cores ? 1 : 0);
+  const waiting = tasks.toSorted((a, b) => rankOf(b) - rankOf(a) || b.seconds - a.seconds);
   const unfinished = new Set(tasks.map(({ name }) => name));
   const running = new Set();
   let free = cores;

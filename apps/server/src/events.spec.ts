@@ -155,7 +155,7 @@ describe('events', () => {
   it('are written while somebody listens, and for ten minutes after', async () => {
     const stored = async (): Promise<number> => (await ask('list', 'sys/raw/core/events/live')).status;
     const { next } = await subscribe('kv*');
-    await clock.leap(3_600_000);
+    await clock.advance(3_600_000);
     await write('kv/data/late', { data: {} });
     expect((await next?.())?.event.metadata.path).toBe('kv/data/late');
     expect(await stored()).toBe(200);

@@ -2,6 +2,7 @@ import { buffer } from 'node:stream/consumers';
 import { jest } from '@jest/globals';
 import { Secret, assert } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
+import { isLong } from '@coffer/testing';
 import { WatchedImports } from '../importing/watched-imports.ts';
 import { ENDINGS, NAMESPACES, POLICY, createToken, grantAll } from './endings.fixture.ts';
 import type { Ending, Grant, Setup } from './endings.fixture.ts';
@@ -24,6 +25,8 @@ import { TestServer } from './test-server.fixture.ts';
 const TABLE = readRouteTable();
 const PROBED_CLASSES = ['stream', 'download', 'upload', 'deferred', 'indirect', 'alias'];
 const REQUESTS_AT_ONCE = 32;
+/** In the fast tier each ending tries every probe, and another ninth of the routes. CI tries all pairs. */
+const STRIDE = isLong ? 1 : 9;
 
 let server: TestServer;
 /** A token that may approve requests, by namespace. */
@@ -111,7 +114,7 @@ async function faultsOf(client: Client, ending: Ending, routes: readonly Route[]
     }
   };
   await Promise.all(Array.from({ length: REQUESTS_AT_ONCE }, sendAll));
-  expect(sent.length).toBeGreaterThan(800);
+  expect(sent.length).toBeGreaterThan(800 / STRIDE);
   return sent.flatMap(({ route, label, status }) => {
     // A cubbyhole rejects a token that is not stored when it is asked whether the entry exists, before any policy.
     const isRejectedEarlier = status === 400 && ending.isStateless && route.name === 'cubbyhole/:path* update';
@@ -201,12 +204,13 @@ describe('every route rejects the client, and the audit log says so,', () => {
     const checks: (readonly [string, () => Promise<void>])[] = [];
     for (const [name, probe] of Object.entries(PROBES))
       if (isServed(name)) checks.push([name, await on(name, probe(client))]);
-    await expectAllGranted(client, routes);
+    const tried = routes.filter((_, at) => at % STRIDE === ENDINGS.indexOf(ending) % STRIDE);
+    await expectAllGranted(client, tried);
 
     await client.end();
 
     const probed = Promise.allSettled(checks.map(([name, check]) => on(name, check())));
-    const faults = await faultsOf(client, ending, routes);
+    const faults = await faultsOf(client, ending, tried);
     const failed = (await probed).flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : []));
     expect([...failed, ...faults]).toEqual([]);
   });

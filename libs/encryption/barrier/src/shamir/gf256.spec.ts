@@ -11,7 +11,8 @@ function byDefinition(a: number, b: number): number {
 
 describe('the field of 256 elements', () => {
   it('multiplies as defined, whatever the factors', () => {
-    for (let a = 0; a < 256; a++) for (let b = 0; b < 256; b++) expect(multiply(a, b)).toBe(byDefinition(a, b));
+    const all = Array.from({ length: 256 }, (_, element) => element);
+    for (const a of all) expect(all.map((b) => multiply(a, b))).toEqual(all.map((b) => byDefinition(a, b)));
   });
 
   it('is that of AES (FIPS 197, section 4.2)', () => {
