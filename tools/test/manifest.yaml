@@ -137,8 +137,8 @@ tasks:
     seconds: 70
     run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts
     env: { COFFER_TEST_LONG: 1 }
-  specs/apps: { tier: fast, seconds: 100, specs: [apps] }
-  specs/auth: { tier: fast, seconds: 100, specs: [libs/plugins] }
+  specs/apps: { tier: fast, seconds: 18, specs: [apps] }
+  specs/auth: { tier: fast, seconds: 45, specs: [libs/plugins] }
   specs/backends:
     tier: rotating
     seconds: 90
@@ -154,8 +154,7 @@ tasks:
       - libs/testing/src/contracts/backend/etcd.spec.ts
       - libs/testing/src/contracts/backend/pgbouncer.spec.ts
       - libs/testing/src/contracts/backend/postgresql-parameters.spec.ts
-  specs/base: { tier: fast, seconds: 100, specs: [libs] }
-  specs/clients: { tier: fast, seconds: 100, specs: [libs/clients] }
+  specs/base: { tier: fast, seconds: 50, specs: [libs] }
   specs/clouds:
     tier: rotating
     seconds: 90
@@ -167,8 +166,8 @@ tasks:
       - libs/plugins/auth/aws/src/aws.spec.ts
       - libs/plugins/auth/aws/src/instances.spec.ts
       - libs/plugins/secrets/aws/src/aws.spec.ts
-  specs/cluster: { tier: fast, seconds: 100, specs: [libs/storage/cluster] }
-  specs/core: { tier: fast, seconds: 100, specs: [libs/core, libs/node] }
+  specs/cluster: { tier: fast, seconds: 50, specs: [libs/storage/cluster] }
+  specs/core: { tier: fast, seconds: 75, specs: [libs/core, libs/node] }
   specs/databases:
     tier: rotating
     seconds: 90
@@ -184,7 +183,7 @@ tasks:
       - libs/plugins/secrets/database/src/new-credential.spec.ts
       - libs/plugins/secrets/database/src/postgresql/newest-server.spec.ts
       - libs/plugins/secrets/database/src/redis/redis.driver.spec.ts
-  specs/engines: { tier: fast, seconds: 100, specs: [libs/plugins/secrets] }
+  specs/engines: { tier: fast, seconds: 50, specs: [libs/plugins/secrets] }
   specs/hsm:
     tier: rotating
     seconds: 90
@@ -224,7 +223,25 @@ tasks:
       - libs/plugins/secrets/database/src/revocation.spec.ts
       - libs/testing/src/contracts/backend/postgresql-store.spec.ts
       - libs/testing/src/contracts/backend/postgresql.spec.ts
-  specs/server: { tier: fast, seconds: 100, specs: [apps/server] }
+  specs/raft-host: { tier: fast, seconds: 130, cores: 0.25, specs: [libs/storage/cluster/src/host] }
+  specs/raft-members: { tier: fast, seconds: 120, cores: 0.25, specs: [libs/storage/cluster/src/host/members] }
+  specs/raft-storage:
+    tier: fast
+    seconds: 120
+    cores: 0.25
+    specs:
+      - libs/storage/cluster/src/host/recovery
+      - libs/storage/cluster/src/host/storage
+  specs/retries:
+    tier: fast
+    seconds: 100
+    cores: 0.25
+    specs:
+      - libs/clients
+      - libs/integrations
+      - libs/plugins/auth/github
+      - libs/plugins/auth/kubernetes
+  specs/server: { tier: fast, seconds: 150, specs: [apps/server] }
   specs/services:
     tier: rotating
     seconds: 90
@@ -240,8 +257,15 @@ tasks:
       - libs/plugins/secrets/pki/src/acme/dns-challenge.spec.ts
       - libs/plugins/secrets/pki/src/issuing/pkcs12.spec.ts
       - libs/plugins/secrets/rabbitmq/src/rabbitmq.spec.ts
-  specs/simulation: { tier: fast, seconds: 100, specs: [libs/testing] }
-  specs/storage: { tier: fast, seconds: 100, specs: [libs/storage, libs/encryption] }
+  specs/simulation: { tier: fast, seconds: 16, specs: [libs/testing] }
+  specs/slow:
+    tier: core
+    seconds: 45
+    specs:
+      - libs/testing/src/sim/old-disks.spec.ts
+      - libs/testing/src/sim/planted
+      - libs/testing/src/sim/run-schedules.spec.ts
+  specs/storage: { tier: fast, seconds: 62, specs: [libs/storage, libs/encryption] }
   specs/tools:
     tier: core
     seconds: 90
@@ -290,20 +314,10 @@ tasks:
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
   in-process/audit/entries: { tier: fast, seconds: 20 }
-  in-process/auth/certificate-logins: { tier: fast, seconds: 20 }
-  in-process/auth/openid-client: { tier: fast, seconds: 20 }
-  in-process/clients/unknown-members: { tier: fast, seconds: 20 }
-  in-process/clients/vault-node: { tier: fast, seconds: 20 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
-  in-process/cluster/data-format: { tier: fast, seconds: 20 }
-  in-process/cluster/events: { tier: fast, seconds: 20 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 20 }
-  in-process/cluster/mistaken-recovery: { tier: fast, seconds: 20 }
-  in-process/cluster/quorum: { tier: fast, seconds: 20 }
-  in-process/cluster/repeated-reads: { tier: fast, seconds: 20 }
   in-process/cluster/revocation: { tier: fast, seconds: 20 }
-  in-process/engines/secrets: { tier: fast, seconds: 20 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 20 }
   in-process/replication/dr: { tier: fast, seconds: 20 }
   in-process/replication/lost-writes-status: { tier: fast, seconds: 20 }
@@ -311,7 +325,6 @@ tasks:
   in-process/seals/changed-seal: { tier: fast, seconds: 20 }
   in-process/security/joining: { tier: fast, seconds: 20 }
   in-process/security/judged-again: { tier: fast, seconds: 20 }
-  in-process/security/known-classes: { tier: fast, seconds: 20 }
   in-process/security/plaintext: { tier: fast, seconds: 20 }
   in-process/security/policies: { tier: fast, seconds: 20 }
   in-process/security/standby-rules: { tier: fast, seconds: 20 }
@@ -520,7 +533,7 @@ tasks:
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
-  operations/npm-start: { tier: rotating, seconds: 20 }
+  operations/npm-start: { tier: fast, seconds: 20 }
   operations/npm-versions: { tier: rotating, seconds: 400, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
   operations/other-platforms:

@@ -8,7 +8,7 @@ import { findProgram } from './requirements.mjs';
 
 /** All that the fast tier finds in its PATH, so that it cannot come to depend on a package of this machine. */
 const BASE_PROGRAMS =
-  'bash cat chmod cp dirname echo env false grep gzip head id ln ls mkdir mkfifo mv printf readlink rm sed sh sleep tar touch true';
+  'bash cat chmod cp dirname echo env false grep gzip head id ln ls mkdir mkfifo mv printf readlink rm sed setpriv sh sleep tar touch true';
 
 const reporter = (name) => [`--test-reporter=${name}`, '--test-reporter-destination=stdout'];
 

@@ -32,12 +32,10 @@ describe('sys/metrics?format=history', () => {
     await request(rootToken, 'update', 'sys/namespaces/tenant');
     await createToken(['default'], 'tenant/');
     const { history } = node.introspection;
-    const stop = history.start();
     for (let seconds = 0; seconds < 120; seconds++) {
       await clock.advance(1000);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    stop();
     expect(history.samples()[1]).toMatchObject({ durationMs: 60_000, leases: 3 });
   });
 });
