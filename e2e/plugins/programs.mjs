@@ -21,7 +21,7 @@ export const built = join(root, 'node_modules/.cache/test-plugins');
 /** For the `skip` option of a test. */
 export const skipWithoutGo = spawnSync('go', ['version']).status !== 0 && '"go" is not installed';
 
-/** Those of `npm test`. They share most of their packages; the Google Cloud engine has its own command. */
+/** Those of most tests. They share most of their packages; the Google Cloud engine has its own set-up. */
 const USUAL = ['secrets', 'auth', 'database', 'openbao', 'kv', 'redis'];
 
 /** No optimization and no debug information. The standard library keeps the flags that other Go tests build it with. */

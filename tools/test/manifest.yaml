@@ -5,7 +5,7 @@
 #
 #   tier     fast, core or rotating; optional if it needs a file or program that we cannot install; setup
 #   seconds  measured on two 2 GHz cores: npm test -- --record NAME
-#   cores    how many it keeps busy (default 1); all if a pause would fail it, or if it uses all that there are
+#   cores    how many it keeps busy, in quarters (default 1); all if a pause would fail it, or if it uses all that there are
 #   needs    names of requirements.mjs, or of set-up tasks. With netns it runs in a network with loopback only
 #   skips    parts of the names or reasons of tests that may be skipped
 #   env      variables
@@ -392,7 +392,7 @@ tasks:
   cluster/data-format: { tier: rotating, seconds: 20 }
   cluster/dead-server: { tier: rotating, seconds: 20 }
   cluster/events: { tier: rotating, seconds: 20 }
-  cluster/failover: { tier: core, seconds: 20, cores: all }
+  cluster/failover: { tier: fast, seconds: 20, cores: all }
   cluster/faults: { tier: rotating, seconds: 20, needs: [root] }
   cluster/floods: { tier: rotating, seconds: 20, cores: all }
   cluster/forwarding: { tier: rotating, seconds: 20 }
@@ -533,7 +533,7 @@ tasks:
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
-  operations/npm-start: { tier: fast, seconds: 20 }
+  operations/npm-start: { tier: core, seconds: 20 }
   operations/npm-versions: { tier: rotating, seconds: 400, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
   operations/other-platforms:

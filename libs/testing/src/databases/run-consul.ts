@@ -15,7 +15,7 @@ export interface RunningConsul {
 }
 
 /**
- * Debian has no Consul: the variable COFFER_CONSUL names one, or there is one on the path, or where `npm test` puts it.
+ * Debian has no Consul: the variable COFFER_CONSUL names one, or there is one on the path, or in the cache.
  *
  * @returns undefined where there is none: then what needs it is left out
  */
