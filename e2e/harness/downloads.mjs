@@ -8,6 +8,7 @@ import {
   pythonPrograms,
 } from '../../libs/testing/dist/databases/index.js';
 import { hvacSuite } from '../clients/hvac-suite.mjs';
+import { buildControllerClients } from '../controllers/clients.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { programOf, supportedReleases } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
@@ -15,6 +16,7 @@ import { hvacPython } from '../vault/programs.mjs';
 const DOWNLOADS = {
   actionlint: () => condaPrograms('actionlint', ['actionlint']),
   consul: () => condaPrograms('consul', ['consul']),
+  'controller-clients': buildControllerClients,
   'go-plugins': () => buildPlugins(),
   'google-plugin': () => buildPlugins(['gcp']),
   hvac: hvacPython,

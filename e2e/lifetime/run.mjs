@@ -1,4 +1,4 @@
-/** `npm run test:lifetime`. docs/internals/testing.md describes the options. */
+/** `npm run test:lifetime`. README.md describes the options. */
 import { parseArgs } from 'node:util';
 import { noMounts } from '../harness/own-logs.mjs';
 import { releaseOf } from '../releases/releases.mjs';

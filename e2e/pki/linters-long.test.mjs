@@ -1,4 +1,4 @@
-/** The long form of `linters.test.mjs`: all that the tests of the pki engine have it sign. See docs/internals/testing.md. */
+/** The long form of `linters.test.mjs`: all that the tests of the pki engine have it sign. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';

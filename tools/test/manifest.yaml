@@ -90,6 +90,13 @@ tasks:
     check: true
     run: e2e/harness/downloads.mjs actionlint
   setup/consul: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs consul }
+  setup/controller-clients:
+    tier: setup
+    seconds: 20
+    cores: all
+    needs: [go]
+    check: true
+    run: e2e/harness/downloads.mjs controller-clients
   setup/go-plugins:
     tier: setup
     seconds: 20
@@ -430,7 +437,7 @@ tasks:
   controllers:
     tier: rotating
     seconds: 300
-    needs: [root, ip, go, kubernetes, openssl, curl]
+    needs: [controller-clients, curl, ip, kubernetes, openssl, root]
     run: e2e/controllers/run.mjs
 
   document:
