@@ -113,6 +113,13 @@ const asked = (told) => ({
   'POST auth/token/lookup-accessor': () => ({ accessor: accessorOf(told) }),
   'POST sys/internal/explain': () => ({ ...IN_KV, path: 'kv/data/shop/a', accessor: accessorOf(told) }),
   'POST sys/internal/audit/search': () => ({ limit: 10 }),
+  'POST sys/internal/audit/policy-replay/{name}': () => ({ name: 'shop', policy: RULES }),
+  'POST sys/internal/audit/policy-usage/{name}': () => ({ name: 'shop' }),
+  'POST sys/internal/audit/secret-readers': () => ({ path: 'kv/shop/a' }),
+  'POST sys/internal/audit/unread-secrets': () => ({ path: 'kv/' }),
+  'GET sys/policies/history/acl/{name}': () => ({ name: 'shop' }),
+  'POST sys/policies/rollback/acl/{name}': () => ({ name: 'shop', revision: 1 }),
+  'POST sys/secrets/move': () => ({ from: 'kv/shop/a', to: 'kv/shop/b', dry_run: true }),
   'GET sys/import-job': () => ({}),
   'DELETE sys/import-job': () => ({}),
   'GET sys/import-hold': () => ({}),
@@ -179,8 +186,12 @@ describe('what the interface knows of the API', () => {
     // The client runs as in a page, with a token in the place of a session.
     const { fetch } = globalThis;
     const kept = { getItem: () => null, setItem: () => undefined };
+    const wrapping = (path) => path.endsWith('wrapping/wrap') && { 'x-vault-wrap-ttl': '1h' };
     const send = (path, { headers, ...init }) =>
-      fetch(url + path.replace('/ui/', '/'), { ...init, headers: { ...headers, 'x-vault-token': cluster.token } });
+      fetch(url + path.replace('/ui/', '/'), {
+        ...init,
+        headers: { ...headers, ...wrapping(path), 'x-vault-token': cluster.token },
+      });
     Object.assign(globalThis, { location: { origin: url }, localStorage: kept, sessionStorage: kept, fetch: send });
   });
   after(() => cluster?.stop());

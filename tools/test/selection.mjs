@@ -10,9 +10,10 @@ export const costOf = (tasks) => tasks.reduce((sum, { seconds, cores }) => sum +
 export const ofTier = ({ tasks }, ...tiers) => tasks.filter(({ tier }) => tiers.includes(tier));
 
 /** @param {Manifest} manifest @param {Task[]} tasks @returns {Task[]} with the set-up that they need */
-export const withSetup = (manifest, tasks) => [
-  ...new Set([...manifest.tasks.filter(({ name }) => tasks.some(({ after }) => after.includes(name))), ...tasks]),
-];
+export function withSetup(manifest, tasks) {
+  const needed = new Set(tasks.flatMap(({ after }) => after));
+  return [...new Set([...manifest.tasks.filter(({ name }) => needed.has(name)), ...tasks])];
+}
 
 /** @param {Manifest} manifest @returns {Task[][]} the rotating tier in parts of about equal cost, counting their set-up */
 export function sharesOf(manifest) {

@@ -3,7 +3,7 @@ import { Pipeline } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
 import { Secret, systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { CofferNode } from '@coffer/node';
+import type { CofferNode } from '@coffer/node';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
 import type { InmemBackend } from '@coffer/storage';

@@ -12,5 +12,9 @@ export default {
     'POST sys/replication/dr/secondary/enable',
     'POST sys/replication/dr/secondary/promote',
     'POST sys/replication/dr/resume',
+    'POST sys/replication/dr/primary/disable',
+    'POST sys/replication/performance/primary/enable',
+    'POST sys/replication/performance/primary/secondary-token',
+    'POST sys/replication/performance/secondary/enable',
   ],
 };

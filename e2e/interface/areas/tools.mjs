@@ -1,3 +1,5 @@
+let csr;
+
 export default {
   screens: {
     tools: { at: 'tools', there: /Text to share/ },
@@ -18,7 +20,23 @@ export default {
     },
   },
   fill: async () => undefined,
-  prepare: async () => undefined,
-  requests: () => ({}),
-  testedElsewhere: [],
+  prepare: async (write) => {
+    await write('identity/oidc/client/shop', {});
+    ({ csr } = (
+      await write('pki/intermediate/generate/internal', { common_name: 'a.example.com', key_type: 'ec' })
+    ).data);
+  },
+  requests: (responses) => {
+    const wrapped = () => ({ token: responses['POST sys/wrapping/wrap'].wrap_info.token });
+    return {
+      'GET identity/oidc/client/{name}': () => ({ name: 'shop' }),
+      'POST auth/token/create': () => ({ policies: ['shop'] }),
+      'POST {pki}/sign/{role}': () => ({ pki: 'pki', role: 'web', csr, ttl: '1h' }),
+      'POST sys/wrapping/wrap': () => ({ text: 'shared' }),
+      'POST sys/wrapping/lookup': wrapped,
+      'POST sys/wrapping/rewrap': wrapped,
+    };
+  },
+  // tools.test.mjs
+  testedElsewhere: ['POST sys/seal'],
 };
