@@ -1,0 +1,36 @@
+import { definePath } from '@coffer/sdk';
+import type { RequestContext, WriteEffect } from '@coffer/sdk';
+import type { ReplicationGate } from './node-status.ts';
+import { world } from './pipeline-world.fixture.ts';
+
+const EFFECTS: readonly WriteEffect[] = ['ordinary', 'withdrawal', 'revocation', 'irreversible', 'site'];
+
+/** `world` on a replicated site. A write to `effect/NAME` declares that effect. */
+export function replicatedWorld(overrides: Partial<ReplicationGate> = {}) {
+  const base = world();
+  const admitted: (WriteEffect | undefined)[] = [];
+  const confirmed: (WriteEffect | undefined)[] = [];
+  const gate: ReplicationGate = {
+    isSecondary: false,
+    operationToken: () => undefined,
+    admit: (effect) => void admitted.push(effect),
+    confirm: (effect) => void confirmed.push(effect),
+    ...overrides,
+  };
+  Object.assign(base.node, { replicationGate: () => gate });
+  const handler = (_engine: unknown, _fields: unknown, context: RequestContext) => {
+    base.order.push('handler');
+    return base.state.handler(context);
+  };
+  const write = { summary: 'Write', handler };
+  const paths = EFFECTS.map((effect) =>
+    definePath(effect, { fields: {}, help: { synopsis: 'Writes.' }, effect, update: write, delete: write }),
+  );
+  base.router.add(base.mountOf('effect/', 'effect', paths));
+  return {
+    ...base,
+    admitted,
+    confirmed,
+    write: (effect: WriteEffect) => base.ask({ operation: 'update', path: `effect/${effect}` }),
+  };
+}

@@ -1,0 +1,42 @@
+import { badRequest } from '@coffer/sdk';
+import { world } from '../pipeline-world.fixture.ts';
+
+const NEWER = { operation: 'update', data: { new_field: 'x' } } as const;
+
+function besideOlderMember(role: 'active' | 'standby') {
+  const base = world();
+  const require = (feature: string) => Promise.reject(badRequest(`node-old lacks ${feature}`));
+  Object.assign(base.node, { formats: { isUpgrading: true, isSupported: () => false, require } });
+  Object.assign(base.acl, { capabilities: () => [base.state.allowed ? 'update' : 'read'] });
+  base.state.role = role;
+  return base;
+}
+
+describe('beside an older member', () => {
+  it.each(['active', 'standby'] as const)('the %s node rejects a newer field, unless it is empty', async (role) => {
+    const { ask, seen, sentOn } = besideOlderMember(role);
+    for (const operation of ['update', 'patch'] as const)
+      expect(await ask({ ...NEWER, operation })).toMatchObject({
+        status: 400,
+        text: expect.stringMatching(/node-old/),
+      });
+    expect([seen, sentOn]).toEqual([[], []]);
+    expect((await ask({ ...NEWER, data: { new_field: '' } })).status).toBe(200);
+  });
+
+  it('a standby rejects it for a mount that it has not loaded', async () => {
+    expect((await besideOlderMember('standby').ask({ ...NEWER, path: 'x/y/item/a' })).status).toBe(400);
+  });
+
+  it('a standby names that member only to a client that may write', async () => {
+    const { ask, state } = besideOlderMember('standby');
+    state.allowed = false;
+    expect([(await ask(NEWER)).status, (await ask({ ...NEWER, token: undefined })).status]).toEqual([403, 403]);
+  });
+
+  it('a standby forwards reads until it knows whose policy rules apply', async () => {
+    const { ask, node } = besideOlderMember('standby');
+    Object.assign(node, { knowsCompatibility: () => false });
+    expect((await ask()).text).toBe('forwarded');
+  });
+});
