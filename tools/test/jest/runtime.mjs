@@ -5,9 +5,9 @@
  *
  * See `jest.config.mjs`, and `jest-runner` for what it calls here.
  */
-import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { readSource } from '../planted/plant.mjs';
 import { renewGlobals } from './globals.mjs';
 import { sourceMaps } from './stacks.mjs';
 
@@ -52,7 +52,7 @@ class Runtime {
     const { code, sourceMapPath } = this.#transformer.transform(
       file,
       { ...options, ...this.#coverage },
-      readFileSync(file, 'utf8'),
+      readSource(file),
     );
     if (sourceMapPath) sourceMaps.set(url, sourceMapPath);
     return code;
