@@ -55,7 +55,6 @@ describe('a development server', () => {
     await start(`-config=${config}`);
     expect(await statusOf('sys/health')).toBe(503);
     seed.mockRestore();
-    await server?.application.get(Seeder).look();
     await eventually('it is ready', async () => (await statusOf('sys/health')) === 200);
     expect(await statusOf('sys/mounts/kv')).toBe(200);
   });

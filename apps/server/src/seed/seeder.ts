@@ -65,11 +65,13 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
 
   onApplicationBootstrap(): void {
     if (this.#seeds.length === 0) return;
-    this.#unsealings.listen(() => {
-      this.#stop?.();
-      this.#stop = this.#runtime.clock.every(LOOK_MS, () => void this.look());
-    });
+    this.#unsealings.listen(() => this.#poll());
     void this.#foundInTheEnd();
+  }
+
+  #poll(): void {
+    this.#stop?.();
+    this.#stop = this.#runtime.clock.every(LOOK_MS, () => void this.look());
   }
 
   /** A key service may start later than this node. Nothing is written before all have answered. Never rejects. */
@@ -116,6 +118,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     const result = await setup();
     this.#isAtWork = false;
     if (this.#seeds.length === 0) this.#finish();
+    else this.#poll();
     await this.look();
     return result;
   }
