@@ -93,6 +93,7 @@ test('a task that hangs fails, even if it exits with 0 when it is stopped', asyn
 });
 
 test("the run's seed is added to a task's, and a task can have its own network", () => {
+  delete process.env.COFFER_PLANTED;
   const args = argumentsOf({ ...TASK, run: 'a.mjs --seed=100', needs: ['netns'] }, { seed: 7 });
   assert.deepEqual(args, ['e2e/harness/isolated.mjs', 'a.mjs', '--seed=107']);
 });

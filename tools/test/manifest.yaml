@@ -324,11 +324,14 @@ tasks:
   in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 20 }
+  in-process/cluster/member-rules: { tier: fast, seconds: 9 }
   in-process/cluster/revocation: { tier: fast, seconds: 20 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 20 }
+  in-process/releases/format-gates: { tier: fast, seconds: 8 }
   in-process/replication/dr: { tier: fast, seconds: 20 }
   in-process/replication/lost-writes-status: { tier: fast, seconds: 20 }
   in-process/replication/performance: { tier: fast, seconds: 20 }
+  in-process/replication/site-rules: { tier: fast, seconds: 16 }
   in-process/seals/changed-seal: { tier: fast, seconds: 20 }
   in-process/security/joining: { tier: fast, seconds: 20 }
   in-process/security/judged-again: { tier: fast, seconds: 20 }
@@ -336,7 +339,8 @@ tasks:
   in-process/security/policies: { tier: fast, seconds: 20 }
   in-process/security/standby-rules: { tier: fast, seconds: 20 }
   in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 20 }
-  in-process/snapshots/restore: { tier: fast, seconds: 20 }
+  in-process/snapshots/restore-rules: { tier: fast, seconds: 10 }
+  in-process/storage/database-rules: { tier: fast, seconds: 7 }
   in-process/storage/releases: { tier: fast, seconds: 20 }
 
   agent/agent: { tier: rotating, seconds: 20 }
@@ -503,6 +507,8 @@ tasks:
   kit/lint-rules: { tier: rotating, seconds: 20, needs: [history] }
   kit/manifest: { tier: fast, seconds: 5 }
   kit/outside: { tier: rotating, seconds: 20 }
+  kit/planted: { tier: fast, seconds: 1 }
+  kit/planted-faults: { tier: core, seconds: 260, run: tools/test/planted/run.mjs }
   kit/protocols: { tier: rotating, seconds: 20 }
   kit/releasing: { tier: core, seconds: 20, needs: [actionlint, history] }
   kit/set-up: { tier: fast, seconds: 5 }

@@ -15,6 +15,7 @@ const reporter = (name) => [`--test-reporter=${name}`, '--test-reporter-destinat
 /** @param {Task} task @param {{seed: number, isLong?: boolean}} run @returns {string[]} for Node */
 export function argumentsOf({ run, files, needs }, { seed, isLong }) {
   const prefix = needs.includes('netns') ? ['e2e/harness/isolated.mjs'] : [];
+  if (process.env.COFFER_PLANTED) prefix.push('--import=./tools/test/planted/plant.mjs');
   if (run) return [...prefix, ...run.replace(/(?<=--seed=)\d+/, (fixed) => Number(fixed) + seed).split(' '), ...files];
   if (files[0].endsWith('.spec.ts')) return [...prefix, 'tools/test/specs.mjs', ...files];
   return [

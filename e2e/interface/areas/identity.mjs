@@ -51,9 +51,8 @@ export default {
       'POST identity/entity-alias/id/{id}': () => ({ ...created('entity-alias'), name: 'renamed' }),
       'POST identity/alias/id/{id}': () => ({ ...created('entity-alias'), name: 'alias' }),
       'POST identity/persona/id/{id}': () => ({
-        ...created('entity-alias'),
-        ...alias('persona'),
-        entity_id: created('entity').id,
+        ...created('entity'),
+        name: 'persona',
       }),
       'POST identity/group': () => ({ name: 'new', member_entity_ids: [created('entity').id] }),
       'POST identity/group/id/{id}': () => ({ ...created('group'), member_group_ids: [ids.subgroup] }),
