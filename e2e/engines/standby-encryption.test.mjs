@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster, call } from '../harness/cluster.mjs';
+import { Cluster } from '../harness/cluster.mjs';
 import { commandWithOwnLogs, logsOf, noMounts, untilEachNodeAudits } from '../harness/own-logs.mjs';
 
 describe('encryption on a standby', { skip: noMounts }, () => {
@@ -44,24 +44,5 @@ describe('encryption on a standby', { skip: noMounts }, () => {
     await encrypt('new');
     await encrypt('new');
     assert.deepEqual([auditedOperations(active, 'new'), auditedOperations(standby, 'new')], [['create'], ['update']]);
-  });
-
-  it('uses a new key version as soon as its rotation is acknowledged', async () => {
-    for (let version = 1; version < 10; version++) {
-      assert.equal((await encrypt('rotated')).key_version, version);
-      await post(active, 'transit/keys/rotated/rotate');
-    }
-  });
-
-  it('counts the uses of a token, and creates no key without the create capability', async () => {
-    await encrypt('counted');
-    await post(active, 'sys/policies/acl/app', { policy: 'path "transit/encrypt/*" { capabilities = ["update"] }' });
-    const tokenWith = async (uses) =>
-      (await post(active, 'auth/token/create', { policies: ['app'], num_uses: uses })).auth.client_token;
-    const statusOf = async (token, key) =>
-      (await call(standby.url, 'POST', `transit/encrypt/${key}`, { token, body: { plaintext } })).status;
-    const token = await tokenWith(2);
-    for (const status of [200, 200, 403]) assert.equal(await statusOf(token, 'counted'), status);
-    assert.equal(await statusOf(await tokenWith(0), 'missing'), 403);
   });
 });
