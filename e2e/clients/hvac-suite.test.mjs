@@ -1,7 +1,7 @@
 /** hvac's own integration tests, unedited, with this build as `vault`. hvac-suite.json lists what does not pass, and why. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -23,9 +23,11 @@ describe("hvac's integration suite", { skip: skipWithout(), timeout: 1_500_000 }
     execFileSync('tar', ['-xzf', archive, '--strip-components=1'], { cwd });
     mkdirSync(join(cwd, 'bin'));
     symlinkSync(coffer, join(cwd, 'bin/vault'));
-    symlinkSync(consulProgram(), join(cwd, 'bin/consul'));
+    // conda-forge's Consul predates this flag.
+    const consul = `#!/bin/bash\nexec '${consulProgram()}' \${@/-grpc-tls-port=-1}\n`;
+    writeFileSync(join(cwd, 'bin/consul'), consul, { mode: 0o755 });
     const env = environment({ HOME: cwd, PATH: `${cwd}/bin:${process.env.PATH}` });
-    const args = ['-m', 'pytest', '-q', '--tb=line', '-o', 'addopts=', '--json-report', SUITE];
+    const args = ['-m', 'pytest', '-q', '--color=no', '--tb=line', '-o', 'addopts=', '--json-report', SUITE];
     const { status } = spawnSync(python, args, { cwd, env, stdio: 'inherit' });
     assert.ok(status === 0 || status === 1, `pytest exited with ${status}`);
     const { tests } = JSON.parse(readFileSync(join(cwd, '.report.json'), 'utf8'));
