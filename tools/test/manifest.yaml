@@ -239,6 +239,10 @@ tasks:
     specs:
       - libs/storage/cluster/src/host/recovery
       - libs/storage/cluster/src/host/storage
+  specs/replication:
+    tier: core
+    seconds: 28
+    run: tools/test/specs.mjs libs/storage/replication/src/sim/simulation.spec.ts
   specs/retries:
     tier: fast
     seconds: 100
@@ -269,10 +273,11 @@ tasks:
     tier: core
     seconds: 45
     specs:
+      - apps/server/src/spellings.spec.ts
       - libs/testing/src/sim/old-disks.spec.ts
       - libs/testing/src/sim/planted
       - libs/testing/src/sim/run-schedules.spec.ts
-  specs/storage: { tier: fast, seconds: 62, specs: [libs/storage, libs/encryption] }
+  specs/storage: { tier: fast, seconds: 62, env: { REPLICATION_SEEDS: 6 }, specs: [libs/storage, libs/encryption] }
   specs/tools:
     tier: core
     seconds: 90
