@@ -90,7 +90,7 @@ async function test(manifest, tasks, options) {
     cores: options.cores ?? options.lanes ?? (isLong ? 1 : undefined),
     isStrict: Boolean(process.env.CI || options.ci || all),
     variables: isLong ? manifest.long : {},
-    countsSetup: tasks.length > 0 && left.every(({ tier }) => tier === 'setup'),
+    countsSetup: tasks.length > 0 && left.every(({ tier }) => tier === (isResumable ? 'optional' : 'setup')),
     onPass({ name }, seconds) {
       // The build's cost is that of a clean clone.
       if (options.record && name !== 'build') recordCost(name, seconds);

@@ -26,7 +26,7 @@ export class TestRun {
    * @param {number} [options.seed] added to each test's fixed seed
    * @param {boolean} [options.isStrict] an unmet requirement or an unlisted skip is a failure
    * @param {boolean} [options.isLong]
-   * @param {boolean} [options.countsSetup] nothing but set-up was asked for
+   * @param {boolean} [options.countsSetup] no test is due: only set-up was named, or all have passed before
    * @param {object} [options.variables] for all tasks
    * @param {(task: Task, seconds: number) => void} [options.onPass]
    */
