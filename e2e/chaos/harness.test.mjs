@@ -122,6 +122,8 @@ describe('a plan', () => {
       assert.deepEqual(planRound(seed, { roundMs: 4_000, offers }), plan);
       for (const { kind } of plan) kinds.add(kind);
     }
+    assert.ok(!kinds.has('starve-all'), 'it would starve other tasks');
+    kinds.add(planRound(1, { roundMs: 4_000, offers, only: ['starve-all'] })[0].kind);
     assert.deepEqual([...kinds].sort(), Object.keys(FAULTS).sort());
   });
 

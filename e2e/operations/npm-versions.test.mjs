@@ -29,7 +29,7 @@ before(() => {
   // npm 12 does not run on Node 20. The others get whichever Node this machine has.
   fs.copyFileSync(node, join(home, VERSIONS.at(-1), 'node'));
   const setting = (name) => `${name}=${execFileSync('npm', ['config', 'get', name])}`;
-  fs.writeFileSync(join(home, '.npmrc'), ['registry', 'cafile'].map(setting).join(''));
+  fs.writeFileSync(join(home, '.npmrc'), ['registry', 'cafile'].map(setting).join('').replace('cafile=null', ''));
   if (user.uid) execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, home]);
 });
 after(() => fs.rmSync(home, { recursive: true }));
