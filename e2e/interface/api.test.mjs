@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { generatedFiles, operationOf, requestsOfUi, startServer } from '../../apps/ui/requests.mjs';
 import { ask } from '../../apps/ui/src/api/ask.ts';
+import { must } from '../harness/call.mjs';
 import { responseValidator } from '../openapi/validate.mjs';
 import { AREAS } from './areas.mjs';
 
@@ -186,12 +187,8 @@ describe('what the interface knows of the API', () => {
     // The client runs as in a page, with a token in the place of a session.
     const { fetch } = globalThis;
     const kept = { getItem: () => null, setItem: () => undefined };
-    const wrapping = (path) => path.endsWith('wrapping/wrap') && { 'x-vault-wrap-ttl': '1h' };
     const send = (path, { headers, ...init }) =>
-      fetch(url + path.replace('/ui/', '/'), {
-        ...init,
-        headers: { ...headers, ...wrapping(path), 'x-vault-token': cluster.token },
-      });
+      fetch(url + path.replace('/ui/', '/'), { ...init, headers: { ...headers, 'x-vault-token': cluster.token } });
     Object.assign(globalThis, { location: { origin: url }, localStorage: kept, sessionStorage: kept, fetch: send });
   });
   after(() => cluster?.stop());
@@ -202,9 +199,16 @@ describe('what the interface knows of the API', () => {
   });
 
   it('is what the server answers', async () => {
+    // As in the UI, these bypass `ask`, which takes a wrapped response for a held request.
+    const wrap = (request, body) =>
+      must({ url: cluster.nodes[0].url, token: cluster.token }, ...request.split(' '), body, {
+        headers: { 'X-Vault-Wrap-TTL': '1h' },
+      });
     const told = {};
     for (const [question, fields] of Object.entries(asked(told))) {
-      told[question] = await ask(question, fields()).catch((error) => assert.fail(`${question}: ${error.message}`));
+      told[question] = await (/wrapping\/(re)?wrap$/.test(question) ? wrap : ask)(question, fields()).catch((error) =>
+        assert.fail(`${question}: ${error.message}`),
+      );
     }
     assert.deepEqual(
       [...new Set([...Object.keys(told), ...ELSEWHERE])].sort(),
