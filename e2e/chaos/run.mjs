@@ -94,7 +94,7 @@ const partitions = options.gaps
   : undefined;
 const rounds =
   families?.length ?? (Number(options.rounds ?? (partitions ? 1 : 200)) || Infinity) * (partitions?.length ?? 1);
-for (const [kind, { needs }] of Object.entries(FAULTS))
+for (const [kind, { needs }] of Object.entries(FAULTS).filter(([kind]) => only.length === 0 || only.includes(kind)))
   if (!runDatabase && needs !== undefined && !needs.endsWith('database') && !offers.has(needs))
     console.log(`skipped: ${kind} (this machine does not let us use ${needs})`);
 

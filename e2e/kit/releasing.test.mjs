@@ -101,6 +101,10 @@ describe('release:prepare', () => {
     assertFails(['90.0.0'], /write.mjs/, { WRITER_FAILS: '1' });
     assert.deepEqual(readReleases(repository.root), readReleases(root));
     const commit = head();
+    repository.write('libs/b.ts', 'untested');
+    git(repository.root, 'commit', '--amend', '--no-edit', 'libs/b.ts');
+    assertFails(['90.0.0'], /has not passed/);
+    git(repository.root, 'reset', '--hard', commit);
     for (let run = 0; run < 2; run++) {
       const result = prepare(['90.0.0']);
       assert.equal(result.status, 0, result.stderr);

@@ -72,7 +72,21 @@ for (const [what, source, fields, isStrict, expected] of [
   ['a test that is still to do', `${PASSING} it.todo('later');`, {}, true, /^1 passed, 1 failed$/m],
   ['a test that would pass a second try', FAILS_ONCE, {}, false, /^0 passed, 1 failed$/m],
   ['an unmet requirement in CI', PASSING, { needs: ['tutorial'] }, true, /FAILED: needs tutorial \(set COFFER_TUT/],
-  ['an unmet requirement elsewhere', PASSING, { needs: ['tutorial'] }, false, /^0 passed, 0 failed, 1 skipped$/m],
+  [
+    'an unmet requirement, before its set-up',
+    PASSING,
+    { needs: ['tutorial'], after: ['setup/broken'] },
+    false,
+    /^0 passed, 1 failed$/m,
+  ],
+  [
+    'an optional task alone',
+    PASSING,
+    { needs: ['tutorial'], tier: 'optional' },
+    true,
+    /^0 passed, 0 failed, 1 skipped$/m,
+  ],
+  ['a failed set-up', PASSING, { after: ['setup/broken'] }, false, /FAILED: setup\/broken failed/],
   ['a fast task that uses a system package', USES_AWK, { tier: 'fast' }, true, /awk.*not found/],
 ])
   test(`a run with ${what}`, async (t) => {
@@ -80,7 +94,10 @@ for (const [what, source, fields, isStrict, expected] of [
     const file = join(folder, 'sample.test.mjs');
     writeFileSync(file, `import fs from 'node:fs'; import { describe, it } from 'node:test'; ${source}`);
     const { mock } = t.mock.method(console, 'log', () => undefined);
-    const run = new TestRun({ isStrict });
+    const run = new TestRun(
+      { tasks: [{ ...TASK, name: 'setup/broken', tier: 'setup', run: '-e process.exit(1)' }] },
+      { isStrict },
+    );
     await run.run([{ ...TASK, ...fields, files: [file] }]);
     assert.equal(run.finish([]), expected.source.startsWith('^1 passed, 0 failed'));
     assert.match(mock.calls.map((call) => call.arguments[0]).join('\n'), expected);
@@ -109,7 +126,9 @@ test('test:all resumes with its seed until it is complete, or the source changes
   assert.notEqual(resumeProgress(folder).seed, begun.seed);
   writeFileSync(join(folder, 'new.ts'), '');
   assert.equal(hasPassedAll(folder), false);
-  saveProgress(folder, begun);
+  assert.throws(() => saveProgress(folder, begun), /a file changed during the run/);
+  saveProgress(folder, { ...resumeProgress(folder), passed: ['a'] });
+  writeFileSync(join(folder, 'new.ts'), 'changed');
   assert.deepEqual(resumeProgress(folder).passed, []);
 });
 

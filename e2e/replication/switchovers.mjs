@@ -8,11 +8,12 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { checkLinearizable, registerModel } from '../../libs/testing/dist/linearizability/index.js';
+import { isLong } from '../harness/long.mjs';
 import { eventually } from '../harness/program.mjs';
 import { DR, Site, assertEqualCopy, caughtUp, link, switchOver } from '../harness/sites.mjs';
 
 const { values } = parseArgs({
-  options: { rounds: { type: 'string', default: '100' }, nodes: { type: 'string', default: '3' } },
+  options: { rounds: { type: 'string', default: isLong ? '100' : '10' }, nodes: { type: 'string', default: '3' } },
 });
 const [rounds, nodes] = [Number(values.rounds), Number(values.nodes)];
 const KEYS = ['a', 'b', 'c', 'd'];

@@ -1,4 +1,4 @@
-/** The mounts of external plugins, imported from a real Vault. isolated.mjs has built the plugins. */
+/** The mounts of external plugins, imported from a real Vault. `setup/go-plugins` has built the plugins. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

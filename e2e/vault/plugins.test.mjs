@@ -1,4 +1,4 @@
-/** The same plugins, unchanged, under Vault and under Coffer. isolated.mjs has built them. */
+/** The same plugins, unchanged, under Vault and under Coffer. `setup/go-plugins` has built them. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';

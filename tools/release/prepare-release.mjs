@@ -3,7 +3,7 @@
  * the list names the release's commit. A second run continues after a failure, and changes nothing after a success.
  */
 import { execFileSync } from 'node:child_process';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { changedFiles, git } from '../git.mjs';
@@ -12,6 +12,8 @@ import { checkVersionNotReused, readReleases } from './release-list.mjs';
 import { setVersion, versionOf } from './version.mjs';
 
 const root = join(import.meta.dirname, '../..');
+/** Names the release commit that was made from a tested source, so that a second run can continue. */
+const TESTED = 'dist/release-commit';
 /** What the second commit holds; a failed run leaves these uncommitted. */
 const RECORDS = /^(?:releases\.json$|e2e\/(?:storage\/)?releases\/testdata\/)/;
 
@@ -56,7 +58,7 @@ async function newestFormat() {
 async function release(version, earlier) {
   const uncommitted = changedFiles(root, 'HEAD').filter((file) => !RECORDS.test(file));
   if (uncommitted.length > 0) throw new Error(`commit or remove these changes first: ${uncommitted.join(', ')}`);
-  const isContinued = git(root, 'log', '-1', '--format=%s') === `Release ${version}`;
+  const isContinued = existsSync(join(root, TESTED)) && read(TESTED) === git(root, 'rev-parse', 'HEAD');
   if (!isContinued && !hasPassedAll(root))
     throw new Error('"npm run test:all" has not passed on this source: run it first');
   closeSections(version);
@@ -64,6 +66,7 @@ async function release(version, earlier) {
   formatPages();
   if (changedFiles(root, 'HEAD').some((file) => !RECORDS.test(file)))
     commit(`Release ${version}`, 'Set the version and close its changelog section.');
+  writeFileSync(join(root, TESTED), git(root, 'rev-parse', 'HEAD'));
   node('tools/build.mjs');
   const entry = { version, commit: git(root, 'rev-parse', 'HEAD'), format: await newestFormat() };
   const list = read('releases.json');

@@ -10,7 +10,7 @@ import { root } from '../install-packages.mjs';
 import { planForChange } from './change-plan.mjs';
 import { readManifest } from './manifest.mjs';
 import { readProjectGraph } from './project-graph.mjs';
-import { namedTasks, withSetup } from './selection.mjs';
+import { namedTasks } from './selection.mjs';
 import { TestRun } from './test-run.mjs';
 
 const { values } = parseArgs({
@@ -34,8 +34,8 @@ async function test(files) {
     { ...lint, needs: [], env: { COFFER_LINT_FILES: JSON.stringify(present) } },
     { ...format, run: format.run.replace(/\.$/, '--ignore-unknown'), files: ['package.json', ...present] },
   ];
-  const run = new TestRun();
-  if (await run.run(namedTasks(manifest, ['build']))) await run.run(withSetup(manifest, [...checks, ...tasks]));
+  const run = new TestRun(manifest);
+  if (await run.run(namedTasks(manifest, ['build']))) await run.run([...checks, ...tasks]);
   return run.finish(notes);
 }
 

@@ -61,7 +61,7 @@ subjects:
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
   vault: [libs/clients/import, libs/core/system, apps/cli]
 
-# The variables of `npm run test:long`. The environment overrides them.
+# The variables of `npm run test:long`. For named tasks, the environment overrides them.
 long:
   COFFER_TEST_LONG: 1
   COFFER_AGENT_MINUTES: 10
@@ -247,12 +247,13 @@ tasks:
     tier: fast
     seconds: 100
     cores: 0.25
+    skips: [keeps its owner, an IPv6 literal]
     specs:
       - libs/clients
       - libs/integrations
       - libs/plugins/auth/github
       - libs/plugins/auth/kubernetes
-  specs/server: { tier: fast, seconds: 150, specs: [apps/server] }
+  specs/server: { tier: fast, seconds: 150, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
     seconds: 90
@@ -281,7 +282,7 @@ tasks:
   specs/tools:
     tier: core
     seconds: 90
-    needs: [curl, openssl, python, ssh]
+    needs: [curl, openssl, pyyaml, root, ssh]
     specs:
       - apps/cli/src/command-words.spec.ts
       - apps/cli/src/dry-run.spec.ts
@@ -329,7 +330,7 @@ tasks:
   in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 20 }
-  in-process/cluster/member-rules: { tier: fast, seconds: 9 }
+  in-process/cluster/member-rules: { tier: fast, seconds: 9, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 20 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 20 }
   in-process/releases/format-gates: { tier: fast, seconds: 8 }
@@ -607,7 +608,7 @@ tasks:
   replication/lost-writes-status: { tier: rotating, seconds: 20 }
   replication/performance: { tier: rotating, seconds: 20 }
   replication/redaction: { tier: rotating, seconds: 20, needs: [releases] }
-  replication/switchovers: { tier: rotating, seconds: 20, run: e2e/replication/switchovers.mjs --rounds=10 }
+  replication/switchovers: { tier: rotating, seconds: 20, run: e2e/replication/switchovers.mjs }
   replication/trial: { tier: rotating, seconds: 20 }
   replication/waits: { tier: rotating, seconds: 20, needs: [postgresql] }
 
@@ -627,7 +628,7 @@ tasks:
   security/derived-keys: { tier: rotating, seconds: 20 }
   security/directory-logins: { tier: rotating, seconds: 20, cores: all, needs: [slapd] }
   security/false-servers: { tier: rotating, seconds: 20 }
-  security/fips: { tier: rotating, seconds: 20, needs: [micromamba, openssl, root] }
+  security/fips: { tier: rotating, seconds: 20, needs: [debootstrap, micromamba, openssl, root] }
   security/fuzz: { tier: rotating, seconds: 20 }
   security/handshakes: { tier: rotating, seconds: 20, needs: [openssl] }
   security/joining: { tier: rotating, seconds: 20 }

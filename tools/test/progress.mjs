@@ -33,8 +33,9 @@ export function resumeProgress(root, { isLong = false, seed } = {}) {
   return { source, isLong, seed: seed ?? randomInt(1, 1e9), passed: [], isComplete: false };
 }
 
-/** @param {string} root @param {Progress} progress */
+/** @param {string} root @param {Progress} progress @throws if the source is no longer the one that was tested */
 export function saveProgress(root, progress) {
+  if (hashSource(root) !== progress.source) throw new Error('a file changed during the run: undo that to resume it');
   const file = fileOf(root, progress.isLong);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, JSON.stringify(progress));

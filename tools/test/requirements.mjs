@@ -41,6 +41,7 @@ export const REQUIREMENTS = {
   limbo: pathIn('COFFER_LIMBO'),
   openbao: pathIn('COFFER_REFERENCE'),
   python: { ...debian('python3-venv python3-pip'), isMet: () => succeeds('python3', '-c', 'import venv, pip') },
+  pyyaml: { ...debian('python3-yaml'), isMet: () => succeeds('python3', '-c', 'import yaml') },
   'acme-clients': debian('lego certbot dehydrated uacme'),
   chromium: debian('chromium'),
   curl: debian('curl jq'),

@@ -29,6 +29,8 @@ Builds, then runs the fast tier, or the tasks, subjects and tiers that are named
 // --quick is the default, and --lanes another name for --cores.
 const FLAGS = ['ci', 'all', 'long', 'no-build', 'record', 'list', 'install', 'help', 'quick'];
 const NUMBERS = { share: 1, seed: 0, cores: 1, lanes: 1 };
+/** All variables of the tests, except those that say where something is. */
+const OVERRIDES = /^(COFFER_(?!(TUTORIAL|LIMBO|REFERENCE|WYCHEPROOF|CONSUL)$)|SIM_|REPLICATION_SEEDS$)/;
 
 function readOptions() {
   const { values, positionals: names } = parseArgs({
@@ -49,6 +51,7 @@ function readOptions() {
   if (unknown !== undefined) throw new Error(`--without: unknown requirement "${unknown}"`);
   const [ci, all] = [values.ci || values.share !== undefined, values.all || values.long];
   if (ci && (all || names.length > 0)) throw new Error('--ci and --share take no names, --all or --long');
+  if (all && values.record) throw new Error('--record changes the source, which --all forbids: name the tiers');
   if (all && values['no-build']) throw new Error('--no-build: --all and --long always build');
   return { ...values, ci, all, names };
 }
@@ -79,11 +82,13 @@ async function test(manifest, tasks, options) {
   const { all, long: isLong, names } = options;
   const progress = all ? resumeProgress(root, { isLong, seed: options.seed }) : undefined;
   const isResumable = all && names.length === 0;
+  const override = isResumable && Object.keys(process.env).find((name) => OVERRIDES.test(name));
+  if (override) throw new Error(`${override} may change what the tests check: unset it, or name the tasks`);
   const left = tasks.filter(({ name }) => !(isResumable && progress.passed.includes(name)));
   const seed = progress?.seed ?? options.seed;
   const notes = all ? [`seed ${seed}; ${tasks.length - left.length} of ${tasks.length} tasks passed before`] : [];
   for (const note of notes) console.log(note);
-  const run = new TestRun({
+  const run = new TestRun(manifest, {
     seed,
     isLong,
     // Long runs assert durations, so their tasks run one at a time.
@@ -100,7 +105,8 @@ async function test(manifest, tasks, options) {
     },
   });
   const isBuilt = options['no-build'] || (await run.run(namedTasks(manifest, ['build'])));
-  if (isBuilt) await run.run(withSetup(manifest, left).filter(({ name }) => name !== 'build'));
+  if (isBuilt) await run.run(left.filter(({ name }) => name !== 'build'));
+  if (options.without.length > 0) notes.push(`left out: all tasks that need ${options.without.join(' or ')}`);
   if (names.length === 0) notes.push(...describeLeftOut(manifest.tasks.filter((task) => !tasks.includes(task))));
   const hasPassed = run.finish(notes);
   if (isResumable && hasPassed && options.without.length === 0) saveProgress(root, { ...progress, isComplete: true });

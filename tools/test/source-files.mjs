@@ -2,7 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const IGNORED = /(^|\/)(node_modules|dist|__pycache__)$|^(\.git|\.nx|data|coverage|tmp)$|\.log$/;
+/** As .gitignore. */
+const IGNORED = /(^|\/)(node_modules|dist|data|coverage|\.nx|__pycache__)$|^(\.git|tmp)$|\.(log|tsbuildinfo)$/;
 
 /** @param {string} root @param {string} [folder] @returns {string[]} relative to `root`, sorted */
 export const sourceFiles = (root, folder = '') =>

@@ -7,6 +7,7 @@ import { countsOf } from './counts.mjs';
 import { excerptOf } from './excerpt.mjs';
 import { describeUnmet, unmetBy } from './requirements.mjs';
 import { schedule } from './scheduler.mjs';
+import { withSetup } from './selection.mjs';
 import { argumentsOf, environmentOf } from './task-command.mjs';
 import { runProcess } from './task-process.mjs';
 
@@ -18,36 +19,42 @@ export class TestRun {
   #total = { passed: 0, failed: 0, skipped: 0 };
   /** The output of each failed task, by its name. */
   #failures = new Map();
+  #manifest;
   #options;
 
   /**
+   * @param {import('./manifest.mjs').Manifest} manifest
    * @param {object} [options]
    * @param {number} [options.cores]
    * @param {number} [options.seed] added to each test's fixed seed
-   * @param {boolean} [options.isStrict] an unmet requirement or an unlisted skip is a failure
+   * @param {boolean} [options.isStrict] an unlisted skip is a failure
    * @param {boolean} [options.isLong]
    * @param {boolean} [options.countsSetup] no test is due: only set-up was named, or all have passed before
    * @param {object} [options.variables] for all tasks
    * @param {(task: Task, seconds: number) => void} [options.onPass]
    */
-  constructor({ cores = availableParallelism(), seed = 0, ...options } = {}) {
+  constructor(manifest, { cores = availableParallelism(), seed = 0, ...options } = {}) {
     const scratch = mkdtempSync(join(tmpdir(), 'coffer-test-'));
     // Some tests run programs as another user.
     chmodSync(scratch, 0o711);
     process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
     mkdirSync(LOGS, { recursive: true });
+    this.#manifest = manifest;
     this.#options = { ...options, cores, seed, scratch };
   }
 
-  /** @param {Task[]} tasks @returns {Promise<boolean>} whether nothing has failed so far */
+  /** Runs tasks after their set-up. @param {Task[]} tasks @returns {Promise<boolean>} whether nothing has failed so far */
   async run(tasks) {
     const unmet = unmetBy(tasks);
-    await schedule(tasks, this.#options.cores, async (task) => {
+    const runnable = [];
+    for (const task of tasks) {
       const missing = task.needs.filter((need) => unmet.includes(need));
+      if (missing.length === 0) runnable.push(task);
+      else this.#leaveOut(task, `needs ${describeUnmet(missing)}`, task.tier !== 'optional');
+    }
+    await schedule(withSetup(this.#manifest, runnable), this.#options.cores, async (task) => {
       const broken = task.after.filter((name) => this.#failures.has(name));
-      if (missing.length > 0)
-        this.#leaveOut(task, `needs ${describeUnmet(missing)}`, this.#options.isStrict && task.tier !== 'optional');
-      else if (broken.length > 0) this.#leaveOut(task, `${broken.join(', ')} failed`, true);
+      if (broken.length > 0) this.#leaveOut(task, `${broken.join(', ')} failed`, true);
       else await this.#runTask(task);
     });
     return this.#total.failed === 0;

@@ -1,4 +1,4 @@
-/** Whether tests add repetition and large sizes. Each distinct check also runs without them. */
+/** Whether tests add repetition, large sizes and further counterparts, as in `npm run test:long`. */
 export const isLong = process.env.COFFER_TEST_LONG === '1';
 
 /** A test's seed: its fixed one, plus `COFFER_TEST_SEED`, which `npm run test:all` draws and prints. */
