@@ -243,3 +243,39 @@ it('yields while it lists many namespaces', async () => {
   expect(await loopIterationsDuring(() => namespaces.list(ROOT_NAMESPACE))).toBeGreaterThan(0);
   expect(await namespaces.list(ROOT_NAMESPACE)).toHaveLength(600);
 });
+
+describe('a namespace that changes during a request', () => {
+  it('is created by only one of two concurrent requests', async () => {
+    const { put } = world();
+    const results = await Promise.allSettled([put('team'), put('team')]);
+    expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+      { reason: { message: 'namespace "team/" was created by a concurrent request' } },
+    ]);
+  });
+
+  it('serves no request for an earlier namespace of the same path', async () => {
+    const { put, namespaces } = world();
+    const team = await put('team');
+    await namespaces.refuseClosed({ namespace: team, path: 'kv/a' });
+    await expect(namespaces.refuseClosed({ namespace: { ...team, id: 'former' }, path: 'kv/a' })).rejects.toThrow(
+      'namespace not found',
+    );
+  });
+
+  it('gets no quota that was meant for an earlier namespace of the same path', async () => {
+    const { put, namespaces, store } = world();
+    const team = await put('team');
+    const clearQuota = (id: string) =>
+      store.transactor().run((tx) => namespaces.changeQuota(tx, { ...team, id }, () => undefined));
+    await clearQuota(team.id);
+    await expect(clearQuota('former')).rejects.toThrow('namespace not found');
+  });
+
+  it('is not updated once its deletion has begun', async () => {
+    const { put, namespaces, clock, trouble } = world();
+    await put('team');
+    trouble.clear = new Error('the database is down');
+    await namespaces.end(ROOT_NAMESPACE, 'team', clock.nowMs());
+    await expect(namespaces.change(ROOT_NAMESPACE, 'team', (before) => before)).rejects.toThrow('is being deleted');
+  });
+});

@@ -96,3 +96,15 @@ describe('who vouches for a token', () => {
     expect(await ask({ ...nodeOf('active'), knowsTime: () => false }, 'ended')).toBe(503);
   });
 });
+
+it.each([
+  [true, 403],
+  [false, 503],
+])(
+  'a performance secondary that has caught up (%s) responds to an unknown token with %d',
+  async (isCurrent, status) => {
+    const performance = { catchUp: () => Promise.resolve(isCurrent) };
+    const node = { ...nodeOf('active'), replicationGate: () => ({ performance }) } as unknown as NodeStatus;
+    expect(await ask(node, 'invented')).toBe(status);
+  },
+);

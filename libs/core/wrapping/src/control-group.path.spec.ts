@@ -110,3 +110,35 @@ describe('sys/control-group', () => {
     expect(await approveFor(team)).toEqual({ approved: true });
   });
 });
+
+describe('an approval', () => {
+  it.each([
+    ['a token without an entity', '', false, 'approval requires a token that has an entity'],
+    ['an agent that acts for an approver', 'bob', true, 'an agent cannot approve on behalf of a person'],
+  ])('is denied to %s', async (_, entityId, actsForAnother, message) => {
+    const held = { controlGroup: FACTORS, authorizations: [], entityId: 'ann', policyNamespaceId: ROOT_NAMESPACE.id };
+    const service = {
+      wrapping: { heldBy: () => ({ key: 'held', wrapped: { held } }) },
+      tokens: { byAccessor: () => PLAIN },
+      identity: {
+        entity: (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1', name: 'a' }] }),
+        isBarred: () => false,
+      },
+      policies: { aclFor: () => ({ capabilities: () => ['update'] }) },
+    } as unknown as ControlGroups;
+    const { ask } = askPaths(
+      servedPaths(controlGroupPaths, () => service),
+      new TestStore().transactor(),
+    );
+    const request = { namespace: ROOT_NAMESPACE, connection: {} };
+    const approve = (context: object) =>
+      outcomeOf(
+        ask('update', 'control-group/authorize', { accessor: 'a' }, {
+          request,
+          ...context,
+        } as unknown as CoreRequestContext),
+      );
+    expect(await approve({ token: { entityId }, caller: { actsForAnother } })).toEqual([403, message]);
+    expect(await approve({ token: { entityId: 'bob' } })).toEqual({ approved: true });
+  });
+});

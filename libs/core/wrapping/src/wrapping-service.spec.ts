@@ -186,3 +186,24 @@ describe('wrapping', () => {
     await expect(unwrap(token.reveal())).rejects.toThrow('wrapping token is not valid');
   });
 });
+
+describe('a wrapping token', () => {
+  it('of a pending control group request cannot be rewrapped', async () => {
+    const { transactor, service } = world();
+    const held = { controlGroup: { factors: [] } } as unknown as HeldRequest;
+    const { token } = await transactor.run((tx) => service.hold(tx, held, request));
+    await expect(
+      transactor.run(async (tx) => service.rewrap(tx, await service.find(tx, new Secret(token), request), request)),
+    ).rejects.toThrow('a pending control group request cannot be rewrapped');
+  });
+
+  it("is invalid if it is from outside the listener's chroot_namespace", async () => {
+    const { transactor, service, wrap, unwrap } = world();
+    const { token } = await wrap({ k: 'v' });
+    const confined = { ...request, connection: { ...request.connection, chrootNamespace: 'team/' } };
+    await expect(transactor.run((tx) => service.find(tx, new Secret(token), confined))).rejects.toThrow(
+      'wrapping token is not valid',
+    );
+    expect(await unwrap(token)).toEqual({ data: { k: 'v' } });
+  });
+});

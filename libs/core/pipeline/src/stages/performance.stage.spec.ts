@@ -48,3 +48,14 @@ describe('a performance secondary', () => {
     }
   });
 });
+
+describe('a disconnected performance secondary', () => {
+  it.each([
+    [1, 200],
+    [2, 412],
+  ])('at WAL 1 responds to a client that requires WAL %d with %d', async (wal, status) => {
+    const { ask, services } = secondary({ isDisconnected: () => true });
+    Object.assign(services.stateTokens, { indexOf: () => wal });
+    expect(await ask({ requiredState: 'state', whenBehind: 'fail' })).toMatchObject({ status });
+  });
+});

@@ -65,7 +65,10 @@ function engineWorld() {
         transaction,
         mount,
         token: caller.entry,
-        acl: { decide: () => ({ allowed: true, sudo, root: false }) } as unknown as Acl,
+        acl: {
+          decide: () => ({ allowed: true, sudo, root: false }),
+          describe: () => ({ root: caller.entry.policies.includes('root') }),
+        } as unknown as Acl,
       };
       return { response: await declared.handler(null, values as never, context), warnings: said };
     });
@@ -318,5 +321,67 @@ describe('auth/token/create', () => {
     await w.ask(caller, 'update', 'roles/r', { token_bound_cidrs: '127.0.0.1/32,::1/128,10.0.0.0/8' });
     const { response } = await w.ask(caller, 'read', 'roles/r');
     expect(response?.data?.token_bound_cidrs).toEqual(['127.0.0.1', '::1', '10.0.0.0/8']);
+  });
+});
+
+describe('a token with an entity_alias', () => {
+  async function roleWorld() {
+    const { ask, create, identity } = engineWorld();
+    const root = await create({ policies: ['root'] });
+    await ask(root, 'update', 'roles/app', { allowed_entity_aliases: ['ann'] });
+    const createFor = (alias: string) => ask(root, 'update', 'create/app', { entity_alias: alias, policies: ['app'] });
+    expect((await createFor('ann')).response?.auth).toMatchObject({ entityId: 'entity-1' });
+    return { createFor, identity };
+  }
+
+  it('needs a role that allows the alias', async () => {
+    const { createFor } = await roleWorld();
+    await expect(createFor('bob')).rejects.toThrow("invalid 'entity_alias' value");
+  });
+
+  it('is denied for a disabled entity', async () => {
+    const { createFor, identity } = await roleWorld();
+    identity.entityForLogin = () => ({ id: 'entity-1', disabled: true });
+    await expect(createFor('ann')).rejects.toMatchObject({ code: 'permission-denied' });
+  });
+});
+
+describe('a child token', () => {
+  it('is orphaned by a revocation only with sudo', async () => {
+    const { ask, create } = engineWorld();
+    const [caller, parent] = [await create(), await create()];
+    const revoke = (sudo: boolean) => ask(caller, 'update', 'revoke-orphan', { token: parent.token.reveal() }, sudo);
+    await expect(revoke(false)).rejects.toThrow('root or sudo privileges required');
+    await revoke(true);
+  });
+});
+
+describe('a token import', () => {
+  it.each([
+    ['overwrites no token', 'import', { id: 'first' }, 'the token already exists'],
+    ['creates no token that never expires', 'import', { expire_time: undefined }, 'only root tokens never expire'],
+    [
+      'needs the auth method of a login',
+      'import',
+      { path: 'auth/gone/login', login: { role: 'a' } },
+      'no auth method is enabled',
+    ],
+    [
+      'writes no cubbyhole without its token',
+      'import/cubbyhole',
+      { path: 'a', data: { k: 'v' } },
+      'the token does not exist',
+    ],
+  ])('%s', async (_, path, change, message) => {
+    const { ask, create, clock } = engineWorld();
+    const root = await create({ policies: ['root'] });
+    const fieldsOf = (id: string) => ({
+      id,
+      accessor: `${id}-accessor`,
+      policies: ['app'],
+      expire_time: new Date(clock.nowMs() + 60_000).toISOString(),
+    });
+    await ask(root, 'update', 'import', fieldsOf('first'));
+    await expect(ask(root, 'update', path, { ...fieldsOf('second'), ...change })).rejects.toThrow(message);
   });
 });

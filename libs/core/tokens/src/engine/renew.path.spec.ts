@@ -110,3 +110,24 @@ describe('auth/token/renew', () => {
     expect(followed).toHaveLength(1);
   });
 });
+
+describe('the token of a login is not renewed', () => {
+  it.each([
+    ['with other policies', { policies: ['other'] }, 'policies have changed'],
+    ['past a lowered max TTL', { parameters: { ...NO_TOKEN_PARAMETERS, maxTtlSeconds: 30 } }, 'past the max TTL'],
+  ])('%s', async (_, change, message) => {
+    const { create, renew, mounts, clock } = renewalWorld();
+    const renewal = { parameters: NO_TOKEN_PARAMETERS, policies: ['app'] };
+    Object.assign(mounts[1] as LiveMount, { type: { renewLogin: () => ({ ...renewal }) } });
+    const holder = await create({ path: 'auth/userpass/login/ann', policies: ['app', 'default'] });
+    await clock.advance(60_000);
+    await renew('renew-self', holder);
+    Object.assign(renewal, change);
+    await expect(renew('renew-self', holder)).rejects.toThrow(message);
+  });
+
+  it('without its auth method', async () => {
+    const { create, renew } = renewalWorld();
+    await expect(renew('renew-self', await create({ path: 'auth/gone/login' }))).rejects.toThrow('no longer mounted');
+  });
+});
