@@ -248,3 +248,14 @@ describe('a node that joins a guarded cluster', () => {
     expect(joined).toBe(1);
   });
 });
+
+describe('a combined recovery key', () => {
+  it('unseals nothing if it is wrong, although the key service responds', async () => {
+    await initialize(node.seal, wanted);
+    const { seal, barrier } = restarted();
+    await expect(seal.unsealByShared(new Secret(new Uint8Array(32).fill(1)))).rejects.toMatchObject({
+      code: 'wrong-key',
+    });
+    expect(barrier.sealed).toBe(true);
+  });
+});

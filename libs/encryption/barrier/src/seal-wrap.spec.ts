@@ -177,3 +177,16 @@ describe('the keys of wrapped values', () => {
     expect(await read(again.barrier, KEY)).toBe('y');
   });
 });
+
+describe('a rewrap', () => {
+  it('does not overwrite seal wrap keys that were stored while it waited for the key service', async () => {
+    const other = await unsealItself(started());
+    let calls = 0;
+    const rewrap = node.seal.changes.rewrap(async (key) => {
+      // The first call is for the seal key.
+      if (++calls === 2) await other.seal.changes.rewrap((otherKey) => guard.wrap(otherKey));
+      return guard.wrap(key);
+    });
+    await expect(rewrap).rejects.toThrow('the seal wrap keys changed during the operation');
+  });
+});

@@ -117,3 +117,19 @@ it('joins through another node where the one that was found is gone by then', as
   await withKey();
   expect(granted).toBe(1);
 });
+
+describe('a node does not join another cluster', () => {
+  afterEach(() => void (cluster.clusterId = 'c'));
+
+  it.each([
+    ['its own', 'c', 'already belongs to a cluster'],
+    ['the one that it has found', undefined, 'is waiting to join the cluster of'],
+  ])('than %s', async (_, own, message) => {
+    const raft = { self: { nodeId: 'n' }, clusterId: () => own } as unknown as RaftNode;
+    const seeker = new ClusterSeeker({ raft, clock, random: systemRandom, log: silentLog }, () => undefined);
+    const targets = new JoinTargets([{ kind: 'address', target: { leaderApiAddress: url } }], {} as never, silentLog);
+    await seeker.find(targets, false);
+    cluster.clusterId = 'other';
+    await expect(seeker.find(targets, false)).rejects.toThrow(message);
+  });
+});

@@ -84,3 +84,11 @@ describe('a primary', () => {
     expect((role.get(SET_KEY) as ReplicationSet).history.map(({ id }) => id)).not.toContain('first');
   });
 });
+
+it.each([
+  ['a primary', 'primary', { message: 'this cluster is not a DR secondary' }],
+  ['a standby of a secondary', 'secondary', { code: 'standby' }],
+])('%s generates no DR operation token', async (_, mode, error) => {
+  const { node } = await nodeOf({ mode });
+  expect(() => node.operationTokenAttempts()).toThrow(expect.objectContaining(error) as Error);
+});

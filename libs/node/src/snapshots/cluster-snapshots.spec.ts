@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { silentLog, systemClock } from '@coffer/kernel';
+import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import { readArchive } from '@coffer/snapshot';
+import { DATA_FORMAT } from '../version.ts';
 import { ClusterSnapshots } from './cluster-snapshots.ts';
 import type { ClusterSnapshotsDeps } from './cluster-snapshots.ts';
 
@@ -41,5 +43,44 @@ describe('the layout of a snapshot', () => {
 
   it('is the former one while a member runs an older release', async () => {
     expect(await layoutWith([{ readsEntries: true }, { format: 3 }])).toBe('frames');
+  });
+});
+
+describe('a forced restore is rejected', () => {
+  let folder: string;
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'coffer-restore-'));
+  });
+  afterEach(() => rm(folder, { recursive: true, force: true }));
+
+  /** Restores a snapshot of this data format, which has no keyring. */
+  async function restoreOf(format: number) {
+    const pages = () => Readable.from([[['key', Buffer.from('value')]]]);
+    const state = { clusterId: 'c', index: 1, term: 1, peers: [], pages, close: () => Promise.resolve() };
+    const snapshots = new ClusterSnapshots({
+      raft: { snapshot: () => state, membership: { echoes: () => new Map() } },
+      folder: join(folder, 'restore'),
+      clock: systemClock,
+      random: systemRandom,
+      log: silentLog,
+      formats: { current: () => format, require: () => undefined },
+      sealKey: () => ({ encrypt: (bytes: Uint8Array) => bytes }),
+    } as unknown as ClusterSnapshotsDeps);
+    const archive = await buffer(await snapshots.save());
+    return () => snapshots.restore(Readable.from([archive]), true);
+  }
+
+  it.each([
+    ['of a later data format', DATA_FORMAT + 1, 'the snapshot has the format'],
+    ['without a keyring', DATA_FORMAT, 'not from an initialized cluster'],
+  ])('for a snapshot %s', async (_, format, message) => {
+    const restore = await restoreOf(format);
+    await expect(restore()).rejects.toThrow(message);
+  });
+
+  it('during another restore', async () => {
+    const restore = await restoreOf(DATA_FORMAT);
+    const [, second] = await Promise.allSettled([restore(), restore()]);
+    expect(second).toMatchObject({ reason: { message: 'another snapshot is being restored' } });
   });
 });

@@ -143,3 +143,11 @@ describe('the log on disk', () => {
     }
   });
 });
+
+it('reports a missing chunk of the log as corruption', () => {
+  const pages = new Pages();
+  pages.reopened(0, 0).append([data(1, 1)], pages);
+  const log = pages.reopened(0, 0);
+  pages.held.clear();
+  expect(() => log.entries(1, 2, 100)).toThrow('a chunk of the Raft log is missing');
+});

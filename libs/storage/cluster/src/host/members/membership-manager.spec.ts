@@ -273,3 +273,28 @@ describe('a roster', () => {
     ]);
   });
 });
+
+describe('the leader rejects', () => {
+  const ofThree = (): World => new World([{ peer: 1 }, { peer: 2 }, { peer: 3 }]);
+
+  it('a new peer ID in exchange for that of another member', async () => {
+    const world = ofThree();
+    await expect(world.manager.renumber(world.member({ peer: 2 }), 3)).rejects.toThrow('a different Raft peer ID');
+    expect(world.proposed).toEqual([]);
+  });
+
+  it('a joining node with its own node ID', async () => {
+    const world = ofThree();
+    world.silentTicks = 10_000;
+    await expect(world.manager.admit(world.member({ peer: 1 }), false)).rejects.toThrow(
+      'a running node already has the ID n1',
+    );
+    expect(world.proposed).toEqual([]);
+  });
+
+  it('its own removal while no other node takes over', async () => {
+    const world = ofThree();
+    await expect(world.meanwhile(world.manager.remove('n1'))).rejects.toThrow('no other node can take over now');
+    expect(world.proposed).toEqual([]);
+  });
+});
