@@ -45,7 +45,8 @@ async function logIn(load, client) {
 
 /** One connection at a time. */
 class Client {
-  #agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  // No `maxSockets`: a request that queues behind a closing socket would never learn that `connect` threw.
+  #agent = new Agent({ keepAlive: true });
   #lastResponseMs = performance.now();
 
   constructor(name, proxy, token) {
