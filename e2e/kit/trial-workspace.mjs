@@ -30,6 +30,7 @@ const COPIED = [
   'tsconfig.base.json',
   'jest.config.mjs',
   'tools/test/jest',
+  'tools/test/planted',
   '.prettierrc.json',
 ];
 const NOT_COPIED = new Set(['node_modules', 'coverage']);
