@@ -14,10 +14,10 @@
 #   check    its exit code is its result. Every other task must print "N passed, N failed"
 
 # In seconds on two cores, for the sum of the tasks. The rest of each command's time is for installing and building.
-budgets: { changed: 110, fast: 420, ci: 2160 }
+budgets: { changed: 110, fast: 450, ci: 2160 }
 
 # Into how many parts the rotating tier is divided.
-shares: 8
+shares: 12
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
@@ -81,74 +81,69 @@ long:
   SIM_SCHEDULES: 10000
 
 tasks:
-  build: { tier: setup, seconds: 70, cores: all, check: true, run: tools/build.mjs }
+  build: { tier: setup, seconds: 68, cores: all, check: true, run: tools/build.mjs }
 
   setup/actionlint:
     tier: setup
-    seconds: 20
+    seconds: 3
     needs: [micromamba]
     check: true
     run: e2e/harness/downloads.mjs actionlint
-  setup/consul: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs consul }
+  setup/consul: { tier: setup, seconds: 15, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs consul }
   setup/controller-clients:
     tier: setup
-    seconds: 20
+    seconds: 250
     cores: all
     needs: [go]
     check: true
     run: e2e/harness/downloads.mjs controller-clients
   setup/go-plugins:
     tier: setup
-    seconds: 20
+    seconds: 150
     cores: all
     needs: [go]
     check: true
     run: e2e/harness/downloads.mjs go-plugins
   setup/google-plugin:
     tier: setup
-    seconds: 20
+    seconds: 30
     cores: all
     needs: [go]
     check: true
     run: e2e/harness/downloads.mjs google-plugin
-  setup/hvac: { tier: setup, seconds: 20, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
+  setup/hvac: { tier: setup, seconds: 8, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
   setup/hvac-suite:
     tier: setup
-    seconds: 20
+    seconds: 40
     needs: [python]
     check: true
     run: e2e/harness/downloads.mjs hvac-suite
   setup/image:
     tier: setup
-    seconds: 200
+    seconds: 130
     needs: [root, ip, curl, openssl, podman, debootstrap]
     check: true
     run: e2e/containers/prebuild.mjs
   setup/kubernetes:
     tier: setup
-    seconds: 20
+    seconds: 40
     needs: [micromamba, etcd]
     check: true
     run: e2e/harness/downloads.mjs kubernetes
-  setup/mongodb: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs mongodb }
-  setup/moto: { tier: setup, seconds: 20, needs: [python], check: true, run: e2e/harness/downloads.mjs moto }
-  setup/nomad: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
-  setup/releases: { tier: setup, seconds: 20, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
-  setup/vault: { tier: setup, seconds: 20, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
+  setup/mongodb: { tier: setup, seconds: 15, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs mongodb }
+  setup/moto: { tier: setup, seconds: 60, needs: [python], check: true, run: e2e/harness/downloads.mjs moto }
+  setup/nomad: { tier: setup, seconds: 5, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
+  setup/releases: { tier: setup, seconds: 110, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
+  setup/vault: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
 
-  lint: { tier: core, seconds: 300, needs: [history], check: true, run: tools/test/lint.mjs }
-  format: { tier: core, seconds: 100, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
+  lint: { tier: core, seconds: 220, needs: [history], check: true, run: tools/test/lint.mjs }
+  format: { tier: core, seconds: 180, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
 
-  specs/all-routes:
-    tier: core
-    seconds: 70
-    run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts
-    env: { COFFER_TEST_LONG: 1 }
-  specs/apps: { tier: fast, seconds: 18, specs: [apps] }
-  specs/auth: { tier: fast, seconds: 45, specs: [libs/plugins] }
+  specs/apps: { tier: fast, seconds: 10, specs: [apps] }
+  specs/auth: { tier: fast, seconds: 44, specs: [libs/plugins] }
   specs/backends:
     tier: rotating
-    seconds: 90
+    seconds: 212
     needs: [consul, etcd, kubernetes, micromamba, moto, pgbouncer, postgresql]
     specs:
       - apps/server/src/storage/kubernetes.spec.ts
@@ -161,10 +156,10 @@ tasks:
       - libs/testing/src/contracts/backend/etcd.spec.ts
       - libs/testing/src/contracts/backend/pgbouncer.spec.ts
       - libs/testing/src/contracts/backend/postgresql-parameters.spec.ts
-  specs/base: { tier: fast, seconds: 50, specs: [libs] }
+  specs/base: { tier: fast, seconds: 45, specs: [libs] }
   specs/clouds:
     tier: rotating
-    seconds: 90
+    seconds: 120
     needs: [moto, openssl]
     specs:
       - libs/encryption/seals/src/awskms/awskms.spec.ts
@@ -173,11 +168,11 @@ tasks:
       - libs/plugins/auth/aws/src/aws.spec.ts
       - libs/plugins/auth/aws/src/instances.spec.ts
       - libs/plugins/secrets/aws/src/aws.spec.ts
-  specs/cluster: { tier: fast, seconds: 50, specs: [libs/storage/cluster] }
-  specs/core: { tier: fast, seconds: 75, specs: [libs/core, libs/node] }
+  specs/cluster: { tier: fast, seconds: 31, specs: [libs/storage/cluster] }
+  specs/core: { tier: fast, seconds: 77, specs: [libs/core, libs/node] }
   specs/databases:
     tier: rotating
-    seconds: 90
+    seconds: 150
     needs: [influxdb, mariadb, micromamba, mongodb, postgresql, redis]
     specs:
       - libs/plugins/secrets/database/src/driver/driver.spec.ts
@@ -190,10 +185,10 @@ tasks:
       - libs/plugins/secrets/database/src/new-credential.spec.ts
       - libs/plugins/secrets/database/src/postgresql/newest-server.spec.ts
       - libs/plugins/secrets/database/src/redis/redis.driver.spec.ts
-  specs/engines: { tier: fast, seconds: 50, specs: [libs/plugins/secrets] }
+  specs/engines: { tier: fast, seconds: 37, specs: [libs/plugins/secrets] }
   specs/hsm:
     tier: rotating
-    seconds: 90
+    seconds: 70
     needs: [softhsm]
     specs:
       - apps/server/src/managed-keys.spec.ts
@@ -202,7 +197,7 @@ tasks:
       - libs/encryption/seals/src/pkcs11/token-login.spec.ts
   specs/ldap:
     tier: core
-    seconds: 90
+    seconds: 50
     needs: [slapd]
     specs:
       - libs/plugins/auth/kerberos/src/kerberos.spec.ts
@@ -217,7 +212,7 @@ tasks:
       - libs/plugins/shared/ldap-client/src/directory.spec.ts
   specs/postgresql:
     tier: core
-    seconds: 90
+    seconds: 94
     needs: [postgresql]
     specs:
       - libs/plugins/secrets/database/src/database-faults.spec.ts
@@ -230,22 +225,18 @@ tasks:
       - libs/plugins/secrets/database/src/revocation.spec.ts
       - libs/testing/src/contracts/backend/postgresql-store.spec.ts
       - libs/testing/src/contracts/backend/postgresql.spec.ts
-  specs/raft-host: { tier: fast, seconds: 130, cores: 0.25, specs: [libs/storage/cluster/src/host] }
-  specs/raft-members: { tier: fast, seconds: 120, cores: 0.25, specs: [libs/storage/cluster/src/host/members] }
+  specs/raft-host: { tier: fast, seconds: 132, cores: 0.25, specs: [libs/storage/cluster/src/host] }
+  specs/raft-members: { tier: fast, seconds: 129, cores: 0.25, specs: [libs/storage/cluster/src/host/members] }
   specs/raft-storage:
     tier: fast
-    seconds: 120
+    seconds: 150
     cores: 0.25
     specs:
       - libs/storage/cluster/src/host/recovery
       - libs/storage/cluster/src/host/storage
-  specs/replication:
-    tier: core
-    seconds: 28
-    run: tools/test/specs.mjs libs/storage/replication/src/sim/simulation.spec.ts
   specs/retries:
     tier: fast
-    seconds: 100
+    seconds: 115
     cores: 0.25
     skips: [keeps its owner, an IPv6 literal]
     specs:
@@ -253,10 +244,10 @@ tasks:
       - libs/integrations
       - libs/plugins/auth/github
       - libs/plugins/auth/kubernetes
-  specs/server: { tier: fast, seconds: 150, skips: [receives datagrams], specs: [apps/server] }
+  specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
-    seconds: 90
+    seconds: 108
     needs: [consul, freeradius, java, knot, moto, openssl, pebble, rabbitmq, tinyproxy]
     specs:
       - libs/clients/agent/src/catalog/follow.spec.ts
@@ -269,19 +260,31 @@ tasks:
       - libs/plugins/secrets/pki/src/acme/dns-challenge.spec.ts
       - libs/plugins/secrets/pki/src/issuing/pkcs12.spec.ts
       - libs/plugins/secrets/rabbitmq/src/rabbitmq.spec.ts
-  specs/simulation: { tier: fast, seconds: 16, specs: [libs/testing] }
+  specs/simulation: { tier: fast, seconds: 8, specs: [libs/testing] }
   specs/slow:
     tier: core
-    seconds: 45
+    seconds: 110
     specs:
+      - apps/server/src/incident-exposure.spec.ts
+      - apps/server/src/incidents.spec.ts
       - apps/server/src/spellings.spec.ts
+      - apps/server/src/usage-reports.spec.ts
+      - libs/plugins/auth/azure/src/azure.spec.ts
+      - libs/plugins/secrets/acme/src/tending.spec.ts
+      - libs/plugins/secrets/transit/src/import-export/made-up-backups.spec.ts
+      - libs/storage/cluster/src/transport/snapshot.spec.ts
       - libs/testing/src/sim/old-disks.spec.ts
       - libs/testing/src/sim/planted
       - libs/testing/src/sim/run-schedules.spec.ts
-  specs/storage: { tier: fast, seconds: 62, env: { REPLICATION_SEEDS: 6 }, specs: [libs/storage, libs/encryption] }
+  specs/storage: { tier: fast, seconds: 46, specs: [libs/storage, libs/encryption] }
+  specs/sweeps:
+    tier: core
+    seconds: 110
+    run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts libs/storage/replication/src/sim/simulation.spec.ts libs/storage/cluster/src/disk/log-store.spec.ts
+    env: { COFFER_TEST_LONG: 1 }
   specs/tools:
     tier: core
-    seconds: 90
+    seconds: 160
     needs: [curl, openssl, pyyaml, root, ssh]
     specs:
       - apps/cli/src/command-words.spec.ts
@@ -326,28 +329,27 @@ tasks:
       - libs/plugins/secrets/ssh/src/ssh.spec.ts
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
-  in-process/audit/entries: { tier: fast, seconds: 20 }
-  in-process/cluster/changed-disks: { tier: fast, seconds: 20 }
+  in-process/audit/entries: { tier: fast, seconds: 7 }
+  in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
-  in-process/cluster/failover: { tier: fast, seconds: 20 }
-  in-process/cluster/member-rules: { tier: fast, seconds: 9, skips: [needs Linux] }
-  in-process/cluster/revocation: { tier: fast, seconds: 20 }
-  in-process/namespaces/tenant-quotas: { tier: fast, seconds: 20 }
-  in-process/releases/format-gates: { tier: fast, seconds: 8 }
-  in-process/replication/dr: { tier: fast, seconds: 20 }
-  in-process/replication/lost-writes-status: { tier: fast, seconds: 20 }
-  in-process/replication/performance: { tier: fast, seconds: 20 }
-  in-process/replication/site-rules: { tier: fast, seconds: 16 }
-  in-process/seals/changed-seal: { tier: fast, seconds: 20 }
-  in-process/security/joining: { tier: fast, seconds: 20 }
-  in-process/security/judged-again: { tier: fast, seconds: 20 }
-  in-process/security/plaintext: { tier: fast, seconds: 20 }
-  in-process/security/policies: { tier: fast, seconds: 20 }
-  in-process/security/standby-rules: { tier: fast, seconds: 20 }
-  in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 20 }
-  in-process/snapshots/restore-rules: { tier: fast, seconds: 10 }
-  in-process/storage/database-rules: { tier: fast, seconds: 7 }
-  in-process/storage/releases: { tier: fast, seconds: 20 }
+  in-process/cluster/failover: { tier: fast, seconds: 15 }
+  in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
+  in-process/cluster/revocation: { tier: fast, seconds: 9 }
+  in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
+  in-process/releases/format-gates: { tier: fast, seconds: 5 }
+  in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }
+  in-process/replication/lost-writes-status: { tier: fast, seconds: 18, cores: 0.5 }
+  in-process/replication/performance: { tier: fast, seconds: 27, cores: 0.5 }
+  in-process/replication/site-rules: { tier: fast, seconds: 11 }
+  in-process/seals/changed-seal: { tier: fast, seconds: 15, cores: 0.5 }
+  in-process/security/joining: { tier: fast, seconds: 10, cores: 0.5 }
+  in-process/security/judged-again: { tier: fast, seconds: 6 }
+  in-process/security/plaintext: { tier: fast, seconds: 7 }
+  in-process/security/policies: { tier: fast, seconds: 7 }
+  in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 11 }
+  in-process/snapshots/restore-rules: { tier: fast, seconds: 8 }
+  in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
+  in-process/storage/releases: { tier: fast, seconds: 8 }
 
   agent/agent: { tier: rotating, seconds: 20 }
   agent/changes: { tier: rotating, seconds: 20 }
@@ -376,19 +378,19 @@ tasks:
 
   chaos/agent: { tier: rotating, seconds: 20, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }
   chaos/cut-off: { tier: rotating, seconds: 20 }
-  chaos/harness: { tier: rotating, seconds: 20, needs: [strace] }
+  chaos/harness: { tier: rotating, seconds: 16, needs: [strace] }
   chaos/restore-judge: { tier: rotating, seconds: 20 }
-  chaos/rounds: { tier: rotating, seconds: 100, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
+  chaos/rounds: { tier: rotating, seconds: 218, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
   chaos/starvation:
     tier: core
-    seconds: 20
+    seconds: 21
     cores: all
     run: e2e/chaos/run.mjs --faults=starve-all --faults-per-round=1 --round-ms=12000 --rounds=1 --seed=1
 
   clients/agents: { tier: rotating, seconds: 20 }
   clients/calendar: { tier: rotating, seconds: 20, needs: [curl, python] }
   clients/cli-flags: { tier: rotating, seconds: 20 }
-  clients/hvac-suite: { tier: rotating, seconds: 200, needs: [consul, hvac-suite, java, netns] }
+  clients/hvac-suite: { tier: rotating, seconds: 208, needs: [consul, hvac-suite, java, netns] }
   clients/manual-programs: { tier: rotating, seconds: 20, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 20, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 20 }
@@ -403,20 +405,20 @@ tasks:
   clients/workload-api: { tier: rotating, seconds: 20, needs: [python] }
 
   cluster/authority: { tier: rotating, seconds: 20 }
-  cluster/autopilot-zones: { tier: rotating, seconds: 20 }
+  cluster/autopilot-zones: { tier: rotating, seconds: 134 }
   cluster/changed-disks: { tier: rotating, seconds: 20 }
   cluster/clock: { tier: rotating, seconds: 20, needs: [faketime] }
   cluster/data-format: { tier: rotating, seconds: 20 }
   cluster/dead-server: { tier: rotating, seconds: 20 }
   cluster/events: { tier: rotating, seconds: 20 }
-  cluster/failover: { tier: fast, seconds: 20, cores: all }
+  cluster/failover: { tier: core, seconds: 23, cores: all }
   cluster/faults: { tier: rotating, seconds: 20, needs: [root] }
   cluster/floods: { tier: rotating, seconds: 20, cores: all }
   cluster/forwarding: { tier: rotating, seconds: 20 }
   cluster/join-aws: { tier: rotating, seconds: 20, needs: [moto] }
   cluster/join-kubernetes: { tier: rotating, seconds: 20 }
-  cluster/large-requests: { tier: rotating, seconds: 20, needs: [openssl] }
-  cluster/lost-members: { tier: rotating, seconds: 20 }
+  cluster/large-requests: { tier: rotating, seconds: 178, needs: [openssl] }
+  cluster/lost-members: { tier: rotating, seconds: 86 }
   cluster/membership: { tier: rotating, seconds: 20 }
   cluster/mistaken-recovery: { tier: rotating, seconds: 20 }
   cluster/moves: { tier: rotating, seconds: 20 }
@@ -425,22 +427,22 @@ tasks:
   cluster/quorum: { tier: rotating, seconds: 20 }
   cluster/repeated-reads: { tier: rotating, seconds: 20 }
   cluster/revocation: { tier: rotating, seconds: 20 }
-  cluster/steady-writes: { tier: rotating, seconds: 20 }
+  cluster/steady-writes: { tier: rotating, seconds: 88 }
 
   conformance/commands:
     tier: rotating
-    seconds: 200
+    seconds: 270
     needs: [curl, openssl, ssh]
     run: e2e/conformance/run.mjs --part=commands
-  conformance/server: { tier: fast, seconds: 50, run: e2e/conformance/run.mjs --part=server }
+  conformance/server: { tier: fast, seconds: 53, run: e2e/conformance/run.mjs --part=server }
   conformance/services:
     tier: core
-    seconds: 20
+    seconds: 29
     needs: [postgresql, slapd, mariadb]
     run: e2e/conformance/run.mjs --part=services
   conformance/standby:
     tier: core
-    seconds: 20
+    seconds: 51
     needs: [postgresql, slapd, mariadb]
     run: e2e/conformance/run.mjs --part=standby
 
@@ -452,16 +454,16 @@ tasks:
 
   document:
     tier: core
-    seconds: 300
+    seconds: 213
     cores: all
     needs: [tutorial, image, kubernetes, consul, postgresql, slapd, prometheus, python, go]
     run: e2e/document/document.mjs check
 
   engines/aws-federation: { tier: rotating, seconds: 20 }
-  engines/database: { tier: core, seconds: 20, needs: [postgresql] }
+  engines/database: { tier: core, seconds: 40, needs: [postgresql] }
   engines/killed-makers:
     tier: rotating
-    seconds: 20
+    seconds: 150
     needs: [consul, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
   engines/kv-upgrade: { tier: rotating, seconds: 20 }
   engines/secrets: { tier: rotating, seconds: 20 }
@@ -470,18 +472,18 @@ tasks:
 
   interface/admin: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/any-json: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/api: { tier: core, seconds: 20 }
+  interface/api: { tier: core, seconds: 32 }
   interface/attacks: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/audit: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/copies: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
-  interface/crowd: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
+  interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/developer: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
   interface/editors: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
   interface/first-load: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/granted: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/identity: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/import: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
   interface/incident: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/kept: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/layouts: { tier: rotating, seconds: 20, needs: [slapd] }
@@ -489,7 +491,7 @@ tasks:
   interface/logins: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
   interface/looks:
     tier: rotating
-    seconds: 20
+    seconds: 160
     needs: [chromium, faketime, netns]
     skips: [Only landmarks are compared]
   interface/manual: { tier: rotating, seconds: 20, needs: [chromium, netns] }
@@ -503,38 +505,38 @@ tasks:
   interface/setup: { tier: rotating, seconds: 20, needs: [chromium, netns, postgresql, slapd] }
   interface/snapshots: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
   interface/tabs: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/tasks: { tier: core, seconds: 20, needs: [chromium, curl, netns] }
+  interface/tasks: { tier: core, seconds: 106, needs: [chromium, curl, netns] }
   interface/tools: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/tries: { tier: rotating, seconds: 20, needs: [chromium, netns, slapd] }
   interface/usage: { tier: rotating, seconds: 20, needs: [chromium, netns] }
 
-  kit/faults: { tier: rotating, seconds: 20 }
-  kit/generator: { tier: rotating, seconds: 20 }
+  kit/faults: { tier: rotating, seconds: 62 }
+  kit/generator: { tier: rotating, seconds: 161 }
   kit/lint-rules: { tier: rotating, seconds: 20, needs: [history] }
-  kit/manifest: { tier: fast, seconds: 5 }
+  kit/manifest: { tier: fast, seconds: 3 }
   kit/outside: { tier: rotating, seconds: 20 }
   kit/planted: { tier: fast, seconds: 1 }
   kit/planted-faults: { tier: core, seconds: 260, run: tools/test/planted/run.mjs }
   kit/protocols: { tier: rotating, seconds: 20 }
-  kit/releasing: { tier: core, seconds: 20, needs: [actionlint, history] }
-  kit/set-up: { tier: fast, seconds: 5 }
-  kit/test-run: { tier: fast, seconds: 5 }
-  kit/writing-an-engine: { tier: rotating, seconds: 20 }
+  kit/releasing: { tier: core, seconds: 10, needs: [actionlint, history] }
+  kit/set-up: { tier: fast, seconds: 1 }
+  kit/test-run: { tier: fast, seconds: 3 }
+  kit/writing-an-engine: { tier: rotating, seconds: 149 }
 
   kubernetes/admission: { tier: rotating, seconds: 20, needs: [kubernetes] }
   kubernetes/container: { tier: rotating, seconds: 20 }
   kubernetes/csi: { tier: rotating, seconds: 20, needs: [go, image, kubernetes, redis] }
   kubernetes/csi-provider: { tier: rotating, seconds: 20, needs: [go] }
-  kubernetes/helm: { tier: core, seconds: 20, needs: [image, kubernetes, micromamba] }
+  kubernetes/helm: { tier: core, seconds: 224, needs: [image, kubernetes, micromamba] }
   kubernetes/injector: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
-  kubernetes/load: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
-  kubernetes/operator: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
-  kubernetes/replication: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
-  kubernetes/rights: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
+  kubernetes/load: { tier: rotating, seconds: 202, needs: [image, kubernetes] }
+  kubernetes/operator: { tier: rotating, seconds: 138, needs: [image, kubernetes] }
+  kubernetes/replication: { tier: rotating, seconds: 44, needs: [image, kubernetes] }
+  kubernetes/rights: { tier: rotating, seconds: 44, needs: [image, kubernetes] }
   kubernetes/startup-probes: { tier: rotating, seconds: 20, needs: [kubernetes] }
 
   lifetime/harness: { tier: rotating, seconds: 20 }
-  lifetime/short: { tier: rotating, seconds: 20, needs: [postgresql, releases, root] }
+  lifetime/short: { tier: rotating, seconds: 138, needs: [postgresql, releases, root] }
 
   namespaces/lifecycle: { tier: rotating, seconds: 20, needs: [oathtool] }
   namespaces/names: { tier: rotating, seconds: 20 }
@@ -544,16 +546,16 @@ tasks:
   operations/containers: { tier: rotating, seconds: 20, needs: [image] }
   operations/dev-start: { tier: rotating, seconds: 20 }
   operations/first-secret: { tier: rotating, seconds: 20, needs: [root] }
-  operations/generated-docs: { tier: core, seconds: 20 }
+  operations/generated-docs: { tier: core, seconds: 9 }
   operations/import: { tier: rotating, seconds: 20 }
   operations/initialize: { tier: rotating, seconds: 20 }
-  operations/install: { tier: rotating, seconds: 20, needs: [curl, git, ip, openssl, root] }
+  operations/install: { tier: rotating, seconds: 185, needs: [curl, git, ip, openssl, root] }
   operations/lean-start: { tier: rotating, seconds: 20 }
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
-  operations/npm-start: { tier: core, seconds: 20 }
-  operations/npm-versions: { tier: rotating, seconds: 400, needs: [git] }
+  operations/npm-start: { tier: core, seconds: 92 }
+  operations/npm-versions: { tier: rotating, seconds: 700, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
   operations/other-platforms:
     tier: rotating
@@ -562,16 +564,16 @@ tasks:
     env: { COFFER_PLATFORMS: linux-arm64 }
   operations/outbound: { tier: rotating, seconds: 20, needs: [tinyproxy] }
   operations/process-name: { tier: rotating, seconds: 20, needs: [procps] }
-  operations/production-cluster: { tier: rotating, seconds: 20, needs: [curl, ip, openssl, root] }
+  operations/production-cluster: { tier: rotating, seconds: 62, needs: [curl, ip, openssl, root] }
   operations/proxies-and-harnesses: { tier: rotating, seconds: 20, needs: [curl] }
   operations/recovery-mode: { tier: rotating, seconds: 20, needs: [postgresql] }
   operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
-  operations/release: { tier: rotating, seconds: 20, needs: [root, softhsm, systemd] }
+  operations/release: { tier: rotating, seconds: 80, needs: [root, softhsm, systemd] }
   operations/saved-files: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/syslog: { tier: rotating, seconds: 20, needs: [root, rsyslog] }
 
   pki/acme: { tier: rotating, seconds: 20, needs: [acme-clients, openssl] }
-  pki/acme-client: { tier: rotating, seconds: 20, needs: [knot] }
+  pki/acme-client: { tier: rotating, seconds: 21, needs: [knot] }
   pki/est: { tier: rotating, seconds: 20, needs: [openssl, strongswan] }
   pki/linters: { tier: rotating, seconds: 20, needs: [curl, go, openssl, python] }
   pki/linters-long:
@@ -584,16 +586,16 @@ tasks:
   plugins/cluster: { tier: rotating, seconds: 20, needs: [go-plugins] }
   plugins/faults: { tier: rotating, seconds: 20, needs: [go-plugins] }
   plugins/features: { tier: rotating, seconds: 20, needs: [go-plugins, oathtool, openssl] }
-  plugins/google: { tier: rotating, seconds: 20, needs: [google-plugin, netns] }
+  plugins/google: { tier: rotating, seconds: 7, needs: [google-plugin, netns] }
   plugins/published: { tier: rotating, seconds: 20, needs: [go-plugins, redis] }
   plugins/replication: { tier: rotating, seconds: 20, needs: [go-plugins] }
-  plugins/soak: { tier: rotating, seconds: 200, needs: [go-plugins], run: e2e/plugins/soak.mjs }
+  plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/forks: { tier: rotating, seconds: 20, needs: [releases] }
-  releases/mixed-cluster: { tier: core, seconds: 20, needs: [releases] }
-  releases/requests: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, releases, slapd] }
-  releases/rolling-upgrade: { tier: core, seconds: 20, cores: all, needs: [releases] }
-  releases/surface: { tier: core, seconds: 20 }
+  releases/mixed-cluster: { tier: core, seconds: 96, needs: [releases] }
+  releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
+  releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
+  releases/surface: { tier: core, seconds: 29 }
   releases/terraform:
     tier: rotating
     seconds: 20
@@ -607,9 +609,9 @@ tasks:
   replication/lost-writes: { tier: rotating, seconds: 20, needs: [curl, postgresql, releases] }
   replication/lost-writes-status: { tier: rotating, seconds: 20 }
   replication/performance: { tier: rotating, seconds: 20 }
-  replication/redaction: { tier: rotating, seconds: 20, needs: [releases] }
+  replication/redaction: { tier: rotating, seconds: 30, needs: [releases] }
   replication/switchovers: { tier: rotating, seconds: 20, run: e2e/replication/switchovers.mjs }
-  replication/trial: { tier: rotating, seconds: 20 }
+  replication/trial: { tier: rotating, seconds: 28 }
   replication/waits: { tier: rotating, seconds: 20, needs: [postgresql] }
 
   seals/auto-unseal: { tier: rotating, seconds: 20, needs: [moto] }
@@ -621,14 +623,14 @@ tasks:
   seals/seal-lost: { tier: rotating, seconds: 20 }
 
   security/acme-strangers: { tier: rotating, seconds: 20 }
-  security/active-directory: { tier: rotating, seconds: 20, needs: [root, samba] }
+  security/active-directory: { tier: rotating, seconds: 36, needs: [root, samba] }
   security/bad-input: { tier: rotating, seconds: 20 }
   security/certificates: { tier: rotating, seconds: 20, needs: [openssl] }
   security/dear-certificates: { tier: rotating, seconds: 20, needs: [curl, openssl] }
   security/derived-keys: { tier: rotating, seconds: 20 }
   security/directory-logins: { tier: rotating, seconds: 20, cores: all, needs: [slapd] }
   security/false-servers: { tier: rotating, seconds: 20 }
-  security/fips: { tier: rotating, seconds: 20, needs: [debootstrap, micromamba, openssl, root] }
+  security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
   security/fuzz: { tier: rotating, seconds: 20 }
   security/handshakes: { tier: rotating, seconds: 20, needs: [openssl] }
   security/joining: { tier: rotating, seconds: 20 }
@@ -642,10 +644,10 @@ tasks:
   security/plaintext-buffers: { tier: rotating, seconds: 20 }
   security/policies: { tier: rotating, seconds: 20 }
   security/process: { tier: rotating, seconds: 20, needs: [root] }
-  security/schemathesis: { tier: rotating, seconds: 20, needs: [python] }
+  security/schemathesis: { tier: rotating, seconds: 54, needs: [python] }
   security/sealed: { tier: rotating, seconds: 20 }
   security/spelling: { tier: rotating, seconds: 20 }
-  security/standby-rules: { tier: rotating, seconds: 20 }
+  security/standby-rules: { tier: fast, seconds: 10 }
   security/storage-not-trusted: { tier: rotating, seconds: 20, needs: [etcd, faketime, postgresql] }
   security/strangers: { tier: rotating, seconds: 20 }
   security/terminal: { tier: rotating, seconds: 20 }
@@ -662,17 +664,17 @@ tasks:
   storage/ailing-database: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/audit-devices: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/authority: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/consul: { tier: rotating, seconds: 20, needs: [consul] }
+  storage/consul: { tier: rotating, seconds: 48, needs: [consul] }
   storage/database-away: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/downgrade: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
   storage/dynamodb: { tier: rotating, seconds: 20, cores: all, needs: [moto] }
-  storage/etcd: { tier: rotating, seconds: 20, needs: [etcd] }
-  storage/etcd-cluster: { tier: rotating, seconds: 20, needs: [etcd] }
+  storage/etcd: { tier: rotating, seconds: 38, needs: [etcd] }
+  storage/etcd-cluster: { tier: rotating, seconds: 29, needs: [etcd] }
   storage/file: { tier: rotating, seconds: 20 }
   storage/ha-storage: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
-  storage/migrate: { tier: rotating, seconds: 20, needs: [consul, etcd, moto, postgresql] }
+  storage/migrate: { tier: rotating, seconds: 100, needs: [consul, etcd, moto, postgresql] }
   storage/pgbouncer: { tier: rotating, seconds: 20, needs: [pgbouncer, postgresql] }
-  storage/postgresql: { tier: core, seconds: 20, needs: [postgresql] }
+  storage/postgresql: { tier: core, seconds: 56, needs: [postgresql] }
   storage/postgresql-failover: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/postgresql-tls: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/releases: { tier: rotating, seconds: 20 }
@@ -683,33 +685,33 @@ tasks:
     run: e2e/chaos/run.mjs --storage=etcd --rounds=2 --seed=208
   storage/rounds-on-postgresql:
     tier: rotating
-    seconds: 20
+    seconds: 18
     needs: [postgresql]
     run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
 
   vault/agent: { tier: rotating, seconds: 20, needs: [netns, vault] }
   vault/catalog-templates: { tier: rotating, seconds: 20, needs: [consul, netns, vault] }
-  vault/cloud-logins: { tier: rotating, seconds: 20, needs: [freeradius, netns, slapd, vault] }
+  vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
   vault/cut-over: { tier: rotating, seconds: 20, needs: [hvac, netns, postgresql, vault] }
   vault/database-drivers: { tier: rotating, seconds: 20, needs: [mongodb, netns, vault] }
-  vault/import-auth: { tier: rotating, seconds: 20, needs: [freeradius, netns, openssl, slapd, vault] }
-  vault/import-catch-up: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/import-auth: { tier: rotating, seconds: 72, needs: [freeradius, netns, openssl, slapd, vault] }
+  vault/import-catch-up: { tier: rotating, seconds: 150, needs: [netns, vault] }
   vault/import-engines:
     tier: rotating
     seconds: 20
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
-  vault/import-plugins: { tier: rotating, seconds: 20, needs: [go-plugins, netns, vault] }
-  vault/import-sources: { tier: rotating, seconds: 20, needs: [netns, vault] }
-  vault/mfa-providers: { tier: rotating, seconds: 20, needs: [freeradius, netns, oathtool, slapd, vault] }
-  vault/nomad: { tier: rotating, seconds: 20, needs: [freeradius, netns, nomad, slapd, vault] }
+  vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
+  vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
+  vault/mfa-providers: { tier: rotating, seconds: 52, needs: [freeradius, netns, oathtool, slapd, vault] }
+  vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 20, needs: [netns, vault] }
-  vault/plugins: { tier: rotating, seconds: 20, needs: [go-plugins, netns, vault] }
+  vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
   vault/replication: { tier: rotating, seconds: 20, needs: [netns, vault] }
-  vault/second-run: { tier: rotating, seconds: 20, needs: [mariadb, netns, postgresql, slapd, vault] }
-  vault/surface: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/second-run: { tier: rotating, seconds: 110, needs: [mariadb, netns, postgresql, slapd, vault] }
+  vault/surface: { tier: rotating, seconds: 89, needs: [netns, vault] }
   vault/terraform:
     tier: core
-    seconds: 20
+    seconds: 121
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
-  vault/typescript-plugin: { tier: rotating, seconds: 20, needs: [netns, root, vault] }
+  vault/typescript-plugin: { tier: rotating, seconds: 94, needs: [netns, root, vault] }

@@ -1,3 +1,4 @@
+import { isLong, testSeed } from '@coffer/testing';
 import type { Entry } from 'raft-ts';
 import { LogStore } from './log-store.ts';
 
@@ -104,44 +105,47 @@ describe('the log on disk', () => {
     expect(() => pages.reopened(1, 1)).toThrow(expect.objectContaining({ code: 'corrupt' }));
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('behaves as a plain array would (seed %d)', (seed) => {
-    const below = seeded(seed);
-    const pages = new Pages();
-    let log = pages.reopened(0, 0);
-    let model: Entry[] = [];
-    let cut = 0;
-    let cutTerm = 0;
-    let term = 1;
-    for (let step = 0; step < 400; step++) {
-      const choice = below(10);
-      if (choice < 6) {
-        const back = choice === 0 ? below(Math.min(8, model.length + 1)) : 0;
-        if (back > 0 || below(4) === 0) term++;
-        model = model.slice(0, model.length - back);
-        const group = Array.from({ length: 1 + below(6) }, (_, at) =>
-          data(cut + model.length + 1 + at, term, below(3) * 200_000),
-        );
-        log.append(group, pages);
-        model.push(...group);
-      } else if (choice < 8) {
-        log.cutFront(cut + below(model.length + 1), pages);
-        model = model.slice(log.cut - cut);
-        cutTerm = log.cutTerm;
-        cut = log.cut;
-      } else if (choice === 8) {
-        log.written(log.lastIndex() - (log.count % 3));
-      } else {
-        log = pages.reopened(cut, cutTerm);
+  it.each((isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2]).map(testSeed))(
+    'behaves as a plain array would (seed %d)',
+    (seed) => {
+      const below = seeded(seed);
+      const pages = new Pages();
+      let log = pages.reopened(0, 0);
+      let model: Entry[] = [];
+      let cut = 0;
+      let cutTerm = 0;
+      let term = 1;
+      for (let step = 0; step < 400; step++) {
+        const choice = below(10);
+        if (choice < 6) {
+          const back = choice === 0 ? below(Math.min(8, model.length + 1)) : 0;
+          if (back > 0 || below(4) === 0) term++;
+          model = model.slice(0, model.length - back);
+          const group = Array.from({ length: 1 + below(6) }, (_, at) =>
+            data(cut + model.length + 1 + at, term, below(3) * 200_000),
+          );
+          log.append(group, pages);
+          model.push(...group);
+        } else if (choice < 8) {
+          log.cutFront(cut + below(model.length + 1), pages);
+          model = model.slice(log.cut - cut);
+          cutTerm = log.cutTerm;
+          cut = log.cut;
+        } else if (choice === 8) {
+          log.written(log.lastIndex() - (log.count % 3));
+        } else {
+          log = pages.reopened(cut, cutTerm);
+        }
+        expect([log.firstIndex(), log.lastIndex(), log.count]).toEqual([cut + 1, cut + model.length, model.length]);
+        if (model.length === 0) continue;
+        const from = below(model.length);
+        const to = from + 1 + below(model.length - from);
+        expect(brief(log.entries(cut + 1 + from, cut + 1 + to, 1e9))).toEqual(brief(model.slice(from, to)));
+        expect(log.term(cut + 1 + from)).toBe(model[from]?.term);
+        expect(log.bytes).toBe([...pages.held.values()].reduce((sum, value) => sum + value.length, 0));
       }
-      expect([log.firstIndex(), log.lastIndex(), log.count]).toEqual([cut + 1, cut + model.length, model.length]);
-      if (model.length === 0) continue;
-      const from = below(model.length);
-      const to = from + 1 + below(model.length - from);
-      expect(brief(log.entries(cut + 1 + from, cut + 1 + to, 1e9))).toEqual(brief(model.slice(from, to)));
-      expect(log.term(cut + 1 + from)).toBe(model[from]?.term);
-      expect(log.bytes).toBe([...pages.held.values()].reduce((sum, value) => sum + value.length, 0));
-    }
-  });
+    },
+  );
 });
 
 it('reports a missing chunk of the log as corruption', () => {

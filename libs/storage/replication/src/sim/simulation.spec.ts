@@ -1,9 +1,9 @@
-import { testSeed } from '@coffer/testing';
+import { isLong, testSeed } from '@coffer/testing';
 import { SET_KEY } from '../records.ts';
 import { runSchedule } from './schedules.fixture.ts';
 import type { Surroundings } from './sim-cluster.fixture.ts';
 
-const SEEDS = Number(process.env['REPLICATION_SEEDS'] ?? 30);
+const SEEDS = Number(process.env['REPLICATION_SEEDS'] ?? (isLong ? 30 : 10));
 const HUNT_SEEDS = 200;
 const TIMEOUT_MS = 300_000 + SEEDS * 5000;
 
@@ -110,7 +110,8 @@ describe('three sites under faults', () => {
     TIMEOUT_MS,
   );
 
-  it.each(Object.entries(PLANTED))(
+  // These test the simulation itself. CI runs them all.
+  it.each(Object.entries(PLANTED).slice(0, isLong ? Infinity : 1))(
     'show it when %s',
     async (_, [finding, decorate]) => {
       let found: string | undefined;
