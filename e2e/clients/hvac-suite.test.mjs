@@ -23,8 +23,8 @@ describe("hvac's integration suite", { skip: skipWithout(), timeout: 1_500_000 }
     execFileSync('tar', ['-xzf', archive, '--strip-components=1'], { cwd });
     mkdirSync(join(cwd, 'bin'));
     symlinkSync(coffer, join(cwd, 'bin/vault'));
-    // conda-forge's Consul predates this flag.
-    const consul = `#!/bin/bash\nexec '${consulProgram()}' \${@/-grpc-tls-port=-1}\n`;
+    // conda-forge's Consul predates this flag. The suite never reads its output, so a pipe would block it.
+    const consul = `#!/bin/bash\nexec '${consulProgram()}' \${@/-grpc-tls-port=-1} >/dev/null\n`;
     writeFileSync(join(cwd, 'bin/consul'), consul, { mode: 0o755 });
     const env = environment({ HOME: cwd, PATH: `${cwd}/bin:${process.env.PATH}` });
     const args = ['-m', 'pytest', '-q', '--color=no', '--tb=line', '-o', 'addopts=', '--json-report', SUITE];
