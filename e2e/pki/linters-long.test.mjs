@@ -70,6 +70,36 @@ const EXCUSED = [
     where: ({ bytes, detail }) => bytes.includes('Org B') && detail.endsWith('"2.5.4.10"'),
   },
   {
+    why: 'and several organizational units, as pki/42 has recorded',
+    rules: ['pkix.rdn_contains_duplicate_attribute_types'],
+    where: (found) => isBy(found, /^conformance$/) && found.detail.endsWith('"2.5.4.11"'),
+  },
+  {
+    why: 'pki/42 and a spec ask for a trailing dot and a wildcard inside a label, which Vault signs',
+    rules: ['pkix.invalid_domain_name_syntax', 'e_rfc_dnsname_empty_label', 'e_san_wildcard_not_first'],
+    where: ({ bytes }) => /DNS:(w\*b\.example|a\.example\.com\.(,|$))/.test(new X509Certificate(bytes).subjectAltName),
+  },
+  {
+    why: 'pki/42 asks for a URI without a scheme',
+    rules: [
+      'pkix.invalid_uri_syntax',
+      'e_ext_san_uri_format_invalid',
+      'e_ext_san_uri_host_not_fqdn_or_ip',
+      'e_ext_san_uri_relative',
+    ],
+    where: ({ bytes }) => bytes.includes('uri.test.domain'),
+  },
+  {
+    why: 'pki/41 and a spec ask for URI constraints with a scheme, which get a warning',
+    rules: ['pkix.invalid_uri_syntax'],
+    where: ({ detail }) => /nameConstraints.*"(https|ftp):\/\/(a\.test|example\.com)"$/.test(detail),
+  },
+  {
+    why: 'pki/42 asks for an other name whose OID has two arcs, which pkilint does not read',
+    rules: ['itu.invalid_asn1_syntax'],
+    where: (found) => isBy(found, /^conformance$/) && /SubjectAltName.*minimum of 3 arcs$/.test(found.detail),
+  },
+  {
     why: 'pki/11 asks for an elliptic key that enciphers data and signs code',
     rules: ['pkix.key_usage_value_prohibited_for_ec', 'e_ecdsa_allowed_ku', INCONSISTENT],
     where: (found) => hasUsages(found, 'ContentCommitment', 'DataEncipherment'),
