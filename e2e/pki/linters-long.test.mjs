@@ -95,7 +95,7 @@ const EXCUSED = [
     where: ({ detail }) => /nameConstraints.*"(https|ftp):\/\/(a\.test|example\.com)"$/.test(detail),
   },
   {
-    why: 'pki/42 asks for an other name whose OID has two arcs, which pkilint does not read',
+    why: 'pki/42 asks for an other name with the OID 1.2.3, which pkilint takes for too short',
     rules: ['itu.invalid_asn1_syntax'],
     where: (found) => isBy(found, /^conformance$/) && /SubjectAltName.*minimum of 3 arcs$/.test(found.detail),
   },

@@ -14,7 +14,7 @@
 #   check    its exit code is its result. Every other task must print "N passed, N failed"
 
 # In seconds on two cores, for the sum of the tasks. The rest of each command's time is for installing and building.
-budgets: { changed: 110, fast: 450, ci: 2160 }
+budgets: { changed: 110, fast: 450, ci: 2340 }
 
 # Into how many parts the rotating tier is divided.
 shares: 12
@@ -351,82 +351,82 @@ tasks:
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
   in-process/storage/releases: { tier: fast, seconds: 8 }
 
-  agent/agent: { tier: rotating, seconds: 20 }
-  agent/changes: { tier: rotating, seconds: 20 }
-  agent/go-tables: { tier: rotating, seconds: 20, needs: [go] }
-  agent/go-templates: { tier: rotating, seconds: 20, needs: [go] }
-  agent/nginx: { tier: rotating, seconds: 20, needs: [nginx] }
-  agent/settings: { tier: rotating, seconds: 20 }
+  agent/agent: { tier: rotating, seconds: 27 }
+  agent/changes: { tier: rotating, seconds: 12 }
+  agent/go-tables: { tier: rotating, seconds: 10, needs: [go] }
+  agent/go-templates: { tier: rotating, seconds: 4, needs: [go] }
+  agent/nginx: { tier: rotating, seconds: 15, needs: [nginx] }
+  agent/settings: { tier: rotating, seconds: 10 }
 
-  audit/coverage: { tier: rotating, seconds: 20, needs: [root] }
-  audit/devices: { tier: rotating, seconds: 20, needs: [python] }
-  audit/disk: { tier: rotating, seconds: 20, needs: [root] }
-  audit/entries: { tier: rotating, seconds: 20 }
-  audit/incident: { tier: rotating, seconds: 20, needs: [postgresql, root, slapd] }
-  audit/incident-sites: { tier: rotating, seconds: 20, needs: [root] }
-  audit/search: { tier: rotating, seconds: 20, needs: [root] }
+  audit/coverage: { tier: rotating, seconds: 49, needs: [root] }
+  audit/devices: { tier: rotating, seconds: 18, needs: [python] }
+  audit/disk: { tier: rotating, seconds: 22, needs: [root] }
+  audit/entries: { tier: rotating, seconds: 4 }
+  audit/incident: { tier: rotating, seconds: 18, needs: [postgresql, root, slapd] }
+  audit/incident-sites: { tier: rotating, seconds: 24, needs: [root] }
+  audit/search: { tier: rotating, seconds: 49, needs: [root] }
 
-  auth/aws-login: { tier: rotating, seconds: 20, needs: [moto, netns] }
-  auth/certificate-logins: { tier: rotating, seconds: 20 }
-  auth/consent-page: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
-  auth/kerberos-login: { tier: rotating, seconds: 20, needs: [curl, kerberos, slapd] }
-  auth/kubernetes-login: { tier: rotating, seconds: 20, needs: [kubernetes] }
-  auth/openid-client: { tier: rotating, seconds: 20 }
-  auth/openid-recipes: { tier: rotating, seconds: 20, needs: [curl] }
-  auth/passkey: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  auth/aws-login: { tier: rotating, seconds: 25, needs: [moto, netns] }
+  auth/certificate-logins: { tier: rotating, seconds: 17 }
+  auth/consent-page: { tier: rotating, seconds: 23, needs: [chromium, netns, oathtool] }
+  auth/kerberos-login: { tier: rotating, seconds: 9, needs: [curl, kerberos, slapd] }
+  auth/kubernetes-login: { tier: rotating, seconds: 27, needs: [kubernetes] }
+  auth/openid-client: { tier: rotating, seconds: 10 }
+  auth/openid-recipes: { tier: rotating, seconds: 11, needs: [curl] }
+  auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   auth/second-factor: { tier: rotating, seconds: 20, needs: [oathtool] }
 
-  chaos/agent: { tier: rotating, seconds: 20, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }
-  chaos/cut-off: { tier: rotating, seconds: 20 }
-  chaos/harness: { tier: rotating, seconds: 16, needs: [strace] }
-  chaos/restore-judge: { tier: rotating, seconds: 20 }
-  chaos/rounds: { tier: rotating, seconds: 218, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
+  chaos/agent: { tier: rotating, seconds: 28, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }
+  chaos/cut-off: { tier: rotating, seconds: 12 }
+  chaos/harness: { tier: rotating, seconds: 45, needs: [strace] }
+  chaos/restore-judge: { tier: rotating, seconds: 1 }
+  chaos/rounds: { tier: rotating, seconds: 138, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
   chaos/starvation:
     tier: core
     seconds: 21
     cores: all
     run: e2e/chaos/run.mjs --faults=starve-all --faults-per-round=1 --round-ms=12000 --rounds=1 --seed=1
 
-  clients/agents: { tier: rotating, seconds: 20 }
-  clients/calendar: { tier: rotating, seconds: 20, needs: [curl, python] }
-  clients/cli-flags: { tier: rotating, seconds: 20 }
-  clients/hvac-suite: { tier: rotating, seconds: 208, needs: [consul, hvac-suite, java, netns] }
-  clients/manual-programs: { tier: rotating, seconds: 20, needs: [go, maven, python] }
-  clients/manual-tools: { tier: rotating, seconds: 20, needs: [curl, mariadb, micromamba, openssl, python] }
-  clients/openapi: { tier: rotating, seconds: 20 }
-  clients/scim: { tier: rotating, seconds: 20, needs: [python] }
-  clients/unknown-members: { tier: rotating, seconds: 20 }
-  clients/vault-go: { tier: rotating, seconds: 20, needs: [go] }
+  clients/agents: { tier: rotating, seconds: 4 }
+  clients/calendar: { tier: rotating, seconds: 7, needs: [curl, python] }
+  clients/cli-flags: { tier: rotating, seconds: 3 }
+  clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
+  clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
+  clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
+  clients/openapi: { tier: rotating, seconds: 9 }
+  clients/scim: { tier: rotating, seconds: 17, needs: [python] }
+  clients/unknown-members: { tier: rotating, seconds: 1 }
+  clients/vault-go: { tier: rotating, seconds: 29, needs: [go] }
   clients/vault-hvac:
     tier: rotating
-    seconds: 20
+    seconds: 28
     needs: [consul, freeradius, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
-  clients/vault-node: { tier: rotating, seconds: 20 }
-  clients/workload-api: { tier: rotating, seconds: 20, needs: [python] }
+  clients/vault-node: { tier: rotating, seconds: 11 }
+  clients/workload-api: { tier: rotating, seconds: 18, needs: [python] }
 
-  cluster/authority: { tier: rotating, seconds: 20 }
+  cluster/authority: { tier: rotating, seconds: 29 }
   cluster/autopilot-zones: { tier: rotating, seconds: 134 }
-  cluster/changed-disks: { tier: rotating, seconds: 20 }
-  cluster/clock: { tier: rotating, seconds: 20, needs: [faketime] }
-  cluster/data-format: { tier: rotating, seconds: 20 }
-  cluster/dead-server: { tier: rotating, seconds: 20 }
-  cluster/events: { tier: rotating, seconds: 20 }
+  cluster/changed-disks: { tier: rotating, seconds: 24 }
+  cluster/clock: { tier: rotating, seconds: 26, needs: [faketime] }
+  cluster/data-format: { tier: rotating, seconds: 26 }
+  cluster/dead-server: { tier: rotating, seconds: 19 }
+  cluster/events: { tier: rotating, seconds: 32 }
   cluster/failover: { tier: core, seconds: 23, cores: all }
-  cluster/faults: { tier: rotating, seconds: 20, needs: [root] }
-  cluster/floods: { tier: rotating, seconds: 20, cores: all }
-  cluster/forwarding: { tier: rotating, seconds: 20 }
-  cluster/join-aws: { tier: rotating, seconds: 20, needs: [moto] }
-  cluster/join-kubernetes: { tier: rotating, seconds: 20 }
+  cluster/faults: { tier: rotating, seconds: 69, needs: [root] }
+  cluster/floods: { tier: rotating, seconds: 54, cores: all }
+  cluster/forwarding: { tier: rotating, seconds: 18 }
+  cluster/join-aws: { tier: rotating, seconds: 13, needs: [moto] }
+  cluster/join-kubernetes: { tier: rotating, seconds: 7 }
   cluster/large-requests: { tier: rotating, seconds: 178, needs: [openssl] }
   cluster/lost-members: { tier: rotating, seconds: 86 }
-  cluster/membership: { tier: rotating, seconds: 20 }
-  cluster/mistaken-recovery: { tier: rotating, seconds: 20 }
-  cluster/moves: { tier: rotating, seconds: 20 }
-  cluster/nearly-full-disk: { tier: rotating, seconds: 20, needs: [root] }
-  cluster/pauses: { tier: rotating, seconds: 20, cores: all }
-  cluster/quorum: { tier: rotating, seconds: 20 }
-  cluster/repeated-reads: { tier: rotating, seconds: 20 }
-  cluster/revocation: { tier: rotating, seconds: 20 }
+  cluster/membership: { tier: rotating, seconds: 70 }
+  cluster/mistaken-recovery: { tier: rotating, seconds: 28 }
+  cluster/moves: { tier: rotating, seconds: 63 }
+  cluster/nearly-full-disk: { tier: rotating, seconds: 68, needs: [root] }
+  cluster/pauses: { tier: rotating, seconds: 30, cores: all }
+  cluster/quorum: { tier: rotating, seconds: 36 }
+  cluster/repeated-reads: { tier: rotating, seconds: 36 }
+  cluster/revocation: { tier: rotating, seconds: 26 }
   cluster/steady-writes: { tier: rotating, seconds: 88 }
 
   conformance/commands:
@@ -448,7 +448,7 @@ tasks:
 
   controllers:
     tier: rotating
-    seconds: 300
+    seconds: 31
     needs: [controller-clients, curl, ip, kubernetes, openssl, root]
     run: e2e/controllers/run.mjs
 
@@ -459,98 +459,98 @@ tasks:
     needs: [tutorial, image, kubernetes, consul, postgresql, slapd, prometheus, python, go]
     run: e2e/document/document.mjs check
 
-  engines/aws-federation: { tier: rotating, seconds: 20 }
+  engines/aws-federation: { tier: rotating, seconds: 5 }
   engines/database: { tier: core, seconds: 40, needs: [postgresql] }
   engines/killed-makers:
     tier: rotating
     seconds: 150
     needs: [consul, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
-  engines/kv-upgrade: { tier: rotating, seconds: 20 }
-  engines/secrets: { tier: rotating, seconds: 20 }
-  engines/ssh: { tier: rotating, seconds: 20, needs: [root, softhsm, ssh, sshd] }
-  engines/standby-encryption: { tier: rotating, seconds: 20, needs: [root] }
+  engines/kv-upgrade: { tier: rotating, seconds: 18 }
+  engines/secrets: { tier: rotating, seconds: 40 }
+  engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }
+  engines/standby-encryption: { tier: rotating, seconds: 8, needs: [root] }
 
-  interface/admin: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/any-json: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }
+  interface/any-json: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/api: { tier: core, seconds: 32 }
-  interface/attacks: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/audit: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/attacks: { tier: rotating, seconds: 31, needs: [chromium, netns] }
+  interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
-  interface/developer: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
-  interface/editors: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/engines: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
-  interface/first-load: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/granted: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/identity: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
+  interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
+  interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
+  interface/first-load: { tier: rotating, seconds: 7, needs: [chromium, netns] }
+  interface/granted: { tier: rotating, seconds: 28, needs: [chromium, netns] }
+  interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
   interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
-  interface/incident: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/kept: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/layouts: { tier: rotating, seconds: 20, needs: [slapd] }
-  interface/leftovers: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/logins: { tier: rotating, seconds: 20, needs: [chromium, netns, oathtool] }
+  interface/incident: { tier: rotating, seconds: 24, needs: [chromium, netns] }
+  interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }
+  interface/layouts: { tier: rotating, seconds: 9, needs: [slapd] }
+  interface/leftovers: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/logins: { tier: rotating, seconds: 36, needs: [chromium, netns, oathtool] }
   interface/looks:
     tier: rotating
     seconds: 160
     needs: [chromium, faketime, netns]
     skips: [Only landmarks are compared]
-  interface/manual: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/new-cluster: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/overview: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/previews: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/replication: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/secret-life: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/sessions: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/settings: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/setup: { tier: rotating, seconds: 20, needs: [chromium, netns, postgresql, slapd] }
-  interface/snapshots: { tier: rotating, seconds: 20, needs: [chromium, curl, netns] }
-  interface/tabs: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/manual: { tier: rotating, seconds: 16, needs: [chromium, netns] }
+  interface/new-cluster: { tier: rotating, seconds: 22, needs: [chromium, netns] }
+  interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
+  interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
+  interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
+  interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
+  interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }
+  interface/setup: { tier: rotating, seconds: 68, needs: [chromium, netns, postgresql, slapd] }
+  interface/snapshots: { tier: rotating, seconds: 14, needs: [chromium, curl, netns] }
+  interface/tabs: { tier: rotating, seconds: 23, needs: [chromium, netns] }
   interface/tasks: { tier: core, seconds: 106, needs: [chromium, curl, netns] }
-  interface/tools: { tier: rotating, seconds: 20, needs: [chromium, netns] }
-  interface/tries: { tier: rotating, seconds: 20, needs: [chromium, netns, slapd] }
-  interface/usage: { tier: rotating, seconds: 20, needs: [chromium, netns] }
+  interface/tools: { tier: rotating, seconds: 56, needs: [chromium, netns] }
+  interface/tries: { tier: rotating, seconds: 16, needs: [chromium, netns, slapd] }
+  interface/usage: { tier: rotating, seconds: 23, needs: [chromium, netns] }
 
   kit/faults: { tier: rotating, seconds: 62 }
-  kit/generator: { tier: rotating, seconds: 161 }
-  kit/lint-rules: { tier: rotating, seconds: 20, needs: [history] }
+  kit/generator: { tier: rotating, seconds: 70 }
+  kit/lint-rules: { tier: rotating, seconds: 9, needs: [history] }
   kit/manifest: { tier: fast, seconds: 3 }
-  kit/outside: { tier: rotating, seconds: 20 }
+  kit/outside: { tier: rotating, seconds: 51 }
   kit/planted: { tier: fast, seconds: 1 }
   kit/planted-faults: { tier: core, seconds: 260, run: tools/test/planted/run.mjs }
   kit/protocols: { tier: rotating, seconds: 20 }
   kit/releasing: { tier: core, seconds: 10, needs: [actionlint, history] }
   kit/set-up: { tier: fast, seconds: 1 }
   kit/test-run: { tier: fast, seconds: 3 }
-  kit/writing-an-engine: { tier: rotating, seconds: 149 }
+  kit/writing-an-engine: { tier: rotating, seconds: 72 }
 
-  kubernetes/admission: { tier: rotating, seconds: 20, needs: [kubernetes] }
-  kubernetes/container: { tier: rotating, seconds: 20 }
-  kubernetes/csi: { tier: rotating, seconds: 20, needs: [go, image, kubernetes, redis] }
-  kubernetes/csi-provider: { tier: rotating, seconds: 20, needs: [go] }
+  kubernetes/admission: { tier: rotating, seconds: 23, needs: [kubernetes] }
+  kubernetes/container: { tier: rotating, seconds: 4 }
+  kubernetes/csi: { tier: rotating, seconds: 29, needs: [go, image, kubernetes, redis] }
+  kubernetes/csi-provider: { tier: rotating, seconds: 4, needs: [go] }
   kubernetes/helm: { tier: core, seconds: 224, needs: [image, kubernetes, micromamba] }
-  kubernetes/injector: { tier: rotating, seconds: 20, needs: [image, kubernetes] }
-  kubernetes/load: { tier: rotating, seconds: 202, needs: [image, kubernetes] }
+  kubernetes/injector: { tier: rotating, seconds: 18, needs: [image, kubernetes] }
+  kubernetes/load: { tier: rotating, seconds: 170, needs: [image, kubernetes] }
   kubernetes/operator: { tier: rotating, seconds: 138, needs: [image, kubernetes] }
   kubernetes/replication: { tier: rotating, seconds: 44, needs: [image, kubernetes] }
   kubernetes/rights: { tier: rotating, seconds: 44, needs: [image, kubernetes] }
-  kubernetes/startup-probes: { tier: rotating, seconds: 20, needs: [kubernetes] }
+  kubernetes/startup-probes: { tier: rotating, seconds: 2, needs: [kubernetes] }
 
-  lifetime/harness: { tier: rotating, seconds: 20 }
+  lifetime/harness: { tier: rotating, seconds: 1 }
   lifetime/short: { tier: rotating, seconds: 138, needs: [postgresql, releases, root] }
 
-  namespaces/lifecycle: { tier: rotating, seconds: 20, needs: [oathtool] }
-  namespaces/names: { tier: rotating, seconds: 20 }
-  namespaces/tenant-quotas: { tier: rotating, seconds: 20 }
+  namespaces/lifecycle: { tier: rotating, seconds: 19, needs: [oathtool] }
+  namespaces/names: { tier: rotating, seconds: 8 }
+  namespaces/tenant-quotas: { tier: rotating, seconds: 6 }
 
   operations/canary: { tier: rotating, seconds: 20 }
   operations/containers: { tier: rotating, seconds: 20, needs: [image] }
-  operations/dev-start: { tier: rotating, seconds: 20 }
-  operations/first-secret: { tier: rotating, seconds: 20, needs: [root] }
+  operations/dev-start: { tier: rotating, seconds: 6 }
+  operations/first-secret: { tier: rotating, seconds: 5, needs: [root] }
   operations/generated-docs: { tier: core, seconds: 9 }
-  operations/import: { tier: rotating, seconds: 20 }
+  operations/import: { tier: rotating, seconds: 15 }
   operations/initialize: { tier: rotating, seconds: 20 }
   operations/install: { tier: rotating, seconds: 185, needs: [curl, git, ip, openssl, root] }
-  operations/lean-start: { tier: rotating, seconds: 20 }
+  operations/lean-start: { tier: rotating, seconds: 3 }
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
@@ -559,7 +559,7 @@ tasks:
   operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
   operations/other-platforms:
     tier: rotating
-    seconds: 20
+    seconds: 136
     needs: [python, qemu]
     env: { COFFER_PLATFORMS: linux-arm64 }
   operations/outbound: { tier: rotating, seconds: 20, needs: [tinyproxy] }
@@ -578,7 +578,7 @@ tasks:
   pki/linters: { tier: rotating, seconds: 20, needs: [curl, go, openssl, python] }
   pki/linters-long:
     tier: rotating
-    seconds: 20
+    seconds: 377
     needs: [acme-clients, go, java, knot, openssl, python, strongswan]
     env: { COFFER_LINT_ALL: dist/linted-certificates }
   pki/post-quantum: { tier: rotating, seconds: 20, needs: [micromamba, openssl] }
@@ -598,9 +598,9 @@ tasks:
   releases/surface: { tier: core, seconds: 29 }
   releases/terraform:
     tier: rotating
-    seconds: 20
+    seconds: 134
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
-  releases/upgrades: { tier: rotating, seconds: 20, cores: all, needs: [releases] }
+  releases/upgrades: { tier: rotating, seconds: 164, cores: all, needs: [releases] }
 
   replication/copy-authority: { tier: rotating, seconds: 20, needs: [releases] }
   replication/disaster: { tier: rotating, seconds: 20, needs: [postgresql] }
@@ -628,7 +628,7 @@ tasks:
   security/certificates: { tier: rotating, seconds: 20, needs: [openssl] }
   security/dear-certificates: { tier: rotating, seconds: 20, needs: [curl, openssl] }
   security/derived-keys: { tier: rotating, seconds: 20 }
-  security/directory-logins: { tier: rotating, seconds: 20, cores: all, needs: [slapd] }
+  security/directory-logins: { tier: rotating, seconds: 23, cores: all, needs: [slapd] }
   security/false-servers: { tier: rotating, seconds: 20 }
   security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
   security/fuzz: { tier: rotating, seconds: 20 }
@@ -651,7 +651,7 @@ tasks:
   security/storage-not-trusted: { tier: rotating, seconds: 20, needs: [etcd, faketime, postgresql] }
   security/strangers: { tier: rotating, seconds: 20 }
   security/terminal: { tier: rotating, seconds: 20 }
-  security/wycheproof: { tier: rotating, seconds: 20, needs: [python], skips: [COFFER_WYCHEPROOF] }
+  security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
   snapshots/clouds: { tier: rotating, seconds: 20 }
@@ -667,7 +667,7 @@ tasks:
   storage/consul: { tier: rotating, seconds: 48, needs: [consul] }
   storage/database-away: { tier: rotating, seconds: 20, needs: [postgresql] }
   storage/downgrade: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
-  storage/dynamodb: { tier: rotating, seconds: 20, cores: all, needs: [moto] }
+  storage/dynamodb: { tier: rotating, seconds: 32, cores: all, needs: [moto] }
   storage/etcd: { tier: rotating, seconds: 38, needs: [etcd] }
   storage/etcd-cluster: { tier: rotating, seconds: 29, needs: [etcd] }
   storage/file: { tier: rotating, seconds: 20 }
