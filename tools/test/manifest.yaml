@@ -4,7 +4,8 @@
 # same file with its servers in the test's process.
 #
 #   tier     fast, core or rotating; optional if it needs a file or program that we cannot install; setup
-#   seconds  measured on two 2 GHz cores: npm test -- --record NAME
+#   seconds  on two 2 GHz cores: npm test -- --record NAME. Outside the fast tier they are estimates, mostly from the
+#            CPU time of a run on a busy machine
 #   cores    how many it keeps busy, in quarters (default 1); all if a pause would fail it, or if it uses all that there are
 #   needs    names of requirements.mjs, or of set-up tasks. With netns it runs in a network with loopback only
 #   skips    parts of the names or reasons of tests that may be skipped
