@@ -264,7 +264,7 @@ tasks:
   specs/simulation: { tier: fast, seconds: 8, specs: [libs/testing] }
   specs/slow:
     tier: core
-    seconds: 110
+    seconds: 57
     specs:
       - apps/server/src/incident-exposure.spec.ts
       - apps/server/src/incidents.spec.ts
@@ -280,7 +280,7 @@ tasks:
   specs/storage: { tier: fast, seconds: 46, specs: [libs/storage, libs/encryption] }
   specs/sweeps:
     tier: core
-    seconds: 110
+    seconds: 183
     run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts libs/storage/replication/src/sim/simulation.spec.ts libs/storage/cluster/src/disk/log-store.spec.ts
     env: { COFFER_TEST_LONG: 1 }
   specs/tools:
@@ -544,55 +544,55 @@ tasks:
   namespaces/tenant-quotas: { tier: rotating, seconds: 6 }
 
   operations/canary: { tier: rotating, seconds: 20 }
-  operations/containers: { tier: rotating, seconds: 20, needs: [image] }
+  operations/containers: { tier: rotating, seconds: 50, needs: [image] }
   operations/dev-start: { tier: rotating, seconds: 6 }
   operations/first-secret: { tier: rotating, seconds: 5, needs: [root] }
   operations/generated-docs: { tier: core, seconds: 9 }
   operations/import: { tier: rotating, seconds: 15 }
-  operations/initialize: { tier: rotating, seconds: 20 }
+  operations/initialize: { tier: rotating, seconds: 35 }
   operations/install: { tier: rotating, seconds: 185, needs: [curl, git, ip, openssl, root] }
   operations/lean-start: { tier: rotating, seconds: 3 }
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
-  operations/monitoring: { tier: rotating, seconds: 20, needs: [prometheus] }
-  operations/no-ipv6: { tier: rotating, seconds: 20, needs: [python] }
+  operations/monitoring: { tier: rotating, seconds: 28, needs: [prometheus] }
+  operations/no-ipv6: { tier: rotating, seconds: 18, needs: [python] }
   operations/npm-start: { tier: core, seconds: 92 }
   operations/npm-versions: { tier: rotating, seconds: 700, needs: [git] }
-  operations/open-telemetry: { tier: rotating, seconds: 20, needs: [python] }
+  operations/open-telemetry: { tier: rotating, seconds: 32, needs: [python] }
   operations/other-platforms:
     tier: rotating
     seconds: 136
     needs: [python, qemu]
     env: { COFFER_PLATFORMS: linux-arm64 }
-  operations/outbound: { tier: rotating, seconds: 20, needs: [tinyproxy] }
-  operations/process-name: { tier: rotating, seconds: 20, needs: [procps] }
+  operations/outbound: { tier: rotating, seconds: 21, needs: [tinyproxy] }
+  operations/process-name: { tier: rotating, seconds: 4, needs: [procps] }
   operations/production-cluster: { tier: rotating, seconds: 62, needs: [curl, ip, openssl, root] }
-  operations/proxies-and-harnesses: { tier: rotating, seconds: 20, needs: [curl] }
-  operations/recovery-mode: { tier: rotating, seconds: 20, needs: [postgresql] }
+  operations/proxies-and-harnesses: { tier: rotating, seconds: 6, needs: [curl] }
+  operations/recovery-mode: { tier: rotating, seconds: 44, needs: [postgresql] }
   operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
   operations/release: { tier: rotating, seconds: 80, needs: [root, softhsm, systemd] }
-  operations/saved-files: { tier: rotating, seconds: 20, needs: [openssl] }
-  operations/syslog: { tier: rotating, seconds: 20, needs: [root, rsyslog] }
+  operations/saved-files: { tier: rotating, seconds: 14, needs: [openssl] }
+  operations/syslog: { tier: rotating, seconds: 4, needs: [root, rsyslog] }
 
-  pki/acme: { tier: rotating, seconds: 20, needs: [acme-clients, openssl] }
+  pki/acme: { tier: rotating, seconds: 128, needs: [acme-clients, openssl] }
   pki/acme-client: { tier: rotating, seconds: 21, needs: [knot] }
-  pki/est: { tier: rotating, seconds: 20, needs: [openssl, strongswan] }
-  pki/linters: { tier: rotating, seconds: 20, needs: [curl, go, openssl, python] }
+  pki/est: { tier: rotating, seconds: 38, needs: [openssl, strongswan] }
+  pki/linters: { tier: rotating, seconds: 15, needs: [curl, go, openssl, python] }
   pki/linters-long:
     tier: rotating
     seconds: 377
     needs: [acme-clients, go, java, knot, openssl, python, strongswan]
     env: { COFFER_LINT_ALL: dist/linted-certificates }
-  pki/post-quantum: { tier: rotating, seconds: 20, needs: [micromamba, openssl] }
+  pki/post-quantum: { tier: rotating, seconds: 8, needs: [micromamba, openssl] }
 
-  plugins/cluster: { tier: rotating, seconds: 20, needs: [go-plugins] }
-  plugins/faults: { tier: rotating, seconds: 20, needs: [go-plugins] }
-  plugins/features: { tier: rotating, seconds: 20, needs: [go-plugins, oathtool, openssl] }
+  plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
+  plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
+  plugins/features: { tier: rotating, seconds: 25, needs: [go-plugins, oathtool, openssl] }
   plugins/google: { tier: rotating, seconds: 7, needs: [google-plugin, netns] }
-  plugins/published: { tier: rotating, seconds: 20, needs: [go-plugins, redis] }
-  plugins/replication: { tier: rotating, seconds: 20, needs: [go-plugins] }
+  plugins/published: { tier: rotating, seconds: 12, needs: [go-plugins, redis] }
+  plugins/replication: { tier: rotating, seconds: 24, needs: [go-plugins] }
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
-  releases/forks: { tier: rotating, seconds: 20, needs: [releases] }
+  releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
   releases/mixed-cluster: { tier: core, seconds: 96, needs: [releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
@@ -604,81 +604,81 @@ tasks:
   releases/upgrades: { tier: rotating, seconds: 164, cores: all, needs: [releases] }
 
   replication/copy-authority: { tier: rotating, seconds: 20, needs: [releases] }
-  replication/disaster: { tier: rotating, seconds: 20, needs: [postgresql] }
-  replication/disks: { tier: rotating, seconds: 20, needs: [root] }
-  replication/dr: { tier: rotating, seconds: 20 }
-  replication/lost-writes: { tier: rotating, seconds: 20, needs: [curl, postgresql, releases] }
-  replication/lost-writes-status: { tier: rotating, seconds: 20 }
-  replication/performance: { tier: rotating, seconds: 20 }
+  replication/disaster: { tier: rotating, seconds: 67, needs: [postgresql] }
+  replication/disks: { tier: rotating, seconds: 40, needs: [root] }
+  replication/dr: { tier: rotating, seconds: 40 }
+  replication/lost-writes: { tier: rotating, seconds: 50, needs: [curl, postgresql, releases] }
+  replication/lost-writes-status: { tier: rotating, seconds: 24 }
+  replication/performance: { tier: rotating, seconds: 39 }
   replication/redaction: { tier: rotating, seconds: 30, needs: [releases] }
-  replication/switchovers: { tier: rotating, seconds: 20, run: e2e/replication/switchovers.mjs }
+  replication/switchovers: { tier: rotating, seconds: 31, run: e2e/replication/switchovers.mjs }
   replication/trial: { tier: rotating, seconds: 28 }
-  replication/waits: { tier: rotating, seconds: 20, needs: [postgresql] }
+  replication/waits: { tier: rotating, seconds: 30, needs: [postgresql] }
 
-  seals/auto-unseal: { tier: rotating, seconds: 20, needs: [moto] }
+  seals/auto-unseal: { tier: rotating, seconds: 49, needs: [moto] }
   seals/behind-proxy: { tier: rotating, seconds: 20, needs: [tinyproxy] }
-  seals/changed-seal: { tier: rotating, seconds: 20 }
-  seals/cloud-seals: { tier: rotating, seconds: 20 }
-  seals/hsm-seal: { tier: rotating, seconds: 20, needs: [softhsm] }
-  seals/managed-keys: { tier: rotating, seconds: 20, needs: [openssl, softhsm] }
-  seals/seal-lost: { tier: rotating, seconds: 20 }
+  seals/changed-seal: { tier: rotating, seconds: 35 }
+  seals/cloud-seals: { tier: rotating, seconds: 35 }
+  seals/hsm-seal: { tier: rotating, seconds: 24, needs: [softhsm] }
+  seals/managed-keys: { tier: rotating, seconds: 33, needs: [openssl, softhsm] }
+  seals/seal-lost: { tier: rotating, seconds: 34 }
 
-  security/acme-strangers: { tier: rotating, seconds: 20 }
+  security/acme-strangers: { tier: rotating, seconds: 2 }
   security/active-directory: { tier: rotating, seconds: 36, needs: [root, samba] }
-  security/bad-input: { tier: rotating, seconds: 20 }
-  security/certificates: { tier: rotating, seconds: 20, needs: [openssl] }
-  security/dear-certificates: { tier: rotating, seconds: 20, needs: [curl, openssl] }
-  security/derived-keys: { tier: rotating, seconds: 20 }
+  security/bad-input: { tier: rotating, seconds: 4 }
+  security/certificates: { tier: rotating, seconds: 14, needs: [openssl] }
+  security/dear-certificates: { tier: rotating, seconds: 8, needs: [curl, openssl] }
+  security/derived-keys: { tier: rotating, seconds: 16 }
   security/directory-logins: { tier: rotating, seconds: 23, cores: all, needs: [slapd] }
-  security/false-servers: { tier: rotating, seconds: 20 }
+  security/false-servers: { tier: rotating, seconds: 5 }
   security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
-  security/fuzz: { tier: rotating, seconds: 20 }
-  security/handshakes: { tier: rotating, seconds: 20, needs: [openssl] }
-  security/joining: { tier: rotating, seconds: 20 }
-  security/judged-again: { tier: rotating, seconds: 20 }
-  security/known-classes: { tier: rotating, seconds: 20 }
-  security/listener-settings: { tier: rotating, seconds: 20 }
-  security/logins: { tier: rotating, seconds: 20 }
-  security/openid-logins: { tier: rotating, seconds: 20 }
-  security/parsers: { tier: rotating, seconds: 20, needs: [openssl, ssh] }
-  security/plaintext: { tier: rotating, seconds: 20 }
-  security/plaintext-buffers: { tier: rotating, seconds: 20 }
-  security/policies: { tier: rotating, seconds: 20 }
-  security/process: { tier: rotating, seconds: 20, needs: [root] }
+  security/fuzz: { tier: rotating, seconds: 26 }
+  security/handshakes: { tier: rotating, seconds: 4, needs: [openssl] }
+  security/joining: { tier: rotating, seconds: 22 }
+  security/judged-again: { tier: rotating, seconds: 13 }
+  security/known-classes: { tier: rotating, seconds: 61 }
+  security/listener-settings: { tier: rotating, seconds: 2 }
+  security/logins: { tier: rotating, seconds: 33 }
+  security/openid-logins: { tier: rotating, seconds: 21 }
+  security/parsers: { tier: rotating, seconds: 16, needs: [openssl, ssh] }
+  security/plaintext: { tier: rotating, seconds: 13 }
+  security/plaintext-buffers: { tier: rotating, seconds: 3 }
+  security/policies: { tier: rotating, seconds: 14 }
+  security/process: { tier: rotating, seconds: 10, needs: [root] }
   security/schemathesis: { tier: rotating, seconds: 54, needs: [python] }
-  security/sealed: { tier: rotating, seconds: 20 }
-  security/spelling: { tier: rotating, seconds: 20 }
+  security/sealed: { tier: rotating, seconds: 36 }
+  security/spelling: { tier: rotating, seconds: 29 }
   security/standby-rules: { tier: fast, seconds: 10 }
-  security/storage-not-trusted: { tier: rotating, seconds: 20, needs: [etcd, faketime, postgresql] }
-  security/strangers: { tier: rotating, seconds: 20 }
-  security/terminal: { tier: rotating, seconds: 20 }
+  security/storage-not-trusted: { tier: rotating, seconds: 74, needs: [etcd, faketime, postgresql] }
+  security/strangers: { tier: rotating, seconds: 34 }
+  security/terminal: { tier: rotating, seconds: 7 }
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
-  snapshots/clouds: { tier: rotating, seconds: 20 }
-  snapshots/foreign-snapshot: { tier: rotating, seconds: 20 }
-  snapshots/restore: { tier: rotating, seconds: 20 }
-  snapshots/restore-authority: { tier: rotating, seconds: 20 }
-  snapshots/restore-seals: { tier: rotating, seconds: 20, needs: [releases] }
-  snapshots/s3: { tier: rotating, seconds: 20, needs: [moto] }
+  snapshots/clouds: { tier: rotating, seconds: 14 }
+  snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
+  snapshots/restore: { tier: rotating, seconds: 87 }
+  snapshots/restore-authority: { tier: rotating, seconds: 56 }
+  snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }
+  snapshots/s3: { tier: rotating, seconds: 14, needs: [moto] }
 
-  storage/ailing-database: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/audit-devices: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/authority: { tier: rotating, seconds: 20, needs: [postgresql] }
+  storage/ailing-database: { tier: rotating, seconds: 32, needs: [postgresql] }
+  storage/audit-devices: { tier: rotating, seconds: 16, needs: [postgresql] }
+  storage/authority: { tier: rotating, seconds: 32, needs: [postgresql] }
   storage/consul: { tier: rotating, seconds: 48, needs: [consul] }
-  storage/database-away: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/downgrade: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
+  storage/database-away: { tier: rotating, seconds: 30, needs: [postgresql] }
+  storage/downgrade: { tier: rotating, seconds: 28, needs: [etcd, postgresql] }
   storage/dynamodb: { tier: rotating, seconds: 32, cores: all, needs: [moto] }
   storage/etcd: { tier: rotating, seconds: 38, needs: [etcd] }
   storage/etcd-cluster: { tier: rotating, seconds: 29, needs: [etcd] }
-  storage/file: { tier: rotating, seconds: 20 }
-  storage/ha-storage: { tier: rotating, seconds: 20, needs: [etcd, postgresql] }
+  storage/file: { tier: rotating, seconds: 3 }
+  storage/ha-storage: { tier: rotating, seconds: 16, needs: [etcd, postgresql] }
   storage/migrate: { tier: rotating, seconds: 100, needs: [consul, etcd, moto, postgresql] }
-  storage/pgbouncer: { tier: rotating, seconds: 20, needs: [pgbouncer, postgresql] }
+  storage/pgbouncer: { tier: rotating, seconds: 15, needs: [pgbouncer, postgresql] }
   storage/postgresql: { tier: core, seconds: 56, needs: [postgresql] }
-  storage/postgresql-failover: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/postgresql-tls: { tier: rotating, seconds: 20, needs: [postgresql] }
-  storage/releases: { tier: rotating, seconds: 20 }
+  storage/postgresql-failover: { tier: rotating, seconds: 16, needs: [postgresql] }
+  storage/postgresql-tls: { tier: rotating, seconds: 24, needs: [postgresql] }
+  storage/releases: { tier: rotating, seconds: 24 }
   storage/rounds-on-etcd:
     tier: rotating
     seconds: 20
@@ -690,24 +690,24 @@ tasks:
     needs: [postgresql]
     run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
 
-  vault/agent: { tier: rotating, seconds: 20, needs: [netns, vault] }
-  vault/catalog-templates: { tier: rotating, seconds: 20, needs: [consul, netns, vault] }
+  vault/agent: { tier: rotating, seconds: 40, needs: [netns, vault] }
+  vault/catalog-templates: { tier: rotating, seconds: 7, needs: [consul, netns, vault] }
   vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
-  vault/cut-over: { tier: rotating, seconds: 20, needs: [hvac, netns, postgresql, vault] }
-  vault/database-drivers: { tier: rotating, seconds: 20, needs: [mongodb, netns, vault] }
+  vault/cut-over: { tier: rotating, seconds: 54, needs: [hvac, netns, postgresql, vault] }
+  vault/database-drivers: { tier: rotating, seconds: 26, needs: [mongodb, netns, vault] }
   vault/import-auth: { tier: rotating, seconds: 72, needs: [freeradius, netns, openssl, slapd, vault] }
   vault/import-catch-up: { tier: rotating, seconds: 150, needs: [netns, vault] }
   vault/import-engines:
     tier: rotating
-    seconds: 20
+    seconds: 93
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
   vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
   vault/mfa-providers: { tier: rotating, seconds: 52, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
-  vault/operator: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
-  vault/replication: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }
   vault/second-run: { tier: rotating, seconds: 110, needs: [mariadb, netns, postgresql, slapd, vault] }
   vault/surface: { tier: rotating, seconds: 89, needs: [netns, vault] }
   vault/terraform:
