@@ -1,10 +1,11 @@
-/** The lint rules that apply only to new files. */
+/** The project's own lint rules. */
 import assert from 'node:assert/strict';
 import { relative } from 'node:path';
 import { it } from 'node:test';
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { git, hasCommit } from '../../tools/git.mjs';
+import { tidy } from '../../tools/tidy/config.mjs';
 import { groupOrder } from '../../tools/tidy/group-order.mjs';
 import { BASELINE, newFileRules } from '../../tools/tidy/new-files.mjs';
 import { root } from '../harness/program.mjs';
@@ -68,4 +69,20 @@ it('rejects imports from a higher group of libraries', async () => {
     messages.map(({ line }) => line),
     [2, 3, 4],
   );
+});
+
+it('lets no handler read policies or interpret a decision', async () => {
+  const eslint = new ESLint({
+    cwd: root,
+    overrideConfigFile: true,
+    overrideConfig: tidy,
+    ruleFilter: ({ ruleId }) => ruleId === 'tidy/one-decision',
+  });
+  const code =
+    "import { decide, permits } from '@coffer/core-authorizer';\nconst { acl } = a;\nb.acl.decide();\nc.aclFor();";
+  const count = async (file) => (await eslint.lintText(code, { filePath: `libs/core/${file}` }))[0].messages.length;
+  assert.equal(await count('secrets/src/search.ts'), 4);
+  assert.equal(await count('policies/src/trial/policy-trial.path.ts'), 4);
+  assert.equal(await count('pipeline/src/stages/authorize.stage.ts'), 3);
+  assert.equal(await count('authorizer/src/decide.ts'), 0);
 });

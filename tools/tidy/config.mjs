@@ -5,6 +5,7 @@
  */
 import { engineName } from './engine-name.mjs';
 import { groupOrder } from './group-order.mjs';
+import { oneDecision } from './one-decision.mjs';
 import { plainComment } from './plain-comment.mjs';
 import { unreadMember } from './unread-member.mjs';
 
@@ -13,6 +14,7 @@ const plugins = {
     rules: {
       'engine-name': engineName,
       'group-order': groupOrder,
+      'one-decision': oneDecision,
       'plain-comment': plainComment,
       'unread-member': unreadMember,
     },
@@ -57,6 +59,16 @@ export const tidy = [
     files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
     ignores: [...tests, 'apps/server/src/{plugins,format-features,dev/*}.ts'],
     rules: { 'tidy/engine-name': 'error' },
+  },
+  {
+    files: ['libs/{core,http,node,plugins}/**/src/**/*.ts', 'apps/server/src/**/*.ts'],
+    ignores: [...tests, 'libs/core/{authorizer,policies}/**', '!libs/core/policies/**/*.path.ts'],
+    rules: { 'tidy/one-decision': 'error' },
+  },
+  {
+    // These enforce or record the decision on the request itself.
+    files: ['libs/core/pipeline/src/stages/{authorize,step-up}.stage.ts', 'libs/core/audit/src/caller-texts.ts'],
+    rules: { 'tidy/one-decision': ['error', 'may-decide'] },
   },
   {
     files: tests,

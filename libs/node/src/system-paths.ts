@@ -81,7 +81,8 @@ export function systemPaths(
   const { raft, systemTtl } = parts;
   const mounts = (): NodeServices['mounts'] => services().mounts;
   const hasServingSites = (): boolean => node.performanceMode?.() === 'primary';
-  const mountDeps = { mounts, hasServingSites, plugins: parts.plugins, version: node.version, systemTtl };
+  const managedKeys = (): NodeServices['managedKeys'] => services().managedKeys;
+  const mountDeps = { mounts, managedKeys, hasServingSites, plugins: parts.plugins, version: node.version, systemTtl };
   const readers = {
     router: () => services().router,
     namespaces: () => services().namespaces,

@@ -19,7 +19,7 @@ const fields = {
   older_plain: field.string('An older name.', { newerName: 'plain' }),
   plain_hash: field.string('Another form of it.', { newerName: 'plain', opaque: true }),
   inner: field.string('May lie in the map.', { alsoIn: 'config' }),
-  config: field.map('A map.'),
+  config: field.map('A map.', { members: { member: field.commaStrings('Lies in the map.') } }),
   kind: field.string('Has two names for one thing.', { sameValues: [['batch', 'default-batch']] }),
   folded: field.string('Has no case.', { spelling: 'folded' }),
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
@@ -130,6 +130,10 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async alsoIn() {
     const bodies = [{ config: { inner: 'x' } }, { config: { plain: 'x' } }];
     expect(await refusedBy('"inner" = ["x"], "plain" = ["x"]', ...bodies)).toEqual([true, false]);
+  },
+  async members() {
+    const bodies = [{ config: { member: 'x' } }, { config: { member: [], plain: 'x' } }];
+    expect(await refusedBy('"member" = [], "plain" = []', ...bodies)).toEqual([true, false]);
   },
   async sameValues() {
     const denied = '"kind" = ["batch"], "plain" = ["batch"]';

@@ -2,8 +2,8 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import type { AuditCoverage, ChainHead } from './audit-coverage.ts';
 import type { AuditDeviceRecord } from './cluster-record.ts';
+import type { Decision } from './decision.ts';
 import type { MountEntry } from './mount-table.ts';
-import type { Decision } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
 /** Which names of a request's fields an audit line may show: any other may be a part of the body that was misread. */

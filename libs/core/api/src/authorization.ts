@@ -1,8 +1,11 @@
 import type { Connection, JsonObject, NamespaceRef, Operation, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Authorization } from './approvals.ts';
+import type { Grant } from './decision.ts';
+import type { Router } from './mount-table.ts';
 import type { Located } from './namespaces.ts';
-import type { Acl, Decision } from './policies.ts';
+import type { Acl } from './policies.ts';
+import type { ResolvedEntity } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { TokenEntry } from './tokens.ts';
 
@@ -24,18 +27,33 @@ export interface Access extends Located {
   readonly authorizations?: readonly Authorization[] | undefined;
   /** The MFA methods that the request has passed. What needs others is denied. */
   readonly verifiedMfa?: readonly RequiredMfa[] | undefined;
+  /** It needs `sudo`, whatever its route declares. */
+  readonly sudo?: boolean | undefined;
+  /** A `read` that receives an event of this type about the path: it needs `subscribe` instead. */
+  readonly eventType?: string | undefined;
+  /**
+   * It is granted elsewhere, and needs no capability. `restrictions`: whatever forbids or limits it holds. `conditions`:
+   * MFA, approvals and CIDR blocks do.
+   */
+  readonly only?: 'restrictions' | 'conditions' | undefined;
+  /** The namespace that granted the request which stands for it. The policies of its descendants do not count. */
+  readonly grantedIn?: NamespaceRef | undefined;
 }
 
 /** An authenticated client with its policies of one moment. Do not keep it across a wait: authorize again. */
 export interface Principal {
   readonly token: TokenEntry;
+  readonly entity: ResolvedEntity;
   readonly acl: Acl;
+  /** For what a path requires besides a capability. */
+  readonly router: Pick<Router, 'route' | 'isLegacy'>;
   readonly connection: Pick<Connection, 'chrootNamespace'>;
 }
 
 /** The result of a successful authorization. */
-export interface Authorized extends Principal {
-  readonly decision: Decision;
+export interface Authorized {
+  readonly principal: Principal;
+  readonly decision: Grant;
 }
 
 /**
@@ -70,4 +88,6 @@ export interface Authorizer {
    * @throws RequestError `invalid-token`, or as `requireOpen`, where the token's own namespace is gone or locked
    */
   principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal>;
+  /** The same without any check, to predict the requests of a token. Without an address, CIDR rules grant nothing. */
+  resolve(token: TokenEntry, connection: Partial<Connection>): Promise<Principal>;
 }

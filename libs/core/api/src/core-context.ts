@@ -1,10 +1,11 @@
-import type { JsonObject, NamespaceRef, Operation, RequestContext } from '@coffer/sdk';
+import type { JsonObject, Operation, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
-import type { Authorized } from './authorization.ts';
+import type { Access, Authorized, Principal } from './authorization.ts';
+import type { Decision } from './decision.ts';
 import type { LiveMount } from './mount-table.ts';
 import type { Located } from './namespaces.ts';
-import type { Acl } from './policies.ts';
+import type { RequiredMfa } from './step-up-mfa.ts';
 import type { TokenEntry } from './tokens.ts';
 
 /** What a request does at another path than its own, such as to one secret of a copy. */
@@ -32,15 +33,18 @@ export interface CoreRequestContext extends RequestContext {
   readonly transaction: Transaction;
   /** The mount that serves the request. */
   readonly mount: LiveMount;
-  /** The caller's token and rules; undefined on unauthenticated paths. */
+  /** The caller's token; undefined on unauthenticated paths. */
   readonly token?: TokenEntry | undefined;
-  readonly acl?: Acl | undefined;
-  /** See `Decision.policyNamespace`. */
-  readonly policyNamespace?: NamespaceRef | undefined;
+  readonly principal?: Principal | undefined;
+  /** Of the request itself; undefined where its path needs no policy. */
+  readonly decision?: Decision | undefined;
+  /** The MFA methods that the request has passed, and its approvals. */
+  readonly verifiedMfa?: Access['verifiedMfa'];
+  readonly authorizations?: Access['authorizations'];
   /** The request has `X-Vault-MFA`, which engines do not see. */
   readonly hasMfaHeader?: boolean;
-  /** Its passcodes, by method. @throws RequestError `bad-request` for an invalid header */
-  readonly mfaCodes?: () => ReadonlyMap<string, readonly string[]> | undefined;
+  /** Validates further MFA methods by that header. @throws RequestError as `StepUpMfa.stepUp` */
+  readonly stepUp: (required: readonly RequiredMfa[]) => Promise<void>;
   /** See `reauthorize`; undefined where no client asks. */
   readonly reauthorize?: () => Promise<Authorized>;
   /**

@@ -1,8 +1,10 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
-import type { ControlGroup } from './approvals.ts';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { Access } from './authorization.ts';
+import type { Decision } from './decision.ts';
+import type { ResolvedEntity } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
-import type { TokenEntry } from './tokens.ts';
+import type { PolicyHolder, TokenEntry } from './tokens.ts';
 
 export type Capability =
   | 'create'
@@ -18,54 +20,14 @@ export type Capability =
   | 'deny'
   | 'root';
 
-/** Why a request was allowed or refused; for the audit log and `explain`, never for the client. */
-export interface Decision {
-  readonly allowed: boolean;
-  /** The caller has `sudo` on the path. */
-  readonly sudo: boolean;
-  readonly root: boolean;
-  /** Policies whose rule decided. */
-  readonly grantingPolicies: readonly {
-    readonly name: string;
-    readonly namespaceId: string;
-    readonly namespacePath?: string;
-  }[];
-  readonly reason: string;
-  /** Set if the policies of a namespace below the token's decided, which the token has through groups there. */
-  readonly policyNamespace?: NamespaceRef;
-  /**
-   * The write is allowed as this alone: whoever writes asks again, in the transaction that writes, whether it still is.
-   */
-  readonly onlyAs?: 'create' | 'update';
-  /** The request is allowed once others have approved it. */
-  readonly controlGroup?: ControlGroup;
-  /** The request is allowed once it has passed all of these. Never empty. */
-  readonly mfaMethods?: readonly RequiredMfa[];
-}
-
-/** The compiled rules of one caller. */
+/** The compiled rules of one caller. Only the authorizer and the policy evaluators may use them. */
 export interface Acl {
-  /**
-   * @param path within the namespace; all spellings that the router takes for one path are judged alike
-   * @param operation `create` or `update` told apart already
-   * @param wantsSudo prefers a descendant namespace's grant with `sudo` to an unconditional one without
-   */
-  decide(
-    namespace: NamespaceRef,
-    path: string,
-    operation: Operation,
-    data: JsonObject,
-    wrapTtlSeconds: number | undefined,
-    wantsSudo?: boolean,
-  ): Decision;
-  /** Without the policies of namespaces below this one. Left out by an ACL of one namespace. */
-  downTo?(namespace: NamespaceRef): Acl;
+  /** Ignores the MFA and approvals that the request has. All spellings of a path are decided alike. */
+  decide(access: Access): Decision;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
-  /** Whether the rule that decides is a `deny`; false where no rule matches, or one only lacks the capability. */
-  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean;
-  /** Whether events of a type may be heard that are about a path: `subscribe`, and its `subscribe_event_types`. */
-  maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean;
+  /** The methods that any of its rules requires. */
+  mfaMethods(): readonly RequiredMfa[];
   /** Whether any rule could grant anything below a prefix (`sys/internal/ui/mounts`). */
   touches(namespace: NamespaceRef, prefix: string): boolean;
   /** For `sys/internal/ui/resultant-acl`. */
@@ -99,6 +61,8 @@ export interface StoredPolicy {
   readonly usesCas?: boolean;
   /** Without it, a rule with `mfa_methods` denies its path, as it did in the release that stored the policy. */
   readonly supportsMfa?: boolean;
+  /** Without it, `allowed_parameters` compares an undeclared list as a whole, as in the release that stored it. */
+  readonly allowsListItems?: boolean;
   /** Whether values of templates may hold `/`, or `*` and `+`; off unless the operator says so. */
   readonly allowSlashes?: boolean;
   readonly allowWildcards?: boolean;
@@ -114,12 +78,13 @@ export interface PolicyStore {
    * Compiled and cached by (namespace id, names and versions, template values).
    *
    * @param address the client's; left out, rules for some addresses grant nothing
+   * @param entity the token's, if it is resolved already
    */
-  aclFor(entry: TokenEntry, address?: string): MaybePromise<Acl>;
+  aclFor(entry: TokenEntry, address?: string, entity?: ResolvedEntity): MaybePromise<Acl>;
   /** What the compiled rules of a token lack, though its policies say it. */
   silentRules(entry: TokenEntry, namespace?: NamespaceRef): Promise<readonly SilentRule[]>;
   /** Names of the policies that a token has in a namespace (default: its own), also from its entity and groups. */
-  namesOf(entry: TokenEntry, namespace?: NamespaceRef): MaybePromise<readonly string[]>;
+  namesOf(entry: PolicyHolder, namespace?: NamespaceRef): MaybePromise<readonly string[]>;
   /**
    * What tokens may do if a policy said something else. Nothing is stored.
    *

@@ -26,6 +26,18 @@ export interface EntityIds {
   readonly groups: readonly string[];
 }
 
+/** The entity of a token, after merges, with the policies that it gives that token. */
+export interface ResolvedEntity {
+  /** '' for none. */
+  readonly id: string;
+  /** Also if it is deleted. */
+  readonly isDisabled: boolean;
+  /** See `Identity.policiesOf`. */
+  readonly policies: readonly string[];
+  /** Those of its groups in descendant namespaces. The same list until the entity or a group changes. */
+  readonly descendantPolicies: readonly NamespacePolicies[];
+}
+
 /** Entities and their aliases, as far as logins and policies need them. */
 export interface Identity {
   /**
@@ -85,8 +97,7 @@ export interface Identity {
    * @param tx sees what it wrote itself, as of a login
    */
   policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): MaybePromise<readonly string[]>;
-  /** The policies of its groups in descendant namespaces. The same list until the entity or a group changes. */
-  descendantPoliciesOf(entityId: string, namespace: NamespaceRef): MaybePromise<readonly NamespacePolicies[]>;
+  resolve(token: Pick<TokenEntry, 'entityId' | 'namespace' | 'noIdentityPolicies'>): MaybePromise<ResolvedEntity>;
   /** The ancestors whose entities may be in groups of this namespace. */
   memberNamespaces(namespace: NamespaceRef): MaybePromise<readonly NamespaceRef[]>;
   /** Before a namespace is deleted: takes the entities and groups of its ancestors out of its groups. Repeatable. */

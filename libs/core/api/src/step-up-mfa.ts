@@ -26,4 +26,6 @@ export interface StepUpMfa {
    * @throws RequestError `permission-denied`; no passcode is consumed then
    */
   stepUp(request: StepUpRequest): Promise<void>;
+  /** Why a token cannot pass these methods, whatever it sends; undefined if it can. */
+  obstacleTo(request: Pick<StepUpRequest, 'entityId' | 'namespace' | 'required'>): Promise<string | undefined>;
 }

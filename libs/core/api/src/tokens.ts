@@ -2,6 +2,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { Asker, LoginAuth, NamespaceRef, Response, TokenAuth } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
+import type { RequiredMfa } from './step-up-mfa.ts';
 
 /** What a login said of its alias. */
 export interface LoginAlias {
@@ -13,6 +14,18 @@ export interface LoginAlias {
 export type TokenLimit = { readonly entityId: string } & (
   { readonly policies: readonly string[]; readonly text?: undefined } | { readonly text: string }
 );
+
+/** What the policies of a token depend on. */
+export type PolicyHolder = Pick<
+  TokenEntry,
+  'namespace' | 'policies' | 'entityId' | 'loginAlias' | 'noIdentityPolicies'
+>;
+
+/** A token's creator, whose MFA, approval and CIDR conditions the token keeps. */
+export interface Creator extends PolicyHolder {
+  /** The methods that it passed to create a token for another entity, or for none. That token does not need them. */
+  readonly verifiedMfa?: readonly RequiredMfa[];
+}
 
 /** A token as stored, under its salted id. Frozen. */
 export interface TokenEntry {
@@ -56,6 +69,8 @@ export interface TokenEntry {
   readonly makerId?: string;
   /** The other entities in that chain that did so. */
   readonly laterMakerIds?: readonly string[];
+  /** Those in that chain who have other policies. Left out by logins, and before 0.5.0: see `TokenStore.creatorsOf`. */
+  readonly creators?: readonly Creator[];
   readonly noIdentityPolicies: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
@@ -89,6 +104,7 @@ export interface NewToken {
   readonly loginAlias?: LoginAlias;
   readonly makerId?: string;
   readonly laterMakerIds?: readonly string[];
+  readonly creators?: readonly Creator[];
   readonly noIdentityPolicies?: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   readonly wrapping?: boolean;
@@ -140,6 +156,8 @@ export interface TokenStore {
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined>;
   bySaltedId(saltedId: string): MaybePromise<TokenEntry | undefined>;
   byAccessor(accessor: string): MaybePromise<TokenEntry | undefined>;
+  /** `TokenEntry.creators`, or if it has none recorded, the stored ancestors whose policies it narrows. */
+  creatorsOf(entry: TokenEntry): MaybePromise<readonly Creator[]>;
   /** Keys of the store that say whether a token is good. */
   keysOf(entry: TokenEntry): readonly string[];
   /** All service tokens that are good; read in pages, so that they may be many. */

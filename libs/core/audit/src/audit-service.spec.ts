@@ -79,7 +79,7 @@ describe('AuditService', () => {
       mount: { ...known.mount, path: long } as unknown as NonNullable<AuditEvent['mount']>,
       token: { ...known.token, ...named } as unknown as NonNullable<AuditEvent['token']>,
       decision: {
-        allowed: false,
+        effect: 'permit' as const,
         sudo: false,
         root: false,
         grantingPolicies: texts.map((name) => ({ name, namespaceId: 'root' })),

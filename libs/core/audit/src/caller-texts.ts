@@ -1,5 +1,5 @@
-import { clientIdOf } from '@coffer/core-authorizer';
-import type { AuditEvent, Decision, TokenEntry } from '@coffer/core-api';
+import { clientIdOf, isGrant } from '@coffer/core-authorizer';
+import type { AuditEvent, Decision, Grant, TokenEntry } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';
 import { inertMembers, member } from './audit-line.ts';
@@ -38,7 +38,7 @@ export class CallerTexts {
    */
   readonly #tokens = new WeakMap<TokenEntry, TokenTexts>();
   /** By the list of policies that a compiled rule has. */
-  readonly #grants = new WeakMap<Decision['grantingPolicies'], string>();
+  readonly #grants = new WeakMap<Grant['grantingPolicies'], string>();
 
   /** @param hashAccessors `hmac_accessor` */
   constructor(hashAccessors: boolean) {
@@ -128,7 +128,9 @@ export class CallerTexts {
     return texts;
   }
 
-  #resultsOf({ allowed, grantingPolicies, reason }: Decision, data: ShownData): string {
+  #resultsOf(decision: Decision, data: ShownData): string {
+    const allowed = isGrant(decision);
+    const grantingPolicies = allowed ? decision.grantingPolicies : [];
     const known = allowed ? this.#grants.get(grantingPolicies) : undefined;
     if (known !== undefined) return known;
     const granting = grantingPolicies.slice(0, GRANTING_MAX).map(({ name, namespaceId, namespacePath }) => ({
@@ -141,7 +143,7 @@ export class CallerTexts {
       policy_results: {
         allowed,
         granting_policies: granting.length > 0 ? granting : undefined,
-        reason: allowed ? undefined : data.clear(reason),
+        reason: allowed ? undefined : data.clear(decision.reason),
       },
     });
     if (allowed) this.#grants.set(grantingPolicies, results);

@@ -36,9 +36,9 @@ it('tells of a token what holds for this request, whatever it told before', asyn
   expect(await told(held)).not.toHaveProperty('client_token');
   for (const identityPolicies of [['a'], ['b'], []])
     expect((await told({ identityPolicies })).policies).toEqual([...identityPolicies, 'default']);
-  const decision = { allowed: true, sudo: false, root: false, grantingPolicies: [], reason: 'why' };
+  const decision = { effect: 'permit' as const, sudo: false, root: false, grantingPolicies: [], reason: 'why' };
   expect((await told({ decision })).policy_results).toEqual({ allowed: true });
-  const refused = await told({ decision: { ...decision, allowed: false } });
+  const refused = await told({ decision: { effect: 'deny', cause: 'deny', reason: 'why' } });
   expect(refused.policy_results).toEqual({ allowed: false, reason: 'why' });
 });
 

@@ -3,34 +3,33 @@ import type {
   Authorized,
   Authorizer,
   Credentials,
-  Decision,
+  Identity,
   Located,
   NamespaceTree,
   PolicyStore,
   Principal,
-  Router,
+  ResolvedEntity,
   TokenEntry,
   TokenStore,
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
-import type { JsonObject, NamespaceRef } from '@coffer/sdk';
+import type { Connection, NamespaceRef } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
-import { isApproved } from './approvals.ts';
-import { missingMfa } from './conditions.ts';
 import { isServedWhileLocked } from './declared-effect.ts';
 import { isWithin } from '@coffer/core-router';
-import { needsSudo } from './needs-sudo.ts';
-import { ordinaryAccessDenial } from './ordinary-access.ts';
+import { decide } from './decide.ts';
+import { isGrant } from './decision.ts';
 
 export interface AuthorizerDeps {
   readonly tokens: () => Pick<TokenStore, 'lookup' | 'stillGood'>;
   readonly policies: () => Pick<PolicyStore, 'aclFor'>;
   readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'refuseClosed'>;
-  readonly router: () => Pick<Router, 'route'>;
+  readonly router: () => Principal['router'];
+  readonly identity: () => Pick<Identity, 'resolve'>;
   readonly transactor: Transactor;
 }
 
-const NO_DATA: JsonObject = Object.freeze({});
+export const NO_ENTITY: ResolvedEntity = { id: '', isDisabled: false, policies: [], descendantPolicies: [] };
 
 /** Authorizes by the stored tokens, policies and namespaces. */
 export class PolicyAuthorizer implements Authorizer {
@@ -48,9 +47,9 @@ export class PolicyAuthorizer implements Authorizer {
   async authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized> {
     await this.requireOpenTo(credentials, access, tx);
     const principal = await this.principalOf(await this.authenticate(credentials, tx), credentials.request);
-    const decision = decide(principal, access, this.#deps.router());
-    if (!isGranted(decision, access)) throw new RequestError('permission-denied');
-    return { ...principal, decision };
+    const decision = decide(principal, access);
+    if (decision.effect !== 'permit') throw new RequestError('permission-denied');
+    return { principal, decision };
   }
 
   async requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void> {
@@ -66,8 +65,8 @@ export class PolicyAuthorizer implements Authorizer {
       await this.requireOpen(access, token.namespace);
       // A grant by the locked namespace's own groups does not come from above the lock.
       const principal = await this.principalOf(token, credentials.request);
-      const { allowed, policyNamespace } = decide(principal, access, this.#deps.router());
-      if (allowed && policyNamespace) await this.requireOpen(access, policyNamespace);
+      const decision = decide(principal, access);
+      if (isGrant(decision) && decision.policyNamespace) await this.requireOpen(access, decision.policyNamespace);
     }
   }
 
@@ -86,9 +85,15 @@ export class PolicyAuthorizer implements Authorizer {
   }
 
   async principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal> {
-    const { connection } = request;
     await this.#requireHome(token, request);
-    return { token, acl: await this.#deps.policies().aclFor(token, connection.remoteAddress), connection };
+    return this.resolve(token, request.connection);
+  }
+
+  async resolve(token: TokenEntry, connection: Partial<Connection>): Promise<Principal> {
+    const { identity, policies, router } = this.#deps;
+    const entity = token.entityId === '' ? NO_ENTITY : await identity().resolve(token);
+    const acl = await policies().aclFor(token, connection.remoteAddress, entity);
+    return { token, entity, acl, router: router(), connection };
   }
 
   async #currentToken({ request, token }: Credentials, tx: Transaction | undefined): Promise<TokenEntry | undefined> {
@@ -113,45 +118,3 @@ export class PolicyAuthorizer implements Authorizer {
     if (!isWithin(request.namespace, home)) await this.requireOpen({ namespace, path: request.path });
   }
 }
-
-/**
- * What the listener's chroot and the policies say. An allowed decision may still name a control group or MFA methods.
- *
- * @param router for what the path requires besides: `sudo`, and `actsAs`
- * @param route the request's route, if it is known already
- */
-export function decide(
-  { acl, connection }: Principal,
-  access: Access,
-  router?: Pick<Router, 'route' | 'isLegacy'>,
-  route = router?.route(access.namespace, access.path),
-): Decision {
-  const { namespace, path, operation, data = NO_DATA, wrapTtlSeconds } = access;
-  const wantsSudo = route?.path !== undefined && needsSudo(route.path, operation);
-  const decision = acl.decide(namespace, path, operation, data, wrapTtlSeconds, wantsSudo);
-  if (!decision.allowed) return decision;
-  if (!namespace.path.startsWith(connection.chrootNamespace ?? ''))
-    return denied(decision, "the namespace is outside of the listener's chroot_namespace");
-  if (!router || !route?.path || decision.root) return decision;
-  if (wantsSudo && !decision.sudo) return denied(decision, 'the path needs the capability "sudo"');
-  const reason = ordinaryAccessDenial(acl, access, route, router);
-  return reason === undefined ? decision : denied(decision, reason);
-}
-
-/**
- * `decide` with control groups and MFA, for many paths without `sudo` in a namespace for which the principal has
- * just been authorized, such as the secrets of a search.
- */
-export const permits = (principal: Principal, access: Access): boolean => isGranted(decide(principal, access), access);
-
-const isGranted = (decision: Decision, { authorizations = [], verifiedMfa }: Access): boolean =>
-  decision.allowed &&
-  (!decision.controlGroup || isApproved(decision.controlGroup, authorizations)) &&
-  missingMfa(decision, verifiedMfa).length === 0;
-
-const denied = (decision: Decision, reason: string): Decision => ({
-  ...decision,
-  allowed: false,
-  grantingPolicies: [],
-  reason,
-});

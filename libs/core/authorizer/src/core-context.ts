@@ -1,7 +1,7 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { NamespaceRef, RequestContext } from '@coffer/sdk';
-import type { Acl, Authorized, CoreRequestContext, Decision, TokenEntry } from '@coffer/core-api';
-import { isUnconditional } from './conditions.ts';
+import type { RequestContext } from '@coffer/sdk';
+import type { Authorized, CoreRequestContext, Decision } from '@coffer/core-api';
+import { decide } from './decide.ts';
 
 /** The core's view of a context. */
 export function coreContext(context: RequestContext): CoreRequestContext {
@@ -18,7 +18,10 @@ export function reauthorize(context: RequestContext): Promise<Authorized> {
 }
 
 /** Whether the caller has a root token. */
-export const hasRootToken = (context: RequestContext): boolean => coreContext(context).acl?.describe().root ?? false;
+export function hasRootToken(context: RequestContext): boolean {
+  const { decision } = coreContext(context);
+  return decision?.effect === 'permit' && decision.root;
+}
 
 /** @param deed what others may not do: `choose ids`. @throws RequestError `bad-request` */
 export function needRootToken(context: RequestContext, deed: string): void {
@@ -32,17 +35,15 @@ export function hasSudo(context: RequestContext): boolean {
 
 /** The decision that gives the caller `sudo` on the path that it asked for, if there is one. */
 export function sudoDecision(context: RequestContext): Decision | undefined {
-  const { acl, request, operation, policyNamespace } = coreContext(context);
-  const decision = acl?.decide(request.namespace, request.path, operation, request.data, request.wrapTtlSeconds, true);
-  if (!decision || !(decision.root || decision.sudo)) return undefined;
-  // The request has passed the approvals and MFA only of the namespace that authorized it.
-  return decision.policyNamespace?.id === policyNamespace?.id || isUnconditional(decision) ? decision : undefined;
+  const { principal, decision, request, operation } = coreContext(context);
+  if (decision?.effect === 'permit' && decision.sudo) return decision;
+  // Of a descendant namespace, whose conditions the request has not passed.
+  const other = principal && decide(principal, { ...request, operation, sudo: true });
+  return other?.effect === 'permit' ? other : undefined;
 }
 
-/**
- * The ACL whose denials narrow an authorized request, such as a scan. A child cannot narrow an ancestor's grant.
- *
- * @param policyNamespace of the request's decision
- */
-export const narrowingAcl = (acl: Acl, token: TokenEntry, policyNamespace: NamespaceRef | undefined): Acl =>
-  acl.downTo?.(policyNamespace ?? token.namespace) ?? acl;
+/** Whether a rule names the last segment of the request's path, and does not just cover it by a wildcard. */
+export function isGrantedByName(context: RequestContext): boolean {
+  const { decision } = coreContext(context);
+  return decision?.effect === 'permit' && !/(\*|\+\/?)$/.test(decision.rulePath ?? '');
+}

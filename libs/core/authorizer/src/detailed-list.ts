@@ -1,7 +1,7 @@
 import { field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, ListData, RequestContext, ResponseWith } from '@coffer/sdk';
-import { isUnconditional } from './conditions.ts';
 import { coreContext } from './core-context.ts';
+import { permits } from './indirect-access.ts';
 
 /** Fields of a list that can return its entries along with their names. */
 export const detailedListFields = {
@@ -32,10 +32,13 @@ export async function detailedList<T extends { readonly name: string }, I>(
     .slice(0, limit);
   const names = page.map(({ name }) => name);
   if (!fields.detailed) return listResponse(names);
-  const mayRead = ({ name }: T): boolean => {
-    const decision = coreContext(context).acl?.decide(context.request.namespace, folder + name, 'read', {}, undefined);
-    return decision !== undefined && isUnconditional(decision) && (!sudo || decision.sudo || decision.root);
-  };
+  const mayRead = ({ name }: T): boolean =>
+    permits(coreContext(context), {
+      namespace: context.request.namespace,
+      path: folder + name,
+      operation: 'read',
+      sudo,
+    });
   const details: [string, I][] = [];
   for (const entry of page.filter(mayRead)) details.push([entry.name, await describe(entry)]);
   return listResponse(names, Object.fromEntries(details));

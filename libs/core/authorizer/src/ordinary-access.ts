@@ -15,16 +15,10 @@ export function ordinaryAccessDenial(
 ): string | undefined {
   const { namespace, data = {}, wrapTtlSeconds } = access;
   for (const { path, operation, data: parameters } of ordinaryRequests(access, route, router)) {
-    const { allowed, controlGroup, mfaMethods } = acl.decide(
-      namespace,
-      path,
-      operation,
-      { ...data, ...parameters },
-      wrapTtlSeconds,
-    );
-    if (!allowed) return `the request also needs ${operation} on "${path}"`;
-    if (controlGroup) return `the request would bypass the control group of "${path}"`;
-    if (mfaMethods) return `the request would bypass the MFA of "${path}"`;
+    const decision = acl.decide({ namespace, path, operation, data: { ...data, ...parameters }, wrapTtlSeconds });
+    if (decision.effect === 'conditional')
+      return `the request would bypass the ${decision.controlGroup ? 'control group' : 'MFA'} of "${path}"`;
+    if (decision.effect !== 'permit') return `the request also needs ${operation} on "${path}"`;
   }
   return undefined;
 }

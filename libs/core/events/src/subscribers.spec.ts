@@ -18,7 +18,7 @@ function world() {
   const token = { isGood: true };
   const reauthorize = (): Promise<object> =>
     token.isGood
-      ? Promise.resolve({ acl: { maySubscribe: () => true } })
+      ? Promise.resolve({ principal: { acl: { decide: () => ({ effect: 'permit' }) }, connection: {} } })
       : Promise.reject(new RequestError('invalid-token'));
   const subscribers = new Subscribers({
     authorizer: () => ({ requireOpen: () => Promise.resolve() }),

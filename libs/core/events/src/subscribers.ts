@@ -2,6 +2,7 @@ import { clientNetwork, loopShare } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { tenantOf } from '@coffer/core-records';
 import type { Authorized, Authorizer, TokenEntry, TokenStore } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedBatch } from '@coffer/storage';
@@ -135,8 +136,13 @@ export class Subscribers {
     const { subscription } = subscriber;
     try {
       const path = judgedPathOf(event.record);
-      const { acl } = await subscriber.reauthorize();
-      if (acl.maySubscribe(namespace, path, type) && (await this.#isOpen(namespace, path))) subscription.take(event);
+      const isPermitted = permits(await subscriber.reauthorize(), {
+        namespace,
+        path,
+        operation: 'read',
+        eventType: type,
+      });
+      if (isPermitted && (await this.#isOpen(namespace, path))) subscription.take(event);
       if (this.#backlog.isFull) this.#makeRoom();
     } catch (error) {
       if (error instanceof RequestError) return subscription.cut();

@@ -11,6 +11,7 @@ import type {
   MountEntry,
   NamespacePolicies,
   OffLoop,
+  ResolvedEntity,
   Router,
   SecondFactor,
   ShownBy,
@@ -317,16 +318,24 @@ export class IdentityService implements Identity {
     return policies.length === 0 ? entity.policies : policies;
   }
 
-  async descendantPoliciesOf(entityId: string, namespace: NamespaceRef): Promise<readonly NamespacePolicies[]> {
+  async resolve({
+    entityId,
+    namespace,
+    noIdentityPolicies,
+  }: Parameters<Identity['resolve']>[0]): Promise<ResolvedEntity> {
     const entity = await this.#entity(entityId);
-    if (!entity || entity.groupIds.length === 0 || entity.disabled || entity.namespaceId !== namespace.id) return [];
+    const [id, isDisabled] = [entity?.id ?? entityId, entity?.disabled ?? entityId !== ''];
+    if (!entity || noIdentityPolicies || entity.namespaceId !== namespace.id)
+      return { id, isDisabled, policies: [], descendantPolicies: [] };
     const membership = await this.#memberships.of(entity);
-    const known = this.#descendantPolicies.get(membership);
-    if (known) return known;
-    const all = await descendantMemberships(this.#deps.namespaces, membership, entity);
-    const granting = all.filter(({ policies }) => policies.length > 0);
-    this.#descendantPolicies.set(membership, granting);
-    return granting;
+    let descendantPolicies = entity.groupIds.length === 0 ? [] : this.#descendantPolicies.get(membership);
+    if (!descendantPolicies) {
+      const all = await descendantMemberships(this.#deps.namespaces, membership, entity);
+      descendantPolicies = all.filter(({ policies }) => policies.length > 0);
+      this.#descendantPolicies.set(membership, descendantPolicies);
+    }
+    const { policies } = membership.policies.length === 0 ? entity : membership;
+    return { id, isDisabled, policies, descendantPolicies };
   }
 
   memberNamespaces(namespace: NamespaceRef): Promise<readonly NamespaceRef[]> {

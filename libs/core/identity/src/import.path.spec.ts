@@ -1,8 +1,7 @@
-import type { Acl } from '@coffer/core-api';
 import { world } from './identity-world.fixture.ts';
 
 const ID = '11111111-2222-4333-8444-555555555555';
-const ROOT = { acl: { describe: () => ({ root: true }) } as unknown as Acl };
+const ROOT = { decision: { effect: 'permit', root: true } as never };
 
 describe('identity/entity/import', () => {
   it('takes over an entity under its id, with what it had', async () => {

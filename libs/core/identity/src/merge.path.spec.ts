@@ -48,6 +48,9 @@ describe('identity/entity/merge', () => {
     expect(await logIn('role', 'approle_1')).toBe(ann);
     // Tokens of the former entity.
     expect(await service.policiesOf(role, ROOT_NAMESPACE)).toEqual(['own', 'p', 'q']);
+    const token = { entityId: role, namespace: ROOT_NAMESPACE, noIdentityPolicies: false };
+    expect(await service.resolve(token)).toMatchObject({ id: ann, isDisabled: false, policies: ['own', 'p', 'q'] });
+    expect(await service.resolve({ ...token, noIdentityPolicies: true })).toMatchObject({ id: ann, policies: [] });
     expect(await service.isBarred(role)).toBe(false);
     await tell('delete', `entity/id/${ann}`);
     expect(await service.isBarred(role)).toBe(true);

@@ -13,7 +13,7 @@ function importing(root = true) {
   const asker = askPaths(paths, made.transactor, () => made.clock.nowMs());
   const times = { issue_time: new Date(made.clock.nowMs()), expire_time: new Date(made.clock.nowMs() + 3_600_000) };
   const sent = { ...SENT, ...Object.fromEntries(Object.entries(times).map(([name, time]) => [name, time.toJSON()])) };
-  const context = { request: { namespace: ROOT_NAMESPACE }, acl: { describe: () => ({ root }) } } as never;
+  const context = { request: { namespace: ROOT_NAMESPACE }, decision: { effect: 'permit', root } } as never;
   const take = (own: object = {}) => outcomeOf(asker.ask('update', 'leases/import', { ...sent, ...own }, context));
   const forget = () => outcomeOf(asker.ask('delete', `leases/import/${ID}`, {}, context));
   return { ...made, take, forget };

@@ -61,6 +61,7 @@ function contextOf(
     offLoop: (work, ...args) => mount.context.offLoop(work, ...args),
     outside: nothingOutside,
     leaseTerms: (terms) => leaseEnd(mount, { maxTtlSeconds: lease.maxTtlSeconds, ...terms }, moment),
+    stepUp: () => Promise.reject(new RequestError('permission-denied')),
     validUntil: () => undefined,
     transaction: tx,
     mount,

@@ -1,9 +1,18 @@
 import { MountView } from '@coffer/core-records';
 import type { ManagedKeyRegistry, MountEntry, PartContext } from '@coffer/core-api';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import type { ParsingReader } from '@coffer/core-records';
-import { badRequest } from '@coffer/sdk';
-import type { BoundManagedKey, ManagedKeyRef, ManagedKeySelector, ManagedKeys, NamespaceRef } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type {
+  BoundManagedKey,
+  ManagedKeyRef,
+  ManagedKeySelector,
+  ManagedKeys,
+  NamespaceRef,
+  RequestContext,
+} from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import { KEY_TYPES } from './key-fields.ts';
 import { KeyOperations } from './key-operations.ts';
 import { KeyReadiness } from './key-readiness.ts';
 import { allKeys, findUse, keys, readRegistry, uses, writeRegistry } from './records.ts';
@@ -44,6 +53,23 @@ export class ManagedKeyService implements ManagedKeyRegistry {
     for (const { id, name } of await allKeys(readRegistry(barrier, to)))
       if (allowedManagedKeys.includes(name) || allowedManagedKeys.includes(id))
         throw badRequest(`allowed_managed_keys: remove "${name}" first: it is a key of the destination namespace`);
+  }
+
+  async authorizeGrant(context: RequestContext, granted: readonly string[]): Promise<void> {
+    const { namespace } = context.request;
+    const all = await allKeys(readRegistry(this.context.barrier, namespace));
+    const mayUpdate = ({ type, name }: Record<'type' | 'name', string>): boolean =>
+      permits(coreContext(context), { namespace, path: `sys/managed-keys/${type}/${name}`, operation: 'update' });
+    for (const name of granted) {
+      const named = all.filter((key) => key.name === name || key.id === name);
+      if (
+        named.length > 0 ? !named.every(mayUpdate) : !Object.keys(KEY_TYPES).some((type) => mayUpdate({ type, name }))
+      )
+        throw new RequestError(
+          'permission-denied',
+          `permission denied: allowed_managed_keys: "${name}" requires update on sys/managed-keys/TYPE/NAME`,
+        );
+    }
   }
 
   async #bind(

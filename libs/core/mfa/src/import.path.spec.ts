@@ -11,7 +11,7 @@ function importing(root = true) {
   const take = (path: string, data: Readonly<Record<string, unknown>>) =>
     made.asker.ask('update', `mfa/import/${path}`, data, {
       request: { id: 'a', namespace: ROOT_NAMESPACE, path, data },
-      acl: { describe: () => ({ root }) },
+      decision: { effect: 'permit', root },
     } as never);
   return { ...made, take };
 }

@@ -66,7 +66,7 @@ async function save<F extends Named>(
     ? { ...before, name: name || before.name }
     : { id: service.newId(context.request.namespace), name };
   const method = methodOf(sent as FieldValues<F>, base, context);
-  putMethod(config, before, method, context);
+  await putMethod(service, config, before, method, context);
   return id === undefined ? { data: { method_id: method.id } } : undefined;
 }
 

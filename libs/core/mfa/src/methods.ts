@@ -2,11 +2,13 @@ import { coreContext } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import type { DataOf, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
+import { passIfRequired } from './own-factor.ts';
 import { describeProviderMethod } from './provider-method.ts';
 import { allMethods, isTotp, readConfig, typeOf, withMethods, writeConfig } from './records.ts';
 import type { Method, MfaConfig } from './records.ts';
 import { describeMethod } from './totp-method.ts';
 import type { methodResponse } from './responses.ts';
+import { nearestMethod } from './step-up.ts';
 
 export const configOf = async (context: RequestContext): Promise<MfaConfig> =>
   readConfig(coreContext(context).transaction, context.request.namespace);
@@ -21,11 +23,23 @@ export function requireType(method: Method | undefined, type: string): void {
 }
 
 /** Stores a method of the request's namespace. @param before the one of `config` that it replaces */
-export function putMethod(config: MfaConfig, before: Method | undefined, sent: Method, context: RequestContext): void {
+export async function putMethod(
+  service: MfaService,
+  config: MfaConfig,
+  before: Method | undefined,
+  sent: Method,
+  context: RequestContext,
+): Promise<void> {
+  if (before) await passIfRequired(service, before, context);
+  const { transaction, request } = coreContext(context);
+  // Nobody is enrolled in a new TOTP method. Any other may take over a name that policies use.
+  const isHarmless =
+    !before && isTotp(sent) && !nearestMethod(await service.inForce(transaction, request.namespace), sent.name);
   const method = before?.isStepUp ? { ...sent, isStepUp: true } : sent;
   const all = allMethods(config);
   const methods = before ? all.map((known) => (known.id === before.id ? method : known)) : [...all, method];
-  writeConfig(coreContext(context).transaction, context.request.namespace, withMethods(config, methods));
+  writeConfig(transaction, request.namespace, withMethods(config, methods));
+  if (!isHarmless) await passIfRequired(service, method, context);
 }
 
 export async function removeMethod(
@@ -40,6 +54,7 @@ export async function removeMethod(
   const rule = config.rules.find(({ methodIds }) => methodIds.includes(id));
   if (rule) throw badRequest(`methodID is still used by an enforcement configuration with ID: ${rule.id}`);
   if (!method) return;
+  await passIfRequired(service, method, context);
   const { transaction } = coreContext(context);
   const methods = allMethods(config).filter((known) => known !== method);
   writeConfig(transaction, context.request.namespace, withMethods(config, methods));

@@ -31,7 +31,7 @@ import { Verifier } from './providers/verifier.ts';
 import type { User } from './providers/verifier.ts';
 import { deleteKey, folderOf, isTotp, methodsOf, readKey, writeKey } from './records.ts';
 import type { EnrolledKey, LoginRule, Method, MfaConfig, TotpMethod } from './records.ts';
-import { mfaFailed, requiredMethods } from './step-up.ts';
+import { labelOf, mfaFailed, requiredMethods } from './step-up.ts';
 import { Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
 import { addWaiting, endWaiting, findWaiting, putWaiting } from './waiting-logins.ts';
@@ -123,6 +123,7 @@ export class MfaService implements SecondFactor, StepUpMfa {
       const ids = await this.#deps.identity().idsOf(tx, entityId);
       if (ids.own.length === 0) throw mfaFailed('the token has no entity: log in with an auth method');
       const methods = await requiredMethods(tx, this.#deps.namespaces(), required, namespace);
+      if (typeof methods === 'string') throw mfaFailed(methods);
       await this.#factorCheck(tx, namespace, ids, { requestId, shown, enrolling: {} }).passAll(methods);
     };
     for (;;) {
@@ -133,6 +134,24 @@ export class MfaService implements SecondFactor, StepUpMfa {
         await error.wait();
       }
     }
+  }
+
+  obstacleTo({ entityId, namespace, required }: Parameters<StepUpMfa['obstacleTo']>[0]): Promise<string | undefined> {
+    return this.#deps.transactor.run(async (tx) => {
+      const { own } = await this.#deps.identity().idsOf(tx, entityId);
+      if (own.length === 0) return 'MFA requires a token with an entity';
+      const methods = await requiredMethods(tx, this.#deps.namespaces(), required, namespace);
+      if (typeof methods === 'string') return methods;
+      for (const method of methods.filter(isTotp))
+        if (!(await readKey(tx, method.id, own)))
+          return `the entity is not enrolled in the MFA method ${labelOf(method)}`;
+      return undefined;
+    });
+  }
+
+  /** After merges. */
+  async currentEntityId(entityId: string): Promise<string> {
+    return (await this.#deps.identity().entity(entityId))?.id ?? entityId;
   }
 
   #factorCheck(

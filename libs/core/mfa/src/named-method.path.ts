@@ -1,9 +1,10 @@
-import { coreContext, isUnconditional } from '@coffer/core-authorizer';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
+import { authorizeDestroy } from './own-factor.ts';
 import { providerMethodOf } from './provider-method.ts';
 import type { Provider } from './providers/provider.ts';
 import { PROVIDERS } from './providers/providers.ts';
@@ -32,8 +33,8 @@ function denialOf(
   const { namespace, data, wrapTtlSeconds } = context.request;
   const path = `identity/mfa/method/${typeOf(method)}/${below}`;
   const parameters = below === method.id ? data : { ...data, method_id: method.id };
-  const decision = coreContext(context).acl?.decide(namespace, path, operation, parameters, wrapTtlSeconds);
-  return decision && isUnconditional(decision) ? undefined : `the request also needs ${operation} on "${path}"`;
+  const access = { namespace, path, operation, data: parameters, wrapTtlSeconds };
+  return permits(coreContext(context), access) ? undefined : `the request also needs ${operation} on "${path}"`;
 }
 
 function authorize(...args: Parameters<typeof denialOf>): void {
@@ -86,7 +87,13 @@ function methodPath<F extends Fields>(
         const before = await find(type, name, context);
         const id = before?.id ?? service.newId(context.request.namespace);
         const method = build(service, sent as FieldValues<F>, { id, name }, context);
-        putMethod(await configOf(context), before, before ? method : { ...method, isStepUp: true }, context);
+        await putMethod(
+          service,
+          await configOf(context),
+          before,
+          before ? method : { ...method, isStepUp: true },
+          context,
+        );
       },
     },
     delete: {
@@ -193,6 +200,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
       handler: async (service: MfaService, { name, entity_id: entityId }, context): Promise<undefined> => {
         const method = await totpMethod(service, name, 'admin-destroy', context);
         if (!entityId) throw badRequest('missing entity_id');
+        await authorizeDestroy(service, method, entityId, context);
         await service.dismiss(coreContext(context).transaction, context.request.namespace, method, entityId);
       },
     },

@@ -48,21 +48,21 @@ function isAvailableIn(home: NamespaceRef, method: Method, { rules }: MfaConfig)
  * The methods that policies name, each once.
  *
  * @param home the token's namespace
- * @throws RequestError `permission-denied` for one that does not exist, or is not available there
+ * @returns the reason instead, if one does not exist, or is not available there
  */
 export async function requiredMethods(
   tx: Transaction,
   namespaces: Namespaces,
   required: readonly RequiredMfa[],
   home: NamespaceRef,
-): Promise<readonly Method[]> {
+): Promise<readonly Method[] | string> {
   const methods = new Map<string, Method>();
   for (const { namespace, name: wanted } of required) {
     const config = await configInForce(tx, namespaces, namespace);
     const method = nearestMethod(config, wanted);
-    if (!method) throw mfaFailed(`mfa_methods: the method "${wanted}" does not exist`);
+    if (!method) return `mfa_methods: the method "${wanted}" does not exist`;
     if (!isAvailableIn(home, method, config))
-      throw mfaFailed(`mfa_methods: "${wanted}" is a push method of an ancestor; create one in this namespace`);
+      return `mfa_methods: "${wanted}" is a push method of an ancestor; create one in this namespace`;
     methods.set(method.id, method);
   }
   return [...methods.values()];

@@ -3,6 +3,7 @@ import { RequestError, badRequest, definePath, field, returns } from '@coffer/sd
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
+import { authorizeDestroy, authorizeEnrollment } from './own-factor.ts';
 import { allMethods, isTotp } from './records.ts';
 import type { TotpMethod } from './records.ts';
 import { enrollmentResponse } from './responses.ts';
@@ -36,7 +37,10 @@ export async function generate(
   if (context.caller?.actsForAnother)
     throw new RequestError('permission-denied', 'an agent cannot generate a TOTP secret while it acts for a user');
   const enrolled = await service.enrol(coreContext(context).transaction, context.request.namespace, method, entityId);
-  if (enrolled) return keyForUser(method, enrolled.key, enrolled.entity, context);
+  if (enrolled) {
+    await authorizeEnrollment(service, method, entityId, context);
+    return keyForUser(method, enrolled.key, enrolled.entity, context);
+  }
   context.warn(`Entity already has a secret for MFA method "${method.name}"`);
   return {};
 }
@@ -80,6 +84,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
       ): Promise<undefined> => {
         const method = await methodOf(service, methodId, context);
         if (!entityId) throw badRequest('missing entity ID');
+        await authorizeDestroy(service, method, entityId, context);
         await service.dismiss(coreContext(context).transaction, context.request.namespace, method, entityId);
       },
     },

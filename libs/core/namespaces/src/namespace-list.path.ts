@@ -1,4 +1,4 @@
-import { coreContext, narrowingAcl } from '@coffer/core-authorizer';
+import { coreContext, isHiddenFromScan } from '@coffer/core-authorizer';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
@@ -60,14 +60,16 @@ export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('
     summary: 'List all descendant namespaces',
     response: namespacesResponse,
     handler: async (namespaces: NamespaceService, fields, context) => {
-      const { acl: whole, token, policyNamespace } = coreContext(context);
       const { namespace } = context.request;
-      const acl = whole && token ? narrowingAcl(whole, token, policyNamespace) : whole;
       // As by LIST, level by level: a namespace is hidden where listing one above it is denied.
       const isHidden = (relativePath: string): boolean => {
         const names = relativePath.split('/').slice(0, -2);
         return names.some((_, at) =>
-          acl?.denies(namespace, `${names.slice(0, at + 1).join('/')}/sys/namespaces/`, 'list'),
+          isHiddenFromScan(coreContext(context), {
+            ...context.request,
+            path: `${names.slice(0, at + 1).join('/')}/sys/namespaces/`,
+            operation: 'list',
+          }),
         );
       };
       const { after = '', limit } = pageOf(fields);

@@ -45,9 +45,9 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     effect: 'ordinary',
     response: namespaceResponse,
     handler: async (namespaces: NamespaceService, fields, context) => {
-      const { request, token, policyNamespace } = coreContext(context);
+      const { request, token, decision } = coreContext(context);
       const metadata = strings(fields.custom_metadata ?? {});
-      const creator = policyNamespace ?? token?.namespace;
+      const creator = decision?.policyNamespace ?? token?.namespace;
       const stored = await namespaces.put(request.namespace, nameIn(fields.path), metadata, creator?.path);
       return { data: describeNamespace(stored) };
     },

@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import type { Decision } from '@coffer/core-api';
+import type { Conditions } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { Secret } from '@coffer/kernel';
 import { NO_TOKEN_PARAMETERS, ROOT_NAMESPACE, RequestError, definePath } from '@coffer/sdk';
@@ -15,11 +15,13 @@ const LOGIN = { displayName: 'ann', policies: [], metadata: {}, parameters: NO_T
 const response = (status: number, text = '') => ({ status, text: expect.stringContaining(text) as unknown });
 
 /** Adds conditions to the rules for all paths outside `admin/`. */
-function addConditions({ acl }: World, conditions: Partial<Decision>): void {
+function addConditions({ acl }: World, conditions: Partial<Conditions>): void {
   const decide = acl.decide.bind(acl);
-  jest
-    .spyOn(acl, 'decide')
-    .mockImplementation((...args) => ({ ...decide(...args), ...(!args[1].startsWith('admin/') && conditions) }));
+  jest.spyOn(acl, 'decide').mockImplementation((access) => {
+    const decision = decide(access);
+    if (decision.effect !== 'permit' || access.path.startsWith('admin/')) return decision;
+    return { ...decision, effect: 'conditional', mfaMethods: [], controlGroup: undefined, ...conditions };
+  });
 }
 
 describe('a rule with MFA', () => {

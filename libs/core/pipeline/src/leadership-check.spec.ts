@@ -122,7 +122,9 @@ describe('a write on a node that takes its lead for granted', () => {
 
   it('adds no header of a refusal by an old state to the answer of the next active node', async () => {
     const { acl, ask, depose } = busy();
-    Object.assign(acl, { decide: (_: unknown, path: string) => ({ allowed: path.startsWith('sys/') }) });
+    Object.assign(acl, {
+      decide: ({ path }: { path: string }) => ({ effect: path.startsWith('sys/') ? 'permit' : 'deny' }),
+    });
     expect((await ask(WRITE)).headers).toHaveProperty('x-coffer-explain');
     depose();
     expect((await ask(WRITE)).headers).toEqual({});
@@ -168,7 +170,14 @@ describe('a write on a node that takes its lead for granted', () => {
     Object.assign(services.wrapping, { hold: (_: unknown, request: unknown) => held.push(request) });
     const decide = acl.decide.bind(acl);
     const controlGroup = { ttlSeconds: 60, factors: [{ name: 'ops', groupNames: ['ops'], approvals: 1 }] };
-    Object.assign(acl, { decide: (...all: Parameters<typeof decide>) => ({ ...decide(...all), controlGroup }) });
+    Object.assign(acl, {
+      decide: (...all: Parameters<typeof decide>) => ({
+        ...decide(...all),
+        effect: 'conditional',
+        mfaMethods: [],
+        controlGroup,
+      }),
+    });
     depose();
     expect((await ask(WRITE)).text).toBe('forwarded');
     expect(held).toEqual([]);

@@ -129,7 +129,7 @@ async function serveCaller(
     tryTypeFields(run);
     // 11 authorize
     await timed(context, 'core.check_token', () => authorizeCaller(run));
-    const forMfa = run.decision?.mfaMethods && (await stepUp(run, run.decision, context));
+    const forMfa = run.decision?.effect === 'conditional' && (await stepUp(run, run.decision.mfaMethods, context));
     if (forMfa) return forMfa;
   } catch (error) {
     throw await auditRejection(run, await run.leadership.confirmFailure(deferFailure(run, error)), context);

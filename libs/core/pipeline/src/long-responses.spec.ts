@@ -25,7 +25,7 @@ describe('a streamed response', () => {
     state.good = false;
     await expect(reader.next()).rejects.toMatchObject({ code: 'invalid-token' });
     expect([source.isClosed, looks.size]).toEqual([true, 0]);
-    const denial = { event: { error: 'permission denied', decision: { allowed: false } } };
+    const denial = { event: { error: 'permission denied', decision: { effect: 'deny' } } };
     expect(events.slice(2)).toMatchObject([denial, denial]);
   });
 

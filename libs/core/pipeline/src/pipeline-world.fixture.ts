@@ -1,8 +1,9 @@
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
-import type { EngineType, Operation, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
+import type { EngineType, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 import type {
+  Access,
   Acl,
   AuditEvent,
   Decision,
@@ -11,7 +12,7 @@ import type {
   SecondFactorDemand,
   TokenEntry,
 } from '@coffer/core-api';
-import { PolicyAuthorizer, JudgedTransactor } from '@coffer/core-authorizer';
+import { JudgedTransactor, NO_ENTITY, PolicyAuthorizer, deny } from '@coffer/core-authorizer';
 import { ReceiptService } from '@coffer/core-receipts';
 import { MountRouter } from '@coffer/core-router';
 import type { HaState } from '@coffer/storage';
@@ -147,10 +148,10 @@ export function world() {
       entityId: '',
     }) as unknown as TokenEntry;
   const acl = {
-    decide: (_: unknown, __: unknown, operation: Operation): Decision => {
+    decide: ({ operation, sudo }: Access): Decision => {
       order.push('judged');
-      const allowed = state.allowed || operation === 'help';
-      return { allowed, sudo: state.sudo, root: false, grantingPolicies: [], reason: SECRET_CAUSE };
+      if (operation !== 'help' && (!state.allowed || (sudo && !state.sudo))) return deny('deny', SECRET_CAUSE);
+      return { effect: 'permit', sudo: state.sudo, root: false, grantingPolicies: [], reason: SECRET_CAUSE };
     },
     touches: () => state.allowed,
   } as unknown as Acl;
@@ -172,6 +173,7 @@ export function world() {
     authorizer: new PolicyAuthorizer({
       tokens: () => services.tokens,
       policies: () => services.policies,
+      identity: () => ({ resolve: () => NO_ENTITY }),
       namespaces: () => services.namespaces,
       router: () => router,
       transactor,

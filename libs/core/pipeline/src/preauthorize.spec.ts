@@ -1,6 +1,6 @@
 import { Secret, silentLog } from '@coffer/kernel';
 import { PolicyAuthorizer } from '@coffer/core-authorizer';
-import type { TokenEntry } from '@coffer/core-api';
+import type { Access, TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -24,9 +24,18 @@ function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
     const entry = known.get(token.reveal());
     return entry && { ...entry, namespace: ROOT_NAMESPACE };
   };
-  const acl = { capabilities: (_: unknown, path: string) => (barred ? undefined : rights.get(path)) ?? ['deny'] };
+  const acl = {
+    decide: ({ path, operation }: Access) => ({
+      effect: !barred && rights.get(path)?.includes(operation) ? 'permit' : 'deny',
+    }),
+  };
   const services = {
-    authorizer: new PolicyAuthorizer({ tokens: () => ({ lookup }), policies: () => ({ aclFor: () => acl }) } as never),
+    authorizer: new PolicyAuthorizer({
+      tokens: () => ({ lookup }),
+      policies: () => ({ aclFor: () => acl }),
+      identity: () => ({ resolve: () => ({}) }),
+      router: () => ({}),
+    } as never),
     namespaces: { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) },
     router: { route: () => undefined },
     barrier: {

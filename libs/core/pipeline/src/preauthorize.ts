@@ -2,7 +2,8 @@ import { AssertionFailure, isPromise } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
 import { isNowhere } from '@coffer/core-router';
-import type { Capability, Credentials, Located, TokenEntry } from '@coffer/core-api';
+import type { Credentials, Located, TokenEntry } from '@coffer/core-api';
+import { hasCapability } from '@coffer/core-authorizer';
 import { classify, timeUnknown } from './classify-error.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';
 import type { StageContext } from './stage.ts';
@@ -12,7 +13,7 @@ import { DENIED } from './stages/which-write.ts';
 /** A request whose body has not been read or parsed yet. */
 export type LargeBodySender = Credentials['request'] & { readonly token: Secret<string> };
 
-const WRITES: ReadonlySet<Capability> = new Set(['root', 'create', 'update', 'patch']);
+const WRITES = ['create', 'update', 'patch'] as const;
 
 /**
  * Whether a token is good where it comes from, as far as this node has heard: enough to trust its holder's
@@ -104,12 +105,15 @@ async function requireWriter(services: CoreServices, sender: LargeBodySender): P
   const token = await authorizer.authenticate({ request });
   // It says that a response was wrapped, and nothing of its holder.
   if (token.wrapping) throw new RequestError('invalid-token');
-  const { acl } = await authorizer.principalOf(token, request);
+  const principal = await authorizer.principalOf(token, request);
   // No policy is asked there, and `openBodyBytesMax` limits the body.
   if (declared?.unauthenticated) return;
   // A mount may trim the trailing slash.
-  const granted = [path, path.replace(/\/$/, '')].flatMap((spelled) => acl.capabilities(namespace, spelled));
-  if (!granted.some((capability) => WRITES.has(capability))) throw new RequestError('permission-denied', DENIED);
+  const writes = [path, path.replace(/\/$/, '')].flatMap((one) =>
+    WRITES.map((operation) => ({ path: one, operation })),
+  );
+  if (!writes.some((write) => hasCapability(principal, { namespace, ...write })))
+    throw new RequestError('permission-denied', DENIED);
 }
 
 async function isGood({ identity }: CoreServices, entry: TokenEntry, remoteAddress: string): Promise<boolean> {

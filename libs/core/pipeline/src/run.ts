@@ -1,9 +1,9 @@
 import type {
-  Acl,
   Authorization,
   Decision,
   HeldRequest,
   LoginAttempt,
+  Principal,
   RequiredMfa,
   Route,
   Subrequest,
@@ -86,14 +86,14 @@ export interface UnsealedRun extends LocatedRun {
   auditNotes?: unknown[];
 }
 
-/** From `identify` on. A path that needs no token has no token, ACL or decision. */
+/** From `identify` on. A path that needs no token has no token, principal or decision. */
 export interface CallerRun extends UnsealedRun {
   token: TokenEntry | undefined;
-  acl: Acl | undefined;
+  principal: Principal | undefined;
   decision: Decision | undefined;
   /** For audit devices alone: the valid token that came to a path which needs none, and may act on it. */
   shownToken: TokenEntry | undefined;
-  /** Those of the token's entity, where audit devices will ask for them. */
+  /** Those of the entity of `shownToken`, where audit devices will ask for them. */
   identityPolicies: readonly string[] | undefined;
   /** Why the fields are invalid; reported only to an authorized caller. */
   fieldError: RequestError | undefined;
@@ -163,7 +163,7 @@ export const isUnsealed = (run: LocatedRun): run is UnsealedRun => run.services 
 export const withCaller = (run: UnsealedRun): CallerRun =>
   Object.assign(run, {
     token: undefined,
-    acl: undefined,
+    principal: undefined,
     decision: undefined,
     shownToken: undefined,
     identityPolicies: undefined,

@@ -57,8 +57,7 @@ describe('Pipeline on a standby', () => {
   });
 
   it('does not forward a new field to an older leader after losing leadership in the read barrier', async () => {
-    const { acl, ask, node, order, services, state } = world();
-    Object.assign(acl, { capabilities: () => ['update'] });
+    const { ask, node, order, services, state } = world();
     Object.assign(services.barrier, { readBarrier: () => void (state.role = 'standby') });
     const require = jest.fn(() => Promise.reject(badRequest('a member is older')));
     Object.assign(node, { formats: { isUpgrading: true, isSupported: () => false, require } });
@@ -68,9 +67,8 @@ describe('Pipeline on a standby', () => {
   });
 
   it('does not forward a new field to an older leader for a token with a use limit', async () => {
-    const { acl, ask, node, order, services, state } = world();
+    const { ask, node, order, services, state } = world();
     state.uses = 5;
-    Object.assign(acl, { capabilities: () => ['update'] });
     Object.assign(services.activity, { used: () => void (state.role = 'standby') });
     const require = jest.fn(() => Promise.reject(badRequest('a member is older')));
     Object.assign(node, { formats: { isUpgrading: true, isSupported: () => false, require } });

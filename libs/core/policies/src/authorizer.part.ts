@@ -5,7 +5,7 @@ import { definePart } from '@coffer/core-define-part';
 export const authorizer = definePart({
   name: 'authorizer',
   needs: [],
-  uses: ['namespaces', 'policies', 'router', 'tokens'],
+  uses: ['identity', 'namespaces', 'policies', 'router', 'tokens'],
   create: (deps) => new PolicyAuthorizer(deps),
   stop: (service) => service.stop(),
 });

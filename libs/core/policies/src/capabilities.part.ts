@@ -5,7 +5,7 @@ import type { Judges } from './capabilities.path.ts';
 /** Tells what a token may do on some paths. */
 export const capabilities = definePart({
   name: 'capabilities',
-  needs: ['tokens', 'policies'],
-  create: ({ tokens, policies }): Judges => ({ tokens, policies }),
+  needs: ['tokens', 'authorizer'],
+  create: ({ tokens, authorizer }): Judges => ({ tokens, authorizer }),
   paths: capabilityPaths,
 });

@@ -1,11 +1,12 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { Acl, PolicyStore, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { Acl, TokenEntry, TokenStore } from '@coffer/core-api';
 import { servedPaths } from '@coffer/core-define-part';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import type { PathAsker } from '@coffer/testing';
 import { CompiledAcl } from './compiled-acl.ts';
 import { capabilityPaths } from './capabilities.path.ts';
 import { parsePolicy } from './parse-policy.ts';
+import { principalWith } from './principal.fixture.ts';
 
 const clock = { nowMs: () => 0 };
 
@@ -26,12 +27,16 @@ function world(): PathAsker {
     lookup: (token: { reveal(): string }) => entries.get(token.reveal()),
     byAccessor: (accessor: string) => [...entries.values()].find((entry) => entry.accessor === accessor),
   } as unknown as TokenStore;
-  const policies = {
-    aclFor: ({ accessor }: TokenEntry) =>
-      aclOf(accessor === 'reader-accessor' ? 'path "secret/*" { capabilities = ["read", "list"] }' : ''),
-  } as unknown as PolicyStore;
+  const authorizer = {
+    resolve: ({ accessor }: TokenEntry) =>
+      Promise.resolve(
+        principalWith(
+          aclOf(accessor === 'reader-accessor' ? 'path "secret/*" { capabilities = ["read", "list"] }' : ''),
+        ),
+      ),
+  };
   return askPaths(
-    servedPaths(capabilityPaths, () => ({ tokens, policies })),
+    servedPaths(capabilityPaths, () => ({ tokens, authorizer })),
     new TestStore().transactor(),
   );
 }
@@ -69,7 +74,12 @@ describe('sys/capabilities', () => {
   it('judges the caller by the rules that it came with', async () => {
     const { ask } = world();
     const acl = aclOf('path "own" { capabilities = ["update"] }');
-    const asked = ask('update', 'capabilities-self', { paths: ['own'], token: 'reader' }, { acl });
+    const asked = ask(
+      'update',
+      'capabilities-self',
+      { paths: ['own'], token: 'reader' },
+      { principal: principalWith(acl) },
+    );
     expect((await asked)?.data).toEqual({ own: ['update'], capabilities: ['update'] });
     expect(await outcomeOf(ask('update', 'capabilities-self', { paths: ['own'] }))).toEqual([403, 'permission denied']);
   });
@@ -84,7 +94,10 @@ describe('sys/capabilities', () => {
     ['a/', 'a/b', 'read'],
   ])('judges a request in %j with namespace=%j', async (path, namespace, capability) => {
     const acl = aclOf('path "a/x" { capabilities = ["list"] } path "a/b/x" { capabilities = ["read"] }');
-    const from = { acl, request: { namespace: { id: path === '' ? 'root' : 'a', path } } as never };
+    const from = {
+      principal: principalWith(acl),
+      request: { namespace: { id: path === '' ? 'root' : 'a', path } } as never,
+    };
     const response = await world().ask('update', 'capabilities-self', { paths: ['x'], namespace }, from);
     expect(response?.data).toEqual({ x: [capability], capabilities: [capability] });
   });

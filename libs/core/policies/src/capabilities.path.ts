@@ -1,16 +1,16 @@
 import { Secret, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-authorizer';
+import { capabilitiesOf, coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
-import type { Acl, PolicyStore, TokenStore } from '@coffer/core-api';
+import type { Authorizer, Principal, TokenStore } from '@coffer/core-api';
 import { askedPaths } from './asked-paths.ts';
 import { capabilitiesResponse } from './responses.ts';
 
 /** By what a token is judged that is not the caller's. */
 export interface Judges {
   readonly tokens: TokenStore;
-  readonly policies: PolicyStore;
+  readonly authorizer: Pick<Authorizer, 'resolve'>;
 }
 
 const pathFields = {
@@ -32,9 +32,9 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       runs: 'any',
       response: capabilitiesResponse,
       handler: (_: Judges, fields, context) => {
-        const { acl } = coreContext(context);
-        if (!acl) throw new RequestError('permission-denied');
-        return judge(acl, pathsOf(fields), context, prefixOf(fields.namespace, context.request.namespace));
+        const { principal } = coreContext(context);
+        if (!principal) throw new RequestError('permission-denied');
+        return judge(principal, pathsOf(fields), context, prefixOf(fields.namespace, context.request.namespace));
       },
     },
   }),
@@ -45,12 +45,12 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of a token',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: async ({ tokens, policies }: Judges, fields, context) => {
+      handler: async ({ tokens, authorizer }: Judges, fields, context) => {
         if (!fields.token) throw badRequest('no token found');
         const paths = pathsOf(fields);
         const entry = await tokens.lookup(new Secret(fields.token));
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid token');
-        return judge(await policies.aclFor(entry, context.request.connection.remoteAddress), paths, context);
+        return judge(await authorizer.resolve(entry, context.request.connection), paths, context);
       },
     },
   }),
@@ -61,12 +61,12 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of a token by accessor',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: async ({ tokens, policies }: Judges, fields, context) => {
+      handler: async ({ tokens, authorizer }: Judges, fields, context) => {
         if (!fields.accessor) throw badRequest('missing accessor');
         const paths = pathsOf(fields);
         const entry = await tokens.byAccessor(fields.accessor);
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid accessor');
-        return judge(await policies.aclFor(entry, context.request.connection.remoteAddress), paths, context);
+        return judge(await authorizer.resolve(entry, context.request.connection), paths, context);
       },
     },
   }),
@@ -91,7 +91,7 @@ function prefixOf(sent: string | undefined, own: NamespaceRef): string {
 }
 
 async function judge(
-  acl: Acl,
+  principal: Principal,
   paths: readonly string[],
   context: RequestContext,
   prefix = '',
@@ -99,7 +99,7 @@ async function judge(
   const { namespace } = context.request;
   const pairs: [string, readonly string[]][] = [];
   for (const path of paths) {
-    pairs.push([path, acl.capabilities(namespace, prefix === '' ? path : prefix + path.replace(/^\//, ''))]);
+    pairs.push([path, capabilitiesOf(principal, namespace, prefix === '' ? path : prefix + path.replace(/^\//, ''))]);
     // Each path may have to be compared with thousands of rules.
     const turn = loopShare();
     if (turn) await turn;

@@ -47,12 +47,15 @@ describe('a rule for some addresses', () => {
     const approved = `control_group = { factor "one" { identity { group_names = ["chiefs"] } } }`;
     const group = aclOf(SENSITIVE.replace(/}$/, `${approved} }`), 'path "kv/sensitive/*" { capabilities = ["read"] }');
     const read = (acl: CompiledAcl, address: string, data = {}) =>
-      acl.at(address).decide(ROOT_NAMESPACE, 'kv/sensitive/a', 'read', data, undefined);
+      acl.at(address).decide({ namespace: ROOT_NAMESPACE, path: 'kv/sensitive/a', operation: 'read', data });
     for (const address of ['10.1.2.3', '192.168.0.1'])
-      expect(read(group, address)).toMatchObject({ allowed: true, controlGroup: { factors: [{ name: 'one' }] } });
+      expect(read(group, address)).toMatchObject({
+        effect: 'conditional',
+        controlGroup: { factors: [{ name: 'one' }] },
+      });
     const own = 'path "kv/sensitive/*" { capabilities = ["read"] allowed_parameters = { "v" = ["1"] } }';
     const listing = aclOf(SENSITIVE.replace(/}$/, 'allowed_parameters = { "v" = ["2"] } }'), own);
-    const may = (address: string) => ['1', '2', '3'].filter((v) => read(listing, address, { v }).allowed);
+    const may = (address: string) => ['1', '2', '3'].filter((v) => read(listing, address, { v }).effect === 'permit');
     expect([may('10.1.2.3'), may('192.168.0.1')]).toEqual([['1', '2'], ['1']]);
   });
 

@@ -14,7 +14,7 @@ const NOTHING: ReadonlySet<Capability> = new Set();
 export function ruleAt(rule: PathRule, address: string | undefined): PathRule {
   const { clientCidrs } = rule;
   if (!clientCidrs || (address !== undefined && inCidrs(address, clientCidrs))) return rule;
-  return { ...rule, capabilities: NOTHING, elsewhere: true };
+  return { ...rule, capabilities: NOTHING, elsewhere: rule.capabilities };
 }
 
 /** Tells addresses apart as far as rules do: those of one key are judged alike. */

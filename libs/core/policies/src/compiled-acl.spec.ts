@@ -1,3 +1,4 @@
+import type { Grant } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
 import { CompiledAcl } from './compiled-acl.ts';
@@ -44,7 +45,7 @@ const aclOf = (...texts: string[]): CompiledAcl =>
   );
 
 const may = (acl: CompiledAcl, operation: Operation, path: string, data = {}, wrap?: number): boolean =>
-  acl.decide(ROOT_NAMESPACE, path, operation, data, wrap).allowed;
+  acl.decide({ namespace: ROOT_NAMESPACE, path, operation, data, wrapTtlSeconds: wrap }).effect === 'permit';
 
 const PARTS = ['a', 'b', 'ab', 'c', '+', '+', 'a.b', ''];
 const ENDS = ['', '', '*', 'a*', '/', '/*'];
@@ -99,8 +100,13 @@ describe('CompiledAcl', () => {
 
   it('says where a write is allowed as one of two', () => {
     const only = (capabilities: string, operation: Operation) =>
-      aclOf(`path "a" { capabilities = [${capabilities}] }`).decide(ROOT_NAMESPACE, 'a', operation, {}, undefined)
-        .onlyAs;
+      (
+        aclOf(`path "a" { capabilities = [${capabilities}] }`).decide({
+          namespace: ROOT_NAMESPACE,
+          path: 'a',
+          operation,
+        }) as Grant
+      ).onlyAs;
     expect(only('"create"', 'create')).toBe('create');
     expect(only('"update", "read"', 'update')).toBe('update');
     expect(only('"create", "update"', 'create')).toBeUndefined();
@@ -110,10 +116,12 @@ describe('CompiledAcl', () => {
 
   it('says where a write needs other approvals than the other one', () => {
     const only = (controlled: string, operation: Operation) =>
-      aclOf(`path "a" {
+      (
+        aclOf(`path "a" {
         capabilities = ["create", "update"]
         control_group = { factor "f" { ${controlled} identity { group_names = ["g"] } } }
-      }`).decide(ROOT_NAMESPACE, 'a', operation, {}, undefined).onlyAs;
+      }`).decide({ namespace: ROOT_NAMESPACE, path: 'a', operation }) as Grant
+      ).onlyAs;
     const update = 'controlled_capabilities = ["update"]';
     expect([only(update, 'create'), only(update, 'update')]).toEqual(['create', 'update']);
     for (const both of ['', 'controlled_capabilities = ["write"]']) expect(only(both, 'create')).toBeUndefined();
@@ -143,8 +151,12 @@ describe('CompiledAcl', () => {
       expect(may(closed('capabilities = ["list"]'), operation, 'auth/role/id/')).toBe(false);
     }
     expect(may(closed('capabilities = ["update"] required_parameters = ["a"]'), 'update', 'auth/role/id/')).toBe(false);
-    const sudo = closed('capabilities = ["update"]').decide(ROOT_NAMESPACE, 'auth/role/id/', 'update', {}, undefined);
-    expect(sudo).toMatchObject({ allowed: true, sudo: false });
+    const sudo = closed('capabilities = ["update"]').decide({
+      namespace: ROOT_NAMESPACE,
+      path: 'auth/role/id/',
+      operation: 'update',
+    });
+    expect(sudo).toMatchObject({ effect: 'permit', sudo: false });
     // One rule for both, or none for the other, is enough.
     expect(may(aclOf(folder), 'read', 'auth/role/id/')).toBe(true);
     expect(may(aclOf('path "auth/x/" { capabilities = ["read"] }'), 'read', 'auth/x/')).toBe(true);
@@ -153,7 +165,8 @@ describe('CompiledAcl', () => {
   it('judges the parameters of reads, which their queries hold', () => {
     const acl = aclOf('path "a" { capabilities = ["read"] denied_parameters = { "version" = [] } }');
     const allowed = (data: object): boolean =>
-      acl.decide(ROOT_NAMESPACE, 'a', 'read', data as JsonObject, undefined).allowed;
+      acl.decide({ namespace: ROOT_NAMESPACE, path: 'a', operation: 'read', data: data as JsonObject }).effect ===
+      'permit';
     expect([allowed({}), allowed({ version: '1' }), allowed({ other: '1' })]).toEqual([true, false, true]);
   });
 
@@ -201,14 +214,14 @@ describe('CompiledAcl', () => {
 
   it('names the policies that granted, and refuses where no rule matches', () => {
     const acl = aclOf('path "a" { capabilities = ["read", "sudo"] }');
-    const decision = acl.decide(ROOT_NAMESPACE, 'a', 'read', {}, undefined);
+    const decision = acl.decide({ namespace: ROOT_NAMESPACE, path: 'a', operation: 'read' });
     expect(decision).toMatchObject({
-      allowed: true,
+      effect: 'permit',
       sudo: true,
       grantingPolicies: [{ name: 'p0', namespaceId: 'root' }],
     });
-    const refused = acl.decide(ROOT_NAMESPACE, 'b', 'read', {}, undefined);
-    expect(refused).toMatchObject({ allowed: false, sudo: false, grantingPolicies: [] });
+    const refused = acl.decide({ namespace: ROOT_NAMESPACE, path: 'b', operation: 'read' });
+    expect(refused).toMatchObject({ effect: 'not-applicable', cause: 'no-rule' });
   });
 
   it('tells whether anything below a prefix is granted', () => {
@@ -229,13 +242,15 @@ describe('CompiledAcl', () => {
       movable(),
       NOWHERE,
     );
-    expect(acl.decide({ id: 'x', path: 'team/' }, 'a', 'read', {}, undefined).allowed).toBe(true);
+    expect(
+      acl.decide({ namespace: { id: 'x', path: 'team/' }, path: 'a', operation: 'read' }).effect === 'permit',
+    ).toBe(true);
     expect(may(acl, 'read', 'a')).toBe(false);
   });
 
   it('lets the root policy do everything', () => {
-    expect(ROOT_ACL.decide(ROOT_NAMESPACE, 'sys/raw/x', 'delete', {}, undefined)).toMatchObject({
-      allowed: true,
+    expect(ROOT_ACL.decide({ namespace: ROOT_NAMESPACE, path: 'sys/raw/x', operation: 'delete' })).toMatchObject({
+      effect: 'permit',
       sudo: true,
       root: true,
     });

@@ -1,14 +1,14 @@
-import type { Acl, Capability, Decision, Router } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision, RequiredMfa, Router } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
-import { matchesAny } from '@coffer/glob';
 import { foldName, foldPath } from '@coffer/sdk';
-import type { Fields, FoldedPlaces, JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
+import type { Fields, FoldedPlaces, NamespaceRef, Operation } from '@coffer/sdk';
 import { AddressKeys, ruleAt } from './client-address.ts';
-import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
-import { parameterFault, restrictsParameters } from './parameters.ts';
+import { restrictedBy } from './combine.ts';
 import { ruleBytes } from './rule-bytes.ts';
+import { UNRESTRICTED, decideByRules, isFinal, restrictionsOf } from './rule-decision.ts';
 import { RuleTable } from './rule-table.ts';
 import type { PathRule, Permission, PlacedRule } from './rule.ts';
+import { requiredMfaOf } from './rule.ts';
 import { mayLieBelow } from './segment-rule.ts';
 
 /** A policy as it applies to one caller: templates are filled. */
@@ -31,18 +31,6 @@ export interface Deciding {
   readonly spell: (path: string) => string;
 }
 
-/** The capability that an operation needs. */
-export const NEEDED: Readonly<Record<Exclude<Operation, 'help'>, Capability>> = {
-  head: 'read',
-  read: 'read',
-  create: 'create',
-  update: 'update',
-  patch: 'patch',
-  delete: 'delete',
-  list: 'list',
-  scan: 'scan',
-};
-
 /** Of the capabilities that `describe` tells. Vault's order, which clients may have kept. */
 const SHOWN_ORDER = [
   'create',
@@ -56,9 +44,6 @@ const SHOWN_ORDER = [
   'subscribe',
   'recover',
 ] as const;
-
-/** Those whose parameters say what is done, or to what; those of a read are in its query. */
-const JUDGED_BY_PARAMETERS: ReadonlySet<Operation> = new Set(['read', 'create', 'update', 'patch']);
 
 /** What rules ask about paths. */
 export type NameRouter = Pick<Router, 'route' | 'foldsNames' | 'isLegacy'>;
@@ -246,44 +231,16 @@ export class CompiledAcl implements Acl {
     return { path: full, own, bare: own && !isList ? table.findBare(full) : undefined, spell: table.spell };
   }
 
-  decide(
-    namespace: NamespaceRef,
-    path: string,
-    operation: Operation,
-    data: JsonObject,
-    wrapTtlSeconds: number | undefined,
-  ): Decision {
-    if (operation === 'help')
-      return { allowed: true, sudo: false, root: false, grantingPolicies: [], reason: 'help requires no capability' };
-    const deciding = this.deciding(namespace, path, operation);
-    const { own: permission, bare } = deciding;
-    if (!permission) return refusal('no rule matches the path');
-    const faultOf = (own: Permission): string | undefined =>
-      capabilityFault(own, operation, wrapTtlSeconds) ??
-      (JUDGED_BY_PARAMETERS.has(operation) && restrictsParameters(own)
-        ? this.#parameterFault(own, namespace, path, data)
-        : undefined);
-    const fault = firstOf(permissionsOf(deciding), faultOf);
-    const allowed = fault === undefined;
-    const mfaMethods = allowed && requiredMfaOf(permission, bare);
-    const decision: Decision = {
-      allowed,
-      sudo: permission.capabilities.has('sudo') && (bare === undefined || bare.capabilities.has('sudo')),
-      root: false,
-      grantingPolicies: allowed ? permission.policies : [],
-      reason: fault ?? `granted by the rule for "${permission.path}"`,
-      ...(mfaMethods ? { mfaMethods } : {}),
-    };
-    const onlyAs = allowed && isOneWrite(operation, permission, bare) ? operation : undefined;
-    const groups = [permission, bare].flatMap((own) => controlGroupOf(own) ?? []);
-    if (onlyAs === undefined && groups.length === 0) return decision;
-    const group = allowed ? allControlGroups(groups) : undefined;
-    const controlGroup = approvalFor(group, NEEDED[operation]);
-    return { ...decision, ...(onlyAs ? { onlyAs } : {}), ...(controlGroup ? { controlGroup } : {}) };
-  }
-
-  #parameterFault(permission: Permission, namespace: NamespaceRef, path: string, data: JsonObject): string | undefined {
-    return parameterFault(permission, data, fieldsAt(this.#router, namespace, path));
+  decide(access: Access): Decision {
+    const { namespace, path, operation } = access;
+    if (operation === 'help') return UNRESTRICTED;
+    const fields = (): Fields => fieldsAt(this.#router, namespace, path);
+    const decision = decideByRules(permissionsOf(this.deciding(namespace, path, operation)), access, fields);
+    if (!access.only || isFinal(decision, access)) return decision;
+    const [full, table] = this.#spelled(namespace, path);
+    const spellings = full.endsWith('/') ? [full, full.slice(0, -1)] : [full];
+    const restrictions = spellings.flatMap((one) => restrictionsOf(table.findAll(one), access, fields));
+    return restrictedBy(UNRESTRICTED, restrictions, access);
   }
 
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {
@@ -294,13 +251,9 @@ export class CompiledAcl implements Acl {
     return [...permission.capabilities].sort();
   }
 
-  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean {
-    return permissionsOf(this.deciding(namespace, path, operation)).some(({ denied }) => denied);
-  }
-
-  maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
-    const permissions = permissionsOf(this.deciding(namespace, path, 'read'));
-    return permissions.length > 0 && permissions.every((permission) => letsHear(permission, eventType));
+  mfaMethods(): readonly RequiredMfa[] {
+    this.#refresh();
+    return [...(this.#base?.mfaMethods() ?? []), ...requiredMfaOf(this.#rules)];
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
@@ -351,60 +304,10 @@ export function permissionsOf({ own, bare }: Deciding): readonly Permission[] {
   return [own, own.everywhere, bare, bare?.everywhere].filter((permission) => permission !== undefined);
 }
 
-function firstOf(permissions: readonly Permission[], faultOf: (own: Permission) => string | undefined) {
-  for (const permission of permissions) {
-    const fault = faultOf(permission);
-    if (fault !== undefined) return fault;
-  }
-  return undefined;
-}
-
 /** What the parameters of a path are. Where anything may be sent it is kept as it is, whatever it is called. */
-export function fieldsAt(router: NameRouter, namespace: NamespaceRef, path: string): Fields {
+function fieldsAt(router: NameRouter, namespace: NamespaceRef, path: string): Fields {
   const declared = router.route(namespace, path)?.path;
   return !declared || declared.arbitraryFields ? {} : declared.fields;
-}
-
-/** Why a rule does not grant an operation, whatever its parameters are. */
-export function capabilityFault(
-  permission: Permission,
-  operation: Exclude<Operation, 'help'>,
-  wrapTtl: number | undefined,
-): string | undefined {
-  if (permission.denied) return `the rule for "${permission.path}" denies`;
-  const needed = NEEDED[operation];
-  if (!permission.capabilities.has(needed)) return `the rule for "${permission.path}" does not grant ${needed}`;
-  const { minWrappingTtlSeconds: min, maxWrappingTtlSeconds: max } = permission;
-  if (max !== undefined && max > 0 && (wrapTtl === undefined || wrapTtl > max))
-    return `the rule for "${permission.path}" requires response wrapping with a TTL of at most ${String(max)} s`;
-  if (min !== undefined && min > 0 && (wrapTtl === undefined || wrapTtl < min))
-    return `the rule for "${permission.path}" requires response wrapping with a TTL of at least ${String(min)} s`;
-  return undefined;
-}
-
-/** Whether a rule lets hear of events of a type: it has to name it, too. */
-const letsHear = (
-  { denied, requiredMfa, capabilities, subscribeEventTypes = [] }: Permission,
-  eventType: string,
-): boolean => !denied && !requiredMfa && capabilities.has('subscribe') && matchesAny(subscribeEventTypes, eventType);
-
-const requiredMfaOf = ({ requiredMfa }: Permission, bare: Permission | undefined): Decision['mfaMethods'] =>
-  bare?.requiredMfa ? [...(requiredMfa ?? []), ...bare.requiredMfa] : requiredMfa;
-
-/** The approval that a permission asks for, wherever the client is. */
-const controlGroupOf = (permission: Permission | undefined): Permission['controlGroup'] =>
-  (permission?.everywhere ?? permission)?.controlGroup;
-
-/** Whether a write is allowed as `create` or as `update`, and would be refused, or approved by others, as the other. */
-function isOneWrite(
-  operation: Operation,
-  permission: Permission,
-  bare: Permission | undefined,
-): operation is 'create' | 'update' {
-  if (operation !== 'create' && operation !== 'update') return false;
-  const other = operation === 'create' ? 'update' : 'create';
-  if (!permission.capabilities.has(other) || bare?.capabilities.has(other) === false) return true;
-  return [permission, bare].some((rule) => tellsWritesApart(controlGroupOf(rule)));
 }
 
 /** As `sys/internal/ui/resultant-acl` shows it. TTLs in seconds. */
@@ -421,8 +324,4 @@ function described(permission: Permission): { readonly capabilities: readonly st
     ...(min ? { min_wrapping_ttl: min } : {}),
     ...(max ? { max_wrapping_ttl: max } : {}),
   };
-}
-
-export function refusal(reason: string): Decision {
-  return { allowed: false, sudo: false, root: false, grantingPolicies: [], reason };
 }

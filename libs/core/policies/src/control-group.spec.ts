@@ -26,7 +26,8 @@ const groupOf = (operation: 'read' | 'update', ...texts: readonly string[]): Con
     route: () => undefined,
     foldsNames: () => false,
   });
-  return acl.decide(ROOT_NAMESPACE, 'kv/a', operation, {}, undefined).controlGroup;
+  const decision = acl.decide({ namespace: ROOT_NAMESPACE, path: 'kv/a', operation });
+  return decision.effect === 'conditional' ? decision.controlGroup : undefined;
 };
 
 const given = (entityId: string, groupNames: readonly string[], groupIds: readonly string[] = []) => ({

@@ -114,7 +114,9 @@ export function allControlGroups(groups: readonly ControlGroup[]): ControlGroup 
   const [first, ...more] = groups;
   if (more.length === 0) return first;
   const ttl = groups.reduce((least, { ttlSeconds = least }) => Math.min(least, ttlSeconds), Number.POSITIVE_INFINITY);
-  const factors = groups.flatMap((group) => group.factors);
+  const factors = [
+    ...new Map(groups.flatMap((group) => group.factors).map((one) => [JSON.stringify(one), one])).values(),
+  ];
   return { factors, ...(ttl === Number.POSITIVE_INFINITY ? {} : { ttlSeconds: ttl }) };
 }
 

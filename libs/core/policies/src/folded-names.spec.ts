@@ -83,7 +83,7 @@ describe('CompiledAcl, where names fold', () => {
         const read = isUser ? rules.map((rule) => ({ ...rule, path: plainFold(rule.path) })) : rules;
         const want = expected(read, 'read', isUser ? plainFold(asked) : asked);
         if (!want) denied++;
-        if (acl.decide(ROOT_NAMESPACE, asked, 'read', {}, undefined).allowed !== want)
+        if ((acl.decide({ namespace: ROOT_NAMESPACE, path: asked, operation: 'read' }).effect === 'permit') !== want)
           wrong.push({ rules, asked, want });
         if (acl.capabilities(ROOT_NAMESPACE, asked).includes('read') !== want)
           wrong.push({ rules, capabilitiesOf: asked });

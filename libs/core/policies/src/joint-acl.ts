@@ -1,72 +1,78 @@
-import type { Acl, Capability, Decision } from '@coffer/core-api';
-import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
-import { refusal } from './compiled-acl.ts';
-import { allControlGroups } from './control-group.ts';
+import type { Access, Acl, Capability, Creator, Decision, RequiredMfa } from '@coffer/core-api';
+import { deny, isGrant, missingMfa, withConditions } from '@coffer/core-authorizer';
+import type { NamespaceRef } from '@coffer/sdk';
+import { denyApproval, restrictedBy, usable } from './combine.ts';
 
-/** Allows what all of several rules allow. */
+/** The current rules of a token's creator. */
+export interface CreatorRules extends Creator {
+  readonly acl: Acl;
+  readonly isSameEntity: boolean;
+}
+
+/** A token's own rules, within an agent's limits and under the conditions of its creators. */
 export class JointAcl implements Acl {
-  readonly #all: readonly Acl[];
+  readonly own: Acl;
+  readonly #home: NamespaceRef;
+  readonly #limits: readonly Acl[];
+  readonly #creators: readonly CreatorRules[];
 
-  /** @param all the first is what is described */
-  constructor(all: readonly Acl[]) {
-    this.#all = all;
+  /** @param home the token's namespace @param limits each has to grant a request as well */
+  constructor(own: Acl, home: NamespaceRef, limits: readonly Acl[], creators: readonly CreatorRules[]) {
+    this.own = own;
+    this.#home = home;
+    this.#limits = limits;
+    this.#creators = creators;
   }
 
-  decide(
-    namespace: NamespaceRef,
-    path: string,
-    operation: Operation,
-    data: JsonObject,
-    wrapTtlSeconds: number | undefined,
-    wantsSudo?: boolean,
-  ): Decision {
-    const decisions = this.#all.map((acl) => acl.decide(namespace, path, operation, data, wrapTtlSeconds, wantsSudo));
-    const refused = decisions.find(({ allowed }) => !allowed);
-    if (refused) return refused;
-    const kinds = new Set(decisions.flatMap(({ onlyAs }) => onlyAs ?? []));
-    const [onlyAs] = kinds;
-    if (kinds.size > 1) return refusal('one policy allows only create on this path, and another only update');
-    const controlGroup = allControlGroups(decisions.flatMap((decision) => decision.controlGroup ?? []));
-    const mfaMethods = decisions.flatMap((decision) => decision.mfaMethods ?? []);
-    const policyNamespace = decisions[0]?.policyNamespace;
+  decide(access: Access): Decision {
+    const own = this.own.decide(access);
+    const limits = this.#limits.map((acl) => acl.decide(access));
+    const creators = own.effect === 'not-applicable' ? [] : this.#creators;
+    const inherited = creators.map((creator) => conditionsOf(creator, access, own.policyNamespace ?? this.#home));
+    const decision = restrictedBy(own, [...limits, ...inherited], access);
+    if (!isGrant(decision) || limits.length === 0) return decision;
+    const grants = [own, ...limits].filter(isGrant);
     return {
-      ...(policyNamespace && { policyNamespace }),
-      allowed: true,
-      sudo: decisions.every(({ sudo }) => sudo),
-      root: decisions.every(({ root }) => root),
-      grantingPolicies: decisions.flatMap(({ grantingPolicies }) => grantingPolicies),
-      reason: decisions.map(({ reason }) => reason).join('; '),
-      ...(onlyAs === undefined ? {} : { onlyAs }),
-      ...(controlGroup === undefined ? {} : { controlGroup }),
-      ...(mfaMethods.length === 0 ? {} : { mfaMethods }),
+      ...decision,
+      sudo: grants.every(({ sudo }) => sudo),
+      root: grants.every(({ root }) => root),
+      grantingPolicies: grants.flatMap(({ grantingPolicies }) => grantingPolicies),
+      reason: grants.map(({ reason }) => reason).join('; '),
     };
   }
 
-  downTo(namespace: NamespaceRef): Acl {
-    return new JointAcl(this.#all.map((acl) => acl.downTo?.(namespace) ?? acl));
-  }
-
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[] {
-    const sets = this.#all.map((acl) => acl.capabilities(namespace, path)).filter((set) => !set.includes('root'));
-    const [first = ['root'], ...others] = sets;
-    const common = first.filter((name) => name !== 'deny' && others.every((set) => set.includes(name)));
-    return common.length > 0 ? common : ['deny'];
+    const sets = [this.own, ...this.#limits].map((acl) => acl.capabilities(namespace, path));
+    const [first = ['root'], ...others] = sets.filter((set) => !set.includes('root'));
+    const common = first.filter((name) => others.every((set) => set.includes(name)));
+    return usable(this, namespace, path, common);
   }
 
-  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean {
-    return this.#all.some((acl) => acl.denies(namespace, path, operation));
-  }
-
-  maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
-    return this.#all.every((acl) => acl.maySubscribe(namespace, path, eventType));
+  mfaMethods(): readonly RequiredMfa[] {
+    return [this.own, ...this.#limits, ...this.#creators.map(({ acl }) => acl)].flatMap((acl) => acl.mfaMethods());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
-    return this.#all.every((acl) => acl.touches(namespace, prefix));
+    return [this.own, ...this.#limits].every((acl) => acl.touches(namespace, prefix));
   }
 
   describe(): ReturnType<Acl['describe']> {
-    const [first] = this.#all;
-    return { ...(first?.describe() ?? { exactPaths: {}, globPaths: {} }), root: false };
+    return { ...this.own.describe(), root: false };
   }
+}
+
+/** @param grantedIn the namespace that grants the created token's request */
+function conditionsOf(creator: CreatorRules, access: Access, grantedIn: NamespaceRef): Decision {
+  const decision = creator.acl.decide({ ...access, only: 'conditions' });
+  if (!isGrant(decision)) return { ...decision, reason: `in the policies of the token's creator, ${decision.reason}` };
+  if (decision.effect === 'permit') return decision;
+  const mfaMethods = missingMfa(decision.mfaMethods, creator.verifiedMfa);
+  // The creator may have enrolled the other entity itself.
+  if (mfaMethods.length > 0 && !creator.isSameEntity)
+    return deny(
+      'condition',
+      "the policies of the token's creator require MFA, and the token lacks the creator's entity",
+    );
+  const remaining = withConditions(decision, { ...decision, mfaMethods });
+  return (decision.policyNamespace ?? creator.namespace).id === grantedIn.id ? remaining : denyApproval(remaining);
 }

@@ -1,9 +1,12 @@
-import type { Acl, Capability, Decision, NamespacePolicies } from '@coffer/core-api';
-import { isUnconditional } from '@coffer/core-authorizer';
+import type { Access, Acl, Capability, Decision, NamespacePolicies, RequiredMfa } from '@coffer/core-api';
+import { isGrant } from '@coffer/core-authorizer';
+import { assert } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { NamespaceRef, Operation } from '@coffer/sdk';
-import { NEEDED, permissionsOf } from './compiled-acl.ts';
-import type { CompiledAcl } from './compiled-acl.ts';
+import type { NamespaceRef } from '@coffer/sdk';
+import { denyApproval, restrictedBy, usable } from './combine.ts';
+import { CompiledAcl } from './compiled-acl.ts';
+import { JointAcl } from './joint-acl.ts';
+import { isFinal } from './rule-decision.ts';
 
 /** The policies that a token has in one namespace. */
 export interface Layer {
@@ -15,11 +18,9 @@ export interface Layer {
 /** The layers below a token's namespace, by namespace path, each after its ancestors. */
 export type Layers = ReadonlyMap<string, Layer>;
 
-type Question = Parameters<Acl['decide']>;
-
 /**
  * The policies of a token's namespace, and those of its groups in descendant namespaces. Rules of different namespaces
- * never merge or outrank each other. The outermost namespace whose rule has the capability, or denies, decides alone.
+ * never merge or outrank each other.
  */
 export class LayeredAcl implements Acl {
   readonly #home: Layer;
@@ -45,41 +46,32 @@ export class LayeredAcl implements Acl {
     return layers;
   }
 
-  /** The layer that decides. If no rule has the capability: the innermost one, preferably with a matching rule. */
-  layerFor(...question: Question): Layer {
-    const [namespace, path, operation, , , wantsSudo] = question;
-    const layers = this.#layersAt(namespace, path);
-    if (layers.length === 1 || operation === 'help') return this.#home;
-    let withoutSudo: Layer | undefined;
-    let matching: Layer | undefined;
-    for (const layer of layers) {
-      const rules = permissionsOf(layer.acl.deciding(namespace, path, operation));
-      if (rules.length > 0) matching = layer;
-      if (!rules.some(({ denied, capabilities }) => denied || capabilities.has(NEEDED[operation]))) continue;
-      if (!wantsSudo) return layer;
-      const decision = decideBy(layer, question);
-      if (decision.allowed && decision.sudo) return layer;
-      withoutSudo ??= layer;
-      if (!isUnconditional(decision)) break;
-    }
-    return withoutSudo ?? matching ?? layers.at(-1) ?? this.#home;
+  /**
+   * Combines namespaces. The outermost one that grants or denies a request decides it, under the restrictions of those
+   * above it.
+   *
+   * @returns also the layer whose rules explain the decision
+   */
+  combine(access: Access): { readonly decision: Decision; readonly layer: Layer } {
+    const { namespace, path, grantedIn, only } = access;
+    const results = this.#layersAt(namespace, path)
+      .filter(({ source }) => !source || !grantedIn || grantedIn.path.startsWith(source.namespace.path))
+      .map((layer) => ({ layer, decision: decideBy(layer, { ...access, only: undefined }) }));
+    const final = results.find(({ decision }) => isFinal(decision, access));
+    const nearest = results.findLast(({ decision }) => !isGrant(decision) && decision.cause !== 'no-rule');
+    const chosen = final ?? nearest ?? results.at(-1);
+    assert(chosen !== undefined, "the token's own namespace is a layer");
+    if (!final && !only) return chosen;
+    const above = results.slice(0, results.indexOf(chosen)).map(({ layer }) => layer);
+    const restrictions = above.map((layer) =>
+      denyApproval(decideBy(layer, { ...access, only: only ?? 'restrictions' })),
+    );
+    const decision = restrictedBy(only ? decideBy(chosen.layer, access) : chosen.decision, restrictions, access);
+    return { decision, layer: above[restrictions.indexOf(decision)] ?? chosen.layer };
   }
 
-  decide(...question: Question): Decision {
-    const layer = this.layerFor(...question);
-    const decision = decideBy(layer, question);
-    if (!layer.source) return decision;
-    const { namespace } = layer.source;
-    const { allowed, controlGroup } = decision;
-    const [, , operation] = question;
-    const factors = controlGroup?.factors.map((factor) => ({ ...factor, namespaceId: namespace.id }));
-    return {
-      ...decision,
-      policyNamespace: namespace,
-      ...(factors && { controlGroup: { ...controlGroup, factors } }),
-      // An ancestor may decide the other of the two.
-      ...(allowed && (operation === 'create' || operation === 'update') && { onlyAs: operation }),
-    };
+  decide(access: Access): Decision {
+    return this.combine(access).decision;
   }
 
   /** With other rules for one of its namespaces. */
@@ -89,7 +81,7 @@ export class LayeredAcl implements Acl {
     return new LayeredAcl(this.#home.acl, new Map(this.#below).set(path, { ...layer, acl }), this.#address);
   }
 
-  downTo({ path }: NamespaceRef): Acl {
+  #downTo({ path }: NamespaceRef): Acl {
     const kept = new Map<string, Layer>();
     for (const [prefix, layer] of this.#below) if (path.startsWith(prefix)) kept.set(prefix, layer);
     return new LayeredAcl(this.#home.acl, kept, this.#address);
@@ -97,25 +89,16 @@ export class LayeredAcl implements Acl {
 
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {
     const path = asked.startsWith('/') ? asked.slice(1) : asked;
-    const granted = new Set<Capability>();
+    const granted: Capability[] = [];
     for (const { acl } of this.#layersAt(namespace, path)) {
-      if (acl.denies(namespace, path, 'list')) break;
-      for (const capability of acl.capabilities(namespace, asked)) if (capability !== 'deny') granted.add(capability);
+      if (acl.deciding(namespace, path, 'list').own?.denied) break;
+      granted.push(...acl.capabilities(namespace, asked));
     }
-    return granted.size > 0 ? [...granted].sort() : ['deny'];
+    return usable(this, namespace, asked, granted);
   }
 
-  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean {
-    return this.layerFor(namespace, path, operation, {}, undefined).acl.denies(namespace, path, operation);
-  }
-
-  maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
-    for (const { acl } of this.#layersAt(namespace, path)) {
-      const rules = permissionsOf(acl.deciding(namespace, path, 'read'));
-      if (rules.some(({ denied, capabilities }) => denied || capabilities.has('subscribe')))
-        return acl.maySubscribe(namespace, path, eventType);
-    }
-    return false;
+  mfaMethods(): readonly RequiredMfa[] {
+    return [this.#home, ...this.#below.values()].flatMap(({ acl }) => acl.mfaMethods());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
@@ -133,7 +116,7 @@ export class LayeredAcl implements Acl {
     const merged = { root: false, exactPaths: { ...home.exactPaths }, globPaths: { ...home.globPaths } };
     for (const layer of this.#below.values()) {
       const own = this.#atAddress(layer).acl.describe();
-      const effective = this.downTo(layer.source?.namespace ?? ROOT_NAMESPACE);
+      const effective = this.#downTo(layer.source?.namespace ?? ROOT_NAMESPACE);
       for (const kind of ['exactPaths', 'globPaths'] as const)
         for (const [path, rule] of Object.entries(own[kind])) {
           const capabilities = effective.capabilities(
@@ -147,12 +130,17 @@ export class LayeredAcl implements Acl {
   }
 }
 
-const decideBy = ({ acl }: Layer, [namespace, path, operation, data, wrapTtlSeconds]: Question): Decision =>
-  acl.decide(namespace, path, operation, data, wrapTtlSeconds);
+function decideBy({ acl, source }: Layer, access: Access): Decision {
+  if (!source) return acl.decide(access);
+  const decision = { ...acl.decide(access), policyNamespace: source.namespace };
+  if (decision.effect !== 'conditional' || !decision.controlGroup) return decision;
+  const factors = decision.controlGroup.factors.map((factor) => ({ ...factor, namespaceId: source.namespace.id }));
+  return { ...decision, controlGroup: { ...decision.controlGroup, factors } };
+}
 
-/** The rules of the one namespace that decides a request. */
-export const decidingLayer = (
-  acl: Acl,
-  ...question: Question
-): { readonly acl: Acl; readonly source?: NamespacePolicies } =>
-  acl instanceof LayeredAcl ? acl.layerFor(...question) : { acl };
+/** The token's own rules that explain a decision; undefined for a root token and for a disabled entity. */
+export function decidingLayer(whole: Acl, access: Access): Layer | undefined {
+  const acl = whole instanceof JointAcl ? whole.own : whole;
+  if (acl instanceof LayeredAcl) return acl.combine(access).layer;
+  return acl instanceof CompiledAcl ? { acl } : undefined;
+}

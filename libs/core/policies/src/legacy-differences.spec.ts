@@ -27,7 +27,9 @@ it.each(['read', 'deny'])('finds exactly the pairs of a list and a %s rule whose
       );
       const listed = (setting: boolean): string => {
         isLegacy = setting;
-        return FOLDERS.filter((folder) => acl.decide(ROOT_NAMESPACE, folder, 'list', {}, undefined).allowed).join();
+        return FOLDERS.filter(
+          (folder) => acl.decide({ namespace: ROOT_NAMESPACE, path: folder, operation: 'list' }).effect === 'permit',
+        ).join();
       };
       if (listed(true) !== listed(false)) changed.push(text);
       if (listDifferences([policy]).length > 0) reported.push(text);

@@ -49,7 +49,8 @@ function judged(...rules: readonly (readonly [path: string, capability: string])
     { nowMs: () => 0 } as never,
     { route: () => undefined, foldsNames: () => false },
   );
-  const may = (operation: 'list' | 'scan') => acl.decide(ROOT_NAMESPACE, FOLDER, operation, {}, undefined).allowed;
+  const may = (operation: 'list' | 'scan') =>
+    acl.decide({ namespace: ROOT_NAMESPACE, path: FOLDER, operation }).effect === 'permit';
   return { list: may('list'), scan: may('scan'), capabilities: acl.capabilities(ROOT_NAMESPACE, FOLDER) };
 }
 

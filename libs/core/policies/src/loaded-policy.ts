@@ -38,11 +38,15 @@ function denyIfMfa(rule: PathRule): PathRule {
   };
 }
 
+const withWholeLists = (rule: PathRule): PathRule =>
+  rule.allowedParameters ? { ...rule, comparesWholeLists: true } : rule;
+
 let readings = 0;
 
 export function load(stored: StoredPolicy): LoadedPolicy {
   const written = parseStoredPolicy(stored.name, stored.text);
-  const parsed = stored.supportsMfa ? written : { ...written, rules: written.rules.map(denyIfMfa) };
+  const rules = stored.supportsMfa ? written.rules : written.rules.map(denyIfMfa);
+  const parsed = { ...written, rules: stored.allowsListItems ? rules : rules.map(withWholeLists) };
   return Object.freeze({
     reading: ++readings,
     stored: Object.freeze(stored),
@@ -51,6 +55,10 @@ export function load(stored: StoredPolicy): LoadedPolicy {
     templatedRules: parsed.rules.filter(isTemplated),
   });
 }
+
+/** A policy as it would be if this text were written now. */
+export const loadChanged = (stored: StoredPolicy, text: string): LoadedPolicy =>
+  load({ ...stored, text, supportsMfa: true, allowsListItems: true });
 
 export const parseLoaded = (bytes: Uint8Array): LoadedPolicy => load(JSON.parse(decoder.decode(bytes)) as StoredPolicy);
 

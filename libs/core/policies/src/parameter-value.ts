@@ -143,7 +143,9 @@ function read(declared: Field<unknown>, value: unknown): ReadValue | undefined {
  */
 function isDeniedAsSent(value: unknown, rule: Rule, effort: Effort): boolean {
   if (rule.values.isDear(1, effort)) return true;
-  if (Array.isArray(value) && value.some((item) => isDeniedAsSent(item, rule, effort))) return true;
+  // As in Vault, a string with commas is a list, too.
+  const items = typeof value === 'string' && value.includes(',') ? value.split(',').map((item) => item.trim()) : value;
+  if (Array.isArray(items) && items.some((item) => isDeniedAsSent(item, rule, effort))) return true;
   const text = scalarText(value);
   return rule.values.fits(value) || (text !== undefined && rule.texts.has(text));
 }

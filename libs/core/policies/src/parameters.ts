@@ -1,4 +1,5 @@
 import type { Field, Fields, JsonObject } from '@coffer/sdk';
+import { isLeftOut } from '@coffer/sdk';
 import { isAllowed, isDenied, memberOf } from './parameter-value.ts';
 import type { Permission } from './rule.ts';
 
@@ -17,10 +18,11 @@ export function restrictsParameters(permission: Permission): boolean {
  * @returns for the audit log, in clear: names that the rule or the path has, none that the client made up
  */
 export function parameterFault(permission: Permission, data: JsonObject, fields: Fields = {}): string | undefined {
-  const { requiredParameters, deniedParameters, allowedParameters } = permission;
-  for (const name of requiredParameters ?? [])
-    if (!isSent(data, name, fields)) return `the parameter "${name}" is required`;
+  const { deniedParameters, allowedParameters, comparesWholeLists } = permission;
+  const missing = missingParameter(permission, data, fields);
+  if (missing !== undefined) return `the parameter "${missing}" is required`;
   const sent = sentParameters(data, fields);
+  const members = sent.flatMap(membersOf);
   const effort = { comparisons: 0 };
   if (deniedParameters) {
     if (deniedParameters.has('*') && sent.length > 0) return 'no parameters may be sent';
@@ -28,21 +30,33 @@ export function parameterFault(permission: Permission, data: JsonObject, fields:
       [...deniedParameters].map(([name, values]) => ({ ...declaredAs(fields, name), values })),
       ({ thing }) => thing,
     );
-    for (const { name, thing, declared, value } of sent)
+    for (const { name, thing, declared, value } of [...sent, ...members])
       if (denied.get(thing)?.some((own) => isDenied(declared, value, valuesFor(declared, name, own), effort)))
         return `the value of ${named(name, declared, deniedParameters)} is denied`;
   }
   if (allowedParameters && allowedParameters.size > 0) {
     const byThing = allowedByThing(allowedParameters, fields);
-    for (const { name, thing, declared, value } of sent) {
+    // A rule that allows a map allows the members that it does not name.
+    for (const { name, thing, declared, value } of [
+      ...sent,
+      ...members.filter((one) => allowedParameters.has(one.name)),
+    ]) {
       const values = allowedParameters.get(name) ?? byThing(thing);
       if (!values) return `${named(name, declared, allowedParameters)} is not allowed`;
-      if (!isAllowed(declared, value, values, effort))
+      const fits = (one: unknown): boolean => isAllowed(declared, one, values, effort);
+      const items: readonly unknown[] = !declared && !comparesWholeLists && Array.isArray(value) ? value : [];
+      if (!fits(value) && !(items.length > 0 && items.every(fits)))
         return `the value of ${named(name, declared, allowedParameters)} is not allowed`;
     }
   }
   return undefined;
 }
+
+export const missingParameter = (
+  { requiredParameters }: Permission,
+  data: JsonObject,
+  fields: Fields,
+): string | undefined => requiredParameters?.find((name) => !isSent(data, name, fields));
 
 /** A text that was sent without JSON is read as a name: it may be a secret, and of any length. */
 const named = (name: string, declared: Field<unknown> | undefined, rule: ReadonlyMap<string, unknown>): string =>
@@ -60,6 +74,12 @@ function sentParameters(data: JsonObject, fields: Fields): readonly SentParamete
   });
   return [...sent, ...inner];
 }
+
+/** See `Field.members`. Go clients send all members, with zero values for those that are not set. */
+const membersOf = (map: SentParameter): readonly SentParameter[] =>
+  Object.entries(map.declared?.members ?? {})
+    .map(([name, declared]) => ({ name, thing: name, declared, value: memberOf(map.declared, map.value, name) }))
+    .filter(({ value }) => !isLeftOut(value, undefined));
 
 /** The values that a rule denies, for a parameter that is the same thing: none stands for all. */
 function valuesFor(

@@ -115,11 +115,11 @@ function parametersPass(rules: readonly Plain[], parameters: Readonly<Record<str
   });
 }
 
-/** The smaller minimum and the larger maximum count; 0 is none. */
+/** The smallest of each counts; 0 is none. */
 function wrapPasses(rules: readonly Plain[], wrap: number | undefined): boolean {
-  const mins = rules.flatMap(({ minWrap }) => (minWrap === undefined ? [] : [minWrap]));
-  const maxs = rules.flatMap(({ maxWrap }) => (maxWrap === undefined ? [] : [maxWrap]));
-  const [min, max] = [mins.length > 0 ? Math.min(...mins) : 0, maxs.length > 0 ? Math.max(...maxs) : 0];
+  const mins = rules.flatMap(({ minWrap }) => (minWrap ? [minWrap] : []));
+  const maxs = rules.flatMap(({ maxWrap }) => (maxWrap ? [maxWrap] : []));
+  const [min, max] = [mins.length > 0 ? Math.min(...mins) : 0, maxs.length > 0 ? Math.min(...maxs) : 0];
   return (min === 0 || (wrap !== undefined && wrap >= min)) && (max === 0 || (wrap !== undefined && wrap <= max));
 }
 

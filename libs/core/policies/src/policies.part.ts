@@ -9,8 +9,9 @@ import { groupPolicyApplicationPath } from './group-policy-application.path.ts';
 export const policies = definePart({
   name: 'policies',
   needs: ['router', 'identity'],
-  create: ({ barrier, transactor, identity, router, clock, meter }) =>
-    new PolicyService({ backend: barrier, transactor, identity, router, clock, meter }),
+  uses: ['tokens'],
+  create: ({ barrier, transactor, identity, tokens, router, clock, meter }) =>
+    new PolicyService({ backend: barrier, transactor, identity, tokens, router, clock, meter }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
   paths: [...policyPaths, ...policyHistoryPaths, credentialMovesPath, groupPolicyApplicationPath],

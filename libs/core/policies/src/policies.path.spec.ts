@@ -5,6 +5,7 @@ import { DEFAULT_POLICY } from './built-in-policies.ts';
 import { ROOT_ACL } from './fixed-acls.ts';
 import { policyPaths } from './policies.path.ts';
 import { PolicyService } from './policy-service.ts';
+import { principalWith } from './principal.fixture.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const RULES = 'path "secret/*" { capabilities = ["read"] }';
@@ -14,13 +15,17 @@ async function world() {
   const transactor = store.transactor();
   const time = { nowMs: NOW_MS };
   const policies = new PolicyService({
+    tokens: () => ({ creatorsOf: () => [] }),
     backend: store,
     transactor,
     identity: {
       entityOf: () => undefined,
-      isBarred: () => false,
-      descendantPoliciesOf: () => [],
-      policiesOf: () => [],
+      resolve: ({ entityId: id }: { entityId: string }) => ({
+        id,
+        isDisabled: false,
+        policies: [],
+        descendantPolicies: [],
+      }),
       versionOf: () => '1',
     },
     clock: {
@@ -253,7 +258,7 @@ describe('sys/policy', () => {
   it('says what is hardly meant in a header, as far as that holds it, whatever a policy names', async () => {
     const { ask } = await world();
     const policy = Array.from({ length: 900 }, (_, at) => `path "a\ud800${String(at)}" {}`).join('\n');
-    const answer = await ask('update', 'policies/acl/p', { policy }, { acl: ROOT_ACL });
+    const answer = await ask('update', 'policies/acl/p', { policy }, { principal: principalWith(ROOT_ACL) });
     const found = answer?.headers?.['x-coffer-findings'] ?? '';
     expect(found).toMatch(/^line%201%3A%20path%20%22a%EF%BF%BD0%22/);
     expect(found.length).toBeLessThan(4000);

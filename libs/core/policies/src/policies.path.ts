@@ -84,8 +84,8 @@ async function findingsIn(
   context: RequestContext,
   text = '',
 ): Promise<ResponseWith | undefined> {
-  const { acl } = coreContext(context);
-  const found = acl ? await policies.lint(context.request.namespace, policyText(text), acl) : [];
+  const { principal } = coreContext(context);
+  const found = principal ? await policies.lint(context.request.namespace, policyText(text), principal) : [];
   if (found.length === 0) return undefined;
   let fitting = '';
   for (const { line, text: told } of found) {

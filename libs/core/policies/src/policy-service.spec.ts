@@ -41,6 +41,7 @@ function world() {
   const transactor = new OptimisticTransactor(store, { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) });
   const make = (): PolicyService =>
     new PolicyService({
+      tokens: () => ({ creatorsOf: () => [] }),
       backend: store,
       transactor,
       identity: {
@@ -48,9 +49,12 @@ function world() {
           const entity = entities.get(entityId);
           return entity && loginAlias ? { ...entity, metadata: loginAlias.metadata } : entity;
         },
-        isBarred: (id) => barred.has(id),
-        descendantPoliciesOf: () => [],
-        policiesOf: (id) => identityPolicies.get(id) ?? [],
+        resolve: ({ entityId: id }: { entityId: string }) => ({
+          id,
+          isDisabled: barred.has(id),
+          policies: identityPolicies.get(id) ?? [],
+          descendantPolicies: [],
+        }),
         versionOf: (id) => versions.get(id) ?? '1',
       },
       clock,
@@ -104,7 +108,7 @@ describe('PolicyService', () => {
     barred.add('e1');
     expect(await all()).toEqual(['deny', 'deny', 'deny']);
     const acl = await policies.aclFor(tokens[0] as TokenEntry);
-    expect(acl.decide(ROOT_NAMESPACE, 'a', 'read', {}, undefined)).toMatchObject({ allowed: false, sudo: false });
+    expect(acl.decide({ namespace: ROOT_NAMESPACE, path: 'a', operation: 'read' })).toMatchObject({ effect: 'deny' });
     expect(await can(policies, entry({ entityId: 'e2' }), 'a')).toEqual(['read']);
     barred.clear();
     expect(await all()).toEqual(['read', 'read', 'root']);
@@ -127,10 +131,17 @@ describe('PolicyService', () => {
     const all = ['a/b', 'a/ann', 'a/c', 'b'].map((path) => can(policies, token, path));
     expect(await Promise.all(all)).toEqual([['read', 'update'], ['read'], ['deny'], ['deny']]);
     const acl = await policies.aclFor(token);
-    const may = (data: object) => acl.decide(ROOT_NAMESPACE, 'a/b', 'update', { ...data }, undefined).allowed;
+    const may = (data: object) =>
+      acl.decide({ namespace: ROOT_NAMESPACE, path: 'a/b', operation: 'update', data: { ...data } }).effect ===
+      'permit';
     expect([may({ x: '1' }), may({ y: '1' })]).toEqual([true, false]);
     const hears = async (one: TokenEntry) =>
-      (await policies.aclFor(one)).maySubscribe(ROOT_NAMESPACE, 'a/b', 'kv-v2/x');
+      (await policies.aclFor(one)).decide({
+        namespace: ROOT_NAMESPACE,
+        path: 'a/b',
+        operation: 'read',
+        eventType: 'kv-v2/x',
+      }).effect === 'permit';
     expect([await hears(entry()), await hears(token)]).toEqual([true, false]);
     const broken = entry({ limits: [{ text: '{"path":[{"a":{"capabilities":["x"]}}]}', entityId: '' }] });
     await expect(policies.aclFor(broken)).rejects.toMatchObject({ status: 403 });
@@ -320,14 +331,11 @@ describe('PolicyService', () => {
     }
   });
 
-  it('adds the policies of the entity, unless the token says no', async () => {
+  it('adds the policies of the entity', async () => {
     const { write, policies, identityPolicies } = world();
     await write('own', grant('a'));
     identityPolicies.set('1', ['own']);
     expect(await can(policies, entry({ policies: [], entityId: '1' }), 'a')).toEqual(['read']);
-    expect(await can(policies, entry({ policies: [], entityId: '1', noIdentityPolicies: true }), 'a')).toEqual([
-      'deny',
-    ]);
     identityPolicies.set('1', []);
     expect(await can(policies, entry({ policies: [], entityId: '1' }), 'a')).toEqual(['deny']);
   });

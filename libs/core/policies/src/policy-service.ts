@@ -10,16 +10,21 @@ import type {
   Identity,
   Meter,
   NamespacePolicies,
+  PolicyHolder,
   PolicyStore,
+  Principal,
+  ResolvedEntity,
   SilentRule,
   StoredPolicy,
   TokenEntry,
   TokenIdentity,
   TokenLimit,
+  TokenStore,
 } from '@coffer/core-api';
+import { NO_ENTITY } from '@coffer/core-authorizer';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { DEFAULT_POLICY, HIDDEN, IMMUTABLE } from './built-in-policies.ts';
-import { WRAPPING, builtIn, load, newPolicy, parseLoaded } from './loaded-policy.ts';
+import { WRAPPING, builtIn, loadChanged, newPolicy, parseLoaded } from './loaded-policy.ts';
 import type { LoadedPolicy } from './loaded-policy.ts';
 import { TokenRules } from './token-rules.ts';
 import { CompiledAcl } from './compiled-acl.ts';
@@ -41,7 +46,8 @@ export const POLICY_RECORDS = 'sys/policy/';
 export interface PolicyServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
-  readonly identity: Pick<Identity, 'entityOf' | 'isBarred' | 'policiesOf' | 'descendantPoliciesOf' | 'versionOf'>;
+  readonly identity: Pick<Identity, 'entityOf' | 'resolve' | 'versionOf'>;
+  readonly tokens: () => Pick<TokenStore, 'creatorsOf'>;
   readonly clock: Clock;
   /** Says which names of a path fold. */
   readonly router: NameRouter;
@@ -78,6 +84,8 @@ interface ResolvedLayers {
   readonly versions: ReadonlyMap<NamespaceRef, string>;
   readonly layers: WeakRef<Layers>;
 }
+
+type Edit = (acl: CompiledAcl | LayeredAcl, holder: PolicyHolder) => Promise<Acl>;
 
 export interface PolicyWrite {
   readonly text: string;
@@ -189,6 +197,7 @@ export class PolicyService implements PolicyStore {
       casRequired: write.casRequired ?? false,
       ...(write.cas !== undefined || before?.usesCas ? { usesCas: true } : {}),
       ...(rules.some(({ mfaMethods }) => mfaMethods) ? { supportsMfa: true } : {}),
+      ...(rules.some(({ allowedParameters }) => allowedParameters) ? { allowsListItems: true } : {}),
       allowSlashes: write.allowSlashes ?? false,
       allowWildcards: write.allowWildcards ?? false,
       expiresMs: write.expiresMs ?? 0,
@@ -214,30 +223,40 @@ export class PolicyService implements PolicyStore {
     return stored && !this.#hasExpired(stored) ? stored : undefined;
   }
 
-  async aclFor(entry: TokenEntry, address?: string): Promise<Acl> {
-    const here = (acl: Acl): Acl => (address !== undefined && acl instanceof CompiledAcl ? acl.at(address) : acl);
-    let own = here(await this.#aclFor(entry));
-    if (entry.entityId !== '' && own instanceof CompiledAcl) {
-      const below = await this.#descendantPolicies(entry);
-      if (below.length > 0) own = new LayeredAcl(own, await this.#layersOf(entry, below), address);
-    }
-    const { limits } = entry;
-    if (!limits || limits.length === 0) return own;
-    return new JointAcl([
-      own,
-      ...(await Promise.all(limits.map(async (limit) => here(await this.#limit(entry, limit))))),
-    ]);
+  /** @param edit replaces the rules of the token, and those of each creator */
+  async aclFor(entry: TokenEntry, address?: string, resolved?: ResolvedEntity, edit?: Edit): Promise<Acl> {
+    const entity = resolved ?? (await this.#entityOf(entry));
+    if (entity.isDisabled) return BARRED_ACL;
+    const own = await this.#rulesOf(entry, entity, address, edit);
+    const creators =
+      entry.creators ?? (entry.parent || entry.creator ? await this.#deps.tokens().creatorsOf(entry) : []);
+    if (!entry.limits?.length && creators.length === 0) return own;
+    const limits = (entry.limits ?? []).map(async (limit) => atAddress(await this.#limit(entry, limit), address));
+    const limited = await Promise.all(limits);
+    const inherited = creators.map(async (creator) => {
+      const theirs = await this.#entityOf(creator);
+      return {
+        ...creator,
+        acl: await this.#rulesOf(creator, theirs, address, edit),
+        isSameEntity: theirs.id === entity.id,
+      };
+    });
+    return new JointAcl(own, entry.namespace, limited, await Promise.all(inherited));
   }
 
-  #descendantPolicies({
-    entityId,
-    noIdentityPolicies,
-    namespace,
-  }: TokenEntry): MaybePromise<readonly NamespacePolicies[]> {
-    return entityId === '' || noIdentityPolicies ? [] : this.#deps.identity.descendantPoliciesOf(entityId, namespace);
+  #entityOf(holder: PolicyHolder): MaybePromise<ResolvedEntity> {
+    return holder.entityId === '' ? NO_ENTITY : this.#deps.identity.resolve(holder);
   }
 
-  async #layersOf(entry: TokenEntry, sources: readonly NamespacePolicies[]): Promise<Layers> {
+  async #rulesOf(holder: PolicyHolder, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
+    const { policies, descendantPolicies: below } = entity;
+    const home = atAddress(await this.#aclOfToken(holder, policies.length === 0 ? NO_POLICIES : policies), address);
+    if (!(home instanceof CompiledAcl)) return home;
+    const acl = below.length === 0 ? home : new LayeredAcl(home, await this.#layersOf(holder, below), address);
+    return edit ? edit(acl, holder) : acl;
+  }
+
+  async #layersOf(entry: PolicyHolder, sources: readonly NamespacePolicies[]): Promise<Layers> {
     const cache = this.#layers;
     const login = JSON.stringify([entry.loginAlias]);
     const known = cache.get(sources);
@@ -257,7 +276,7 @@ export class PolicyService implements PolicyStore {
     return layers;
   }
 
-  async #isCurrent({ entityId }: TokenEntry, { versions }: ResolvedLayers): Promise<boolean> {
+  async #isCurrent({ entityId }: PolicyHolder, { versions }: ResolvedLayers): Promise<boolean> {
     for (const [namespace, version] of versions)
       if ((await this.#deps.identity.versionOf(entityId, namespace)) !== version) return false;
     return true;
@@ -270,16 +289,7 @@ export class PolicyService implements PolicyStore {
     return whenReady(this.#turnFor(namespace, loaded), () => this.#compile(namespace, loaded, limit));
   }
 
-  async #aclFor(entry: TokenEntry): Promise<Acl> {
-    if (entry.entityId === '') return this.#aclOfToken(entry, NO_POLICIES);
-    const { identity } = this.#deps;
-    const barred = await identity.isBarred(entry.entityId);
-    if (barred) return BARRED_ACL;
-    const names = entry.noIdentityPolicies ? NO_POLICIES : await identity.policiesOf(entry.entityId, entry.namespace);
-    return this.#aclOfToken(entry, names.length === 0 ? NO_POLICIES : names);
-  }
-
-  async #aclOfToken(entry: TokenEntry, ofEntity: readonly string[]): Promise<Acl> {
+  async #aclOfToken(entry: PolicyHolder, ofEntity: readonly string[]): Promise<Acl> {
     const { namespace, policies } = entry;
     const known = this.#resolvedSet(entry, ofEntity);
     if (known) return this.#aclIn(known, entry);
@@ -293,7 +303,7 @@ export class PolicyService implements PolicyStore {
     return this.#aclIn(set, entry);
   }
 
-  #resolvedSet({ namespace, policies }: TokenEntry, ofEntity: readonly string[]): PolicySet | undefined {
+  #resolvedSet({ namespace, policies }: PolicyHolder, ofEntity: readonly string[]): PolicySet | undefined {
     const known = this.#resolved.get(policies);
     const set = known?.ofEntity === ofEntity ? known.set.deref() : undefined;
     if (set?.namespace.id !== namespace.id || set.namespace.path !== namespace.path) return undefined;
@@ -352,18 +362,15 @@ export class PolicyService implements PolicyStore {
   }
 
   /** What is hardly meant in a policy. @throws RequestError `bad-request` for one that cannot be parsed */
-  async lint(namespace: NamespaceRef, text: string, author: Acl): Promise<readonly Finding[]> {
+  async lint(namespace: NamespaceRef, text: string, author: Principal): Promise<readonly Finding[]> {
     await ownTurn(PASSES * text.length);
     return lintPolicy(this.#deps.router, namespace, text, author);
   }
 
-  async namesOf(entry: TokenEntry, namespace = entry.namespace): Promise<readonly string[]> {
-    if (namespace.id !== entry.namespace.id)
-      return (await this.#descendantPolicies(entry)).find((each) => each.namespace.id === namespace.id)?.policies ?? [];
-    const { entityId, noIdentityPolicies, policies } = entry;
-    if (entityId === '' || noIdentityPolicies) return policies;
-    const own = await this.#deps.identity.policiesOf(entityId, namespace);
-    return [...new Set([...policies, ...own])];
+  async namesOf(entry: PolicyHolder, namespace = entry.namespace): Promise<readonly string[]> {
+    const { policies, descendantPolicies } = await this.#entityOf(entry);
+    if (namespace.id === entry.namespace.id) return [...new Set([...entry.policies, ...policies])];
+    return descendantPolicies.find((each) => each.namespace.id === namespace.id)?.policies ?? [];
   }
 
   async ifChanged(
@@ -373,16 +380,16 @@ export class PolicyService implements PolicyStore {
   ): Promise<(entry: TokenEntry, address: string) => Promise<Acl>> {
     const name = foldName(as);
     const before = (await this.get(namespace, name)) ?? newPolicy(namespace.id, name);
-    const changed = text === undefined ? undefined : load({ ...before, text, supportsMfa: true });
-    return async (entry, address) => {
-      const now = await this.aclFor(entry, address);
-      if (!(now instanceof CompiledAcl || now instanceof LayeredAcl)) return now;
-      const names = [...(await this.namesOf(entry, namespace))].sort();
-      const loaded = await Promise.all(names.map((one) => (one === name ? changed : this.#load(namespace.id, one))));
-      await this.#turnFor(namespace, loaded);
-      const acl = (await this.#compile(namespace, loaded, entry)).at(address);
-      return now instanceof LayeredAcl ? now.replacing(namespace, acl) : acl;
-    };
+    const changed = text === undefined ? undefined : loadChanged(before, text);
+    return (entry, address) =>
+      this.aclFor(entry, address, undefined, async (now, holder) => {
+        const names = [...(await this.namesOf(holder, namespace))].sort();
+        if (!names.includes(name)) return now;
+        const loaded = await Promise.all(names.map((one) => (one === name ? changed : this.#load(namespace.id, one))));
+        await this.#turnFor(namespace, loaded);
+        const acl = (await this.#compile(namespace, loaded, holder)).at(address);
+        return now instanceof LayeredAcl ? now.replacing(namespace, acl) : acl;
+      });
   }
 
   async silentRules(entry: TokenEntry, namespace = entry.namespace): Promise<readonly SilentRule[]> {
@@ -415,6 +422,9 @@ export class PolicyService implements PolicyStore {
     if (batch.everything) this.#sets.clear();
   }
 }
+
+const atAddress = (acl: Acl, address: string | undefined): Acl =>
+  address !== undefined && acl instanceof CompiledAcl ? acl.at(address) : acl;
 
 const isRoot = (namespace: NamespaceRef, names: readonly string[]): boolean =>
   namespace.id === ROOT_NAMESPACE.id && names.includes('root');

@@ -22,7 +22,8 @@ export const policyResponse = returns.data({
 export const explanationResponse = returns.data({
   path: schema.string('The path that was checked.'),
   operation: schema.string('The operation that was checked.'),
-  allowed: schema.bool('Whether the request is allowed.'),
+  allowed: schema.bool('Whether the request is allowed, perhaps only with MFA or approval.'),
+  decision: schema.enum('The access decision.', ['permit', 'conditional', 'deny', 'not-applicable']),
   reason: schema.string('Code of the reason.'),
   message: schema.string('The reason in words.'),
   rules: schema.array('The rules that bear on the request.', {

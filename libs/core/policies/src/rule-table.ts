@@ -119,6 +119,20 @@ export class RuleTable {
     return this.findExact(bare) ?? this.#findPattern(bare);
   }
 
+  /** All rules that match a path, the most specific first. */
+  findAll(path: string): readonly Permission[] {
+    const parts = path.split('/');
+    const patterns = new Map<string, Permission>();
+    for (const table of this.#base ? [this.#base, this] : [this]) {
+      const prefixes = table.#prefixLengths.flatMap((length) => table.#prefixes.get(path.slice(0, length)) ?? []);
+      const segments = table.#segments.flatMap((rule) => (matchesSegments(rule, parts) ? rule.permission : []));
+      for (const permission of [...prefixes, ...segments]) patterns.set(permission.path, permission);
+    }
+    const ranked = [...patterns.values()].sort((a, b) => (outranks(rankOf(a.path), rankOf(b.path)) ? -1 : 1));
+    const exact = this.findExact(path);
+    return exact ? [exact, ...ranked] : ranked;
+  }
+
   #findReach(path: string): Reach | undefined {
     return this.#reaches.find((reach) => reach.includes(path));
   }

@@ -1,4 +1,4 @@
-import type { Capability, ControlGroup, Decision, RequiredMfa } from '@coffer/core-api';
+import type { Capability, ControlGroup, Grant, RequiredMfa } from '@coffer/core-api';
 import { allControlGroups } from './control-group.ts';
 
 /** What a policy says of one path. Parameter names are in lower case; an empty list of values stands for all. */
@@ -12,6 +12,8 @@ export interface PathRule {
   readonly reach?: string;
   readonly capabilities: ReadonlySet<Capability>;
   readonly allowedParameters?: ReadonlyMap<string, readonly unknown[]>;
+  /** See `StoredPolicy.allowsListItems`. */
+  readonly comparesWholeLists?: true;
   readonly deniedParameters?: ReadonlyMap<string, readonly unknown[]>;
   readonly requiredParameters?: readonly string[];
   /** Types of events that `subscribe` is for, in which `*` stands for any text; it grants none that is not here. */
@@ -22,8 +24,8 @@ export interface PathRule {
   readonly expiresMs?: number;
   /** The clients that it is for. For others it grants nothing, and no wider rule takes its place. */
   readonly clientCidrs?: readonly string[];
-  /** It is for other clients than the one that is judged: it grants nothing, and what it restricts it restricts. */
-  readonly elsewhere?: true;
+  /** What it grants to clients at other addresses. To this one it grants nothing, and its restrictions hold. */
+  readonly elsewhere?: ReadonlySet<Capability>;
   /** Others who have to approve what is done. */
   readonly controlGroup?: ControlGroup;
   /** Names or IDs of MFA methods that each request must pass. Never empty. */
@@ -55,7 +57,7 @@ export const DENY: ReadonlySet<Capability> = new Set(['deny']);
 export const isDeny = ({ capabilities }: PathRule): boolean => capabilities.size === 0 || capabilities.has('deny');
 
 /** The policy that a rule is of. */
-export type RuleSource = Decision['grantingPolicies'][number];
+export type RuleSource = Grant['grantingPolicies'][number];
 
 /** A rule that is in force, with the policy that says it. Its path is whole: the policy's namespace is part of it. */
 export interface PlacedRule {
@@ -64,10 +66,7 @@ export interface PlacedRule {
 }
 
 /** Rules for one path, of all policies of a caller added up. */
-export interface Permission extends Omit<
-  PathRule,
-  'expiresMs' | 'reach' | 'clientCidrs' | 'elsewhere' | 'line' | 'mfaMethods'
-> {
+export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clientCidrs' | 'line' | 'mfaMethods'> {
   readonly denied: boolean;
   readonly policies: readonly RuleSource[];
   /** Of all its rules, also those for clients elsewhere: no rule lifts the MFA of another. */
@@ -87,7 +86,7 @@ export function permissionOf(rules: readonly PlacedRule[]): Permission {
   return rules.some(({ rule }) => rule.mfaMethods) ? { ...permission, requiredMfa: requiredMfaOf(rules) } : permission;
 }
 
-function requiredMfaOf(rules: readonly PlacedRule[]): readonly RequiredMfa[] {
+export function requiredMfaOf(rules: readonly PlacedRule[]): readonly RequiredMfa[] {
   const required = new Map<string, RequiredMfa>();
   for (const { policy, rule } of rules) {
     const namespace = { id: policy.namespaceId, path: policy.namespacePath ?? '' };
@@ -105,17 +104,20 @@ function addedUp(placed: readonly PlacedRule[]): Permission {
   const path = first?.path ?? '';
   if (first && more.length === 0) {
     // Rules that end are left out when they do; what they add up to has no end of its own.
-    const { expiresMs, reach, clientCidrs, elsewhere, line, ...lasting } = first;
-    void [expiresMs, reach, clientCidrs, elsewhere, line];
+    const { expiresMs, reach, clientCidrs, line, ...lasting } = first;
+    void [expiresMs, reach, clientCidrs, line];
     return { ...lasting, denied, policies };
   }
-  if (denied) return { path, capabilities: DENY, denied, policies };
-  // Vault keeps the smaller of two minima and the larger of two maxima: the limits of either policy suffice.
-  const min = defined(rules.map((rule) => rule.minWrappingTtlSeconds)).reduce(smaller, undefined);
-  const max = defined(rules.map((rule) => rule.maxWrappingTtlSeconds)).reduce(larger, undefined);
+  const controlGroup = allControlGroups(defined(rules.map((rule) => rule.controlGroup)));
+  const elsewhere = new Set(rules.flatMap((rule) => [...(rule.elsewhere ?? [])]));
+  // Also beside a deny: a child token may lack that, and keeps these.
+  const conditions = { ...(controlGroup && { controlGroup }), ...(elsewhere.size > 0 && { elsewhere }) };
+  if (denied) return { path, capabilities: DENY, denied, policies, ...conditions };
+  // As in Vault, the smallest of each counts, and 0 is no limit.
+  const min = defined(rules.map((rule) => rule.minWrappingTtlSeconds || undefined)).reduce(smaller, undefined);
+  const max = defined(rules.map((rule) => rule.maxWrappingTtlSeconds || undefined)).reduce(smaller, undefined);
   const allowed = merged(defined(rules.map((rule) => rule.allowedParameters)));
   const deniedParameters = merged(defined(rules.map((rule) => rule.deniedParameters)));
-  const controlGroup = allControlGroups(defined(rules.map((rule) => rule.controlGroup)));
   const required = new Set(rules.flatMap(({ requiredParameters = [] }) => requiredParameters));
   const eventTypes = new Set(rules.flatMap(({ subscribeEventTypes = [] }) => subscribeEventTypes));
   return {
@@ -129,14 +131,14 @@ function addedUp(placed: readonly PlacedRule[]): Permission {
     ...(deniedParameters ? { deniedParameters } : {}),
     ...(required.size > 0 ? { requiredParameters: [...required] } : {}),
     ...(eventTypes.size > 0 ? { subscribeEventTypes: [...eventTypes] } : {}),
-    ...(controlGroup ? { controlGroup } : {}),
+    ...(rules.some((rule) => rule.comparesWholeLists) && { comparesWholeLists: true }),
+    ...conditions,
   };
 }
 
 const defined = <T>(values: readonly (T | undefined)[]): readonly T[] => values.filter((value) => value !== undefined);
 
 const smaller = (a: number | undefined, b: number): number => (a === undefined ? b : Math.min(a, b));
-const larger = (a: number | undefined, b: number): number => (a === undefined ? b : Math.max(a, b));
 
 type Parameters = ReadonlyMap<string, readonly unknown[]>;
 

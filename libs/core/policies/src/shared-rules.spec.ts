@@ -51,7 +51,10 @@ it('an ACL on a shared base decides as one ACL of all rules, for random policies
       const [expected, actual] = [whole, layered].map((all) => {
         const acl = all.at(address);
         // Of two faults either may be named.
-        const decision = { ...acl.decide(ROOT_NAMESPACE, path, operation, parameters, wrap), reason: '' };
+        const decision = {
+          ...acl.decide({ namespace: ROOT_NAMESPACE, path, operation, data: parameters, wrapTtlSeconds: wrap }),
+          reason: '',
+        };
         const { exactPaths, globPaths } = acl.describe();
         return {
           decision,
@@ -62,7 +65,7 @@ it('an ACL on a shared base decides as one ACL of all rules, for random policies
         };
       });
       expect(actual).toEqual(expected);
-      counts[expected?.decision.allowed ? 'allowed' : 'denied']++;
+      counts[expected?.decision.effect === 'permit' ? 'allowed' : 'denied']++;
     }
   }
   expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(200);

@@ -146,7 +146,7 @@ describe('a templated rule that denies, without a usable value', () => {
     };
     const acl = new CompiledAcl([applied], CLOCK, { route: () => undefined, foldsNames: () => false });
     return paths.filter((path) => {
-      const { allowed: may } = acl.decide(ROOT_NAMESPACE, path, 'read', {}, undefined);
+      const may = acl.decide({ namespace: ROOT_NAMESPACE, path, operation: 'read' }).effect === 'permit';
       expect(acl.capabilities(ROOT_NAMESPACE, path)).toEqual([may ? 'read' : 'deny']);
       return may;
     });

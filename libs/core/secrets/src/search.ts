@@ -1,5 +1,6 @@
 import { Needle, loopShare } from '@coffer/kernel';
 import type { CoreRequestContext, Principal } from '@coffer/core-api';
+import { isVisible } from '@coffer/core-authorizer';
 import { RequestError } from '@coffer/sdk';
 import type { WholeSecret } from '@coffer/sdk';
 import type { KnownMetadata } from './known-metadata.ts';
@@ -53,7 +54,7 @@ export async function search(
     const { folder, after } = wanted;
     const isBehind = prefix < after && !after.startsWith(prefix);
     if (isBehind || !(prefix.startsWith(folder) || folder.startsWith(prefix))) continue;
-    if (!(await principalNow()).acl.touches(namespace, prefix)) continue;
+    if (!isVisible(await principalNow(), namespace, prefix)) continue;
     try {
       await service.quotas().countAccess(context.request, prefix + tree.listPath(folder.slice(prefix.length)));
     } catch (error) {

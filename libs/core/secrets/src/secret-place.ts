@@ -2,6 +2,7 @@ import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
 import { MountView } from '@coffer/core-records';
 import type { CoreRequestContext } from '@coffer/core-api';
+import { isVisible } from '@coffer/core-authorizer';
 import type { Transaction } from '@coffer/storage';
 import type { SecretsService } from './secrets-service.ts';
 import type { Reach } from './sight.ts';
@@ -47,7 +48,7 @@ export async function placeOf(
   } = context;
   const principal = await service.principalOf(context);
   const mount = router.mount(namespace, path) ?? router.mount(namespace, `${path}/`);
-  if (!principal.acl.touches(namespace, mount?.prefix ?? path)) throw new RequestError('permission-denied');
+  if (!isVisible(principal, namespace, mount?.prefix ?? path)) throw new RequestError('permission-denied');
   const tree = mount?.type.secrets;
   if (!mount || !tree) throw badRequest(`${field} "${path}" is not in a KV mount of this namespace`);
   if (mount.unavailable !== undefined) throw new RequestError('internal', mount.unavailable);

@@ -1,4 +1,4 @@
-import { permits } from '@coffer/core-authorizer';
+import { isVisible, permits } from '@coffer/core-authorizer';
 import type { LiveMount, Principal } from '@coffer/core-api';
 import type { NamespaceRef, Operation, SecretTree } from '@coffer/sdk';
 
@@ -19,7 +19,7 @@ export function allows(
   operation: Operation,
   data: Readonly<Record<string, unknown>> = NO_DATA,
 ): boolean {
-  return permits(principal, { namespace, path: mount.prefix + path, operation, data });
+  return permits({ principal }, { namespace, path: mount.prefix + path, operation, data });
 }
 
 export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);
@@ -71,7 +71,7 @@ export class Sight {
   #touches(folder: string): boolean {
     const { principal, namespace, mount, tree } = this.#reach;
     return [tree.listPath(folder), ...tree.readPaths(folder)].some((path) =>
-      principal.acl.touches(namespace, mount.prefix + path),
+      isVisible(principal, namespace, mount.prefix + path),
     );
   }
 }

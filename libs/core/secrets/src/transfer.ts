@@ -1,4 +1,4 @@
-import { reauthorize } from '@coffer/core-authorizer';
+import { permits, reauthorize } from '@coffer/core-authorizer';
 import { carryMark, exposureMarks } from '@coffer/core-records';
 import type { Authorized, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
@@ -140,14 +140,13 @@ function accessesOf(
 /** What the authorization of each secret depends on. */
 interface Terms {
   readonly kind: Wish['kind'];
-  /** The caller has `sudo` on the request's path, and need not be able to read the secrets. */
-  readonly isTrusted: boolean;
+  readonly authorized: Authorized;
   readonly nowMs: number;
 }
 
-const termsOf = ({ decision }: Authorized, { nowMs }: CoreRequestContext, { kind }: Wish): Terms => ({
+const termsOf = (authorized: Authorized, { nowMs }: CoreRequestContext, { kind }: Wish): Terms => ({
   kind,
-  isTrusted: decision.sudo || decision.root,
+  authorized,
   nowMs,
 });
 
@@ -159,8 +158,8 @@ async function authorizeAgain(
   wish: Wish,
   pieces: readonly Piece[],
 ): Promise<void> {
-  const principal = await reauthorize(context);
-  const terms = termsOf(principal, context, wish);
+  const terms = termsOf(await reauthorize(context), context, wish);
+  const { principal } = terms.authorized;
   for (const piece of pieces) {
     const turn = loopShare();
     if (turn) await turn;
@@ -207,11 +206,18 @@ async function namesOf(
  */
 function refuseWithoutRight(from: SecretPlace, to: SecretPlace, terms: Terms, piece: Omit<Piece, 'admitted'>): void {
   const { name, target, secret, replaces } = piece;
-  const mayRead = from.tree
-    .reads(name, secret, terms.nowMs)
-    .every(({ operation, path, data }) => allows(from, path, operation, data));
+  const { authorized, kind, nowMs } = terms;
+  const mayRead = (only?: 'restrictions'): boolean =>
+    from.tree
+      .reads(name, secret, nowMs)
+      .every((read) =>
+        permits(authorized, { ...read, namespace: from.namespace, path: from.mount.prefix + read.path, only }),
+      );
   const mayDelete = allows(from, from.tree.deletePath(name), 'delete');
-  const mayTake = mayRead ? terms.kind === 'copy' || mayDelete : terms.isTrusted && mayDelete;
+  // `sudo` on the request's path replaces a missing capability, never a restriction.
+  const mayTake = mayRead()
+    ? kind === 'copy' || mayDelete
+    : authorized.decision.sudo && mayDelete && mayRead('restrictions');
   const operation = replaces === undefined ? 'create' : 'update';
   const mayWrite =
     to.tree.writes(target, secret).every(({ path, data }) => allows(to, path, operation, data)) &&

@@ -27,7 +27,7 @@ describe('sys/raw', () => {
     const transaction = { get: () => Buffer.from('key'), put: () => undefined };
     const ask = (operation: 'read' | 'update', root: boolean) =>
       outcome(
-        call(operation, 'raw/core/cluster/tls', { value: 'x' }, { transaction, acl: { describe: () => ({ root }) } }),
+        call(operation, 'raw/core/cluster/tls', { value: 'x' }, { transaction, decision: { effect: 'permit', root } }),
       );
     expect(await ask('read', true)).toEqual({ value: 'key' });
     expect(await ask('read', false)).toEqual([400, "cannot access 'core/cluster/tls'"]);

@@ -77,7 +77,7 @@ export function caller(paths: readonly PathDeclaration<unknown>[], view: Storage
         connection: { remoteAddress: '10.0.0.1', remotePort: 1 },
       },
       token: { accessor: 'a1', displayName: 'root' },
-      acl: { decide: () => ({ root: false, sudo: true }), describe: () => ({ root: false }) },
+      decision: { effect: 'permit', root: false, sudo: true },
       view,
       nowMs: 1_700_000_000_000,
       warn: (text: string) => warnings.push(text),

@@ -8,6 +8,7 @@ import type {
   BatchTokenFacts,
   BatchTokenLeases,
   CreatedToken,
+  Creator,
   Identity,
   LeaseManager,
   LeasesByToken,
@@ -15,11 +16,11 @@ import type {
   Meter,
   NewToken,
   Quotas,
-  TenantQuotas,
   RootOrigin,
   Router,
   SecondFactor,
   ShownBy,
+  TenantQuotas,
   TokenEntry,
   TokenLease,
   TokenLineage,
@@ -36,6 +37,7 @@ import { BatchRevocations } from './batch-revocations.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
 import type { BatchRecord } from './batch-tokens.ts';
 import { countCreation } from './count-creation.ts';
+import { findCreators } from './creators.ts';
 import { Lineage } from './lineage.ts';
 import { logIn } from './login.ts';
 import {
@@ -260,6 +262,10 @@ export class TokenService implements TokenStore, TokenLineage {
     // A batch token ends with its parent.
     const stored = type === 'batch' ? parent : saltedId;
     return stored === '' || (await this.inTransaction(tx, stored)) !== undefined;
+  }
+
+  creatorsOf(entry: TokenEntry): Promise<readonly Creator[]> {
+    return findCreators(this, entry);
   }
 
   keysOf(token: TokenEntry): readonly string[] {

@@ -1,5 +1,5 @@
 import type { TokenEntry } from '@coffer/core-api';
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, requireAccess } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, definePath, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
@@ -34,8 +34,8 @@ async function effectiveExpiryMs(tokens: TokenService, token: TokenEntry): Promi
 
 async function read(tokens: TokenService, context: RequestContext): Promise<ResponseOf<typeof sessionResponse>> {
   const token = callerOf(context);
-  const granted = coreContext(context).acl?.capabilities(context.request.namespace, 'auth/token/lookup-self') ?? [];
-  if (!granted.includes('read') && !granted.includes('root')) throw new RequestError('permission-denied');
+  const { namespace } = context.request;
+  requireAccess(coreContext(context), { namespace, path: 'auth/token/lookup-self', operation: 'read' });
   const untilMs = await effectiveExpiryMs(tokens, token);
   const found: Dependent[] = [];
   for await (const dependent of tokens.uiSessions.dependents(token.saltedId, untilMs))

@@ -14,6 +14,7 @@ import type {
   TokenEntry,
   TokenLease,
 } from '@coffer/core-api';
+import { NO_ENTITY } from '@coffer/core-authorizer';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { ParsingBackend, Transaction } from '@coffer/storage';
 import { ManualClock, TestStore } from '@coffer/testing';
@@ -138,7 +139,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     followLogin: (...[, entityId, accessor, groups]: Parameters<Identity['followLogin']>): void => {
       followed.push([entityId, accessor, groups]);
     },
-    descendantPoliciesOf: () => [],
+    resolve: () => NO_ENTITY,
     policiesOf: (): readonly string[] => [],
   };
   const secondFactor: SecondFactor = {

@@ -34,6 +34,12 @@ function world() {
   return { tell, seconds };
 }
 
+const APPROVER = { principal: { acl: { decide: () => ({ effect: 'permit' }) } }, stepUp: () => Promise.resolve() };
+const MAY_APPROVE = {
+  authorizer: { requireOpen: () => undefined, resolve: () => APPROVER.principal } as never,
+  namespaces: () => ({ byId: () => undefined }),
+};
+
 describe('sys/config/control-group', () => {
   it.each([
     [60, 60],
@@ -83,19 +89,17 @@ describe('sys/control-group', () => {
     const clock = new ManualClock();
     const entity = (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1.abcdef', name: 'a' }] });
     const identity = { entity, isBarred: () => false } as never;
-    const policies = { aclFor: () => ({ capabilities: () => ['update'] }) } as never;
     const wrapping = new WrappingService({
       identity,
       tokens,
       clock,
       ttlSecondsMax: 3600,
       apiAddress: '',
-      policies,
-      authorizer: { requireOpen: () => undefined } as never,
+      ...MAY_APPROVE,
     });
     const request = { operation: 'read', path: 'kv/a', namespace: team, connection: {} } as unknown as Request;
     const byAccessor = (accessor: string) => transactor.run((tx) => tokens.inTransaction(tx, accessor.slice(1)));
-    const service = { wrapping, tokens: { byAccessor }, identity, policies } as unknown as ControlGroups;
+    const service = { wrapping, tokens: { byAccessor }, identity, ...MAY_APPROVE } as unknown as ControlGroups;
     const { ask } = askPaths(
       servedPaths(controlGroupPaths, () => service),
       transactor,
@@ -103,7 +107,7 @@ describe('sys/control-group', () => {
     const approveFor = async ({ id }: typeof team) => {
       const held = { controlGroup: FACTORS, authorizations: [], entityId: 'ann', policyNamespaceId: id };
       const { accessor } = await transactor.run((tx) => wrapping.hold(tx, held as unknown as HeldRequest, request));
-      const context = { request, token: { entityId: 'bob' } } as unknown as CoreRequestContext;
+      const context = { request, ...APPROVER, token: { entityId: 'bob' } } as unknown as CoreRequestContext;
       return outcomeOf(ask('update', 'control-group/authorize', { accessor }, context));
     };
     expect(await approveFor(ROOT_NAMESPACE)).toEqual({ approved: false });
@@ -124,7 +128,7 @@ describe('an approval', () => {
         entity: (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1', name: 'a' }] }),
         isBarred: () => false,
       },
-      policies: { aclFor: () => ({ capabilities: () => ['update'] }) },
+      ...MAY_APPROVE,
     } as unknown as ControlGroups;
     const { ask } = askPaths(
       servedPaths(controlGroupPaths, () => service),
@@ -135,6 +139,7 @@ describe('an approval', () => {
       outcomeOf(
         ask('update', 'control-group/authorize', { accessor: 'a' }, {
           request,
+          ...APPROVER,
           ...context,
         } as unknown as CoreRequestContext),
       );

@@ -1,4 +1,4 @@
-import { countsFor, coreContext, isApproved } from '@coffer/core-authorizer';
+import { coreContext, countsFor, isApproved, mfaFor } from '@coffer/core-authorizer';
 import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
@@ -7,7 +7,15 @@ import { RequestError, badRequest, definePath, field, returns } from '@coffer/sd
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
-import { approverOf, isDelegated, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
+import {
+  AUTHORIZE,
+  approvalAccesses,
+  approverOf,
+  isDelegated,
+  loginsOf,
+  requesterOf,
+  validApprovals,
+} from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
 import { approvalResponse, configResponse, requestShape } from './responses.ts';
@@ -38,7 +46,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
       response: approvalResponse,
       handler: async (deps: ControlGroups, { accessor }, context) => {
         const { wrapping, tokens, identity } = deps;
-        const { transaction, token, request, caller } = coreContext(context);
+        const { transaction, token, request, caller, stepUp } = coreContext(context);
         const { key, wrapped } = await wrapping.heldBy(transaction, await holderOf(tokens, accessor, context));
         const { held } = wrapped;
         const entity = token?.entityId ? await identity.entity(token.entityId) : undefined;
@@ -48,6 +56,14 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
           throw new RequestError('permission-denied', 'a token created on behalf of another entity cannot approve');
         if (caller?.actsForAnother)
           throw new RequestError('permission-denied', 'an agent cannot approve on behalf of a person');
+        const [, ...further] = await approvalAccesses(deps, request, held);
+        const mfa = mfaFor(coreContext(context), ...further);
+        if (!mfa)
+          throw new RequestError(
+            'permission-denied',
+            `a policy restricts ${AUTHORIZE} in the namespace that requires the approval`,
+          );
+        await stepUp(mfa);
         const logins = loginsOf(entity);
         const by = { token, namespace: request.namespace, address: request.connection.remoteAddress };
         const given: Authorization = { ...approverOf(entity, held), logins, by };

@@ -4,4 +4,3 @@ export * from './wrapping.part.ts';
 export * from './control-group.part.ts';
 export type { ControlGroups } from './control-group.path.ts';
 export type { PendingRequestDeps } from './pending-requests.path.ts';
-export type { ResolveDeps } from './resolve-request.path.ts';

@@ -16,7 +16,7 @@ export interface PendingRequestDeps extends ApprovalDeps {
   /** Read beside the request's transaction, which would conflict with every response that is wrapped meanwhile. */
   readonly backend: Pick<ParsingBackend, 'keys' | 'getParsed'>;
   readonly tokens: Pick<TokenStore, 'bySaltedId'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'childNames' | 'resolve' | 'refuseClosed'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve' | 'refuseClosed'>;
 }
 
 interface Pending {

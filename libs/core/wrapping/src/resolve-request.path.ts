@@ -1,16 +1,15 @@
-import { coreContext, countsFor, isRestricted, narrowingAcl } from '@coffer/core-authorizer';
-import type { Decision, HeldRequest, RequiredMfa, StepUpMfa, TokenEntry } from '@coffer/core-api';
+import { coreContext, countsFor, mfaFor } from '@coffer/core-authorizer';
+import type { Access, Principal, RequiredMfa, TokenEntry } from '@coffer/core-api';
 import { assert } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
-import { approverOf, isDelegated } from './valid-approvals.ts';
+import { AUTHORIZE, approvalAccesses, approverOf, isDelegated } from './valid-approvals.ts';
 import type { WrappedRequest } from './wrapping-service.ts';
 
-const AUTHORIZE = 'sys/control-group/authorize';
 const UNWRAP = 'sys/wrapping/unwrap';
 
 const fields = { accessor: field.string('Accessor of the wrapping token of the control group request.') };
@@ -18,77 +17,60 @@ const fields = { accessor: field.string('Accessor of the wrapping token of the c
 /** The handlers authorize by the rules for `AUTHORIZE` and `UNWRAP`, so that these paths need no rule of their own. */
 const traits = { unauthenticated: true, optionalToken: true, neverWrapped: true } as const;
 
-export interface ResolveDeps extends ControlGroups {
-  readonly mfa: () => StepUpMfa;
-}
-
 interface Found {
-  readonly caller: TokenEntry;
+  readonly principal: Principal;
   readonly entry: TokenEntry;
   readonly wrapped: WrappedRequest;
 }
 
-/** By the rule for `path`. A rule for the request's own path grants nothing, but its restrictions hold. */
-function decisionOn(context: RequestContext, namespace: NamespaceRef, path: string): Decision | undefined {
-  const { acl, token, request } = coreContext(context);
-  if (!acl || !token) return undefined;
-  const decision = acl.decide(namespace, path, 'update', path === AUTHORIZE ? request.data : {}, undefined);
-  const narrowing = narrowingAcl(acl, token, decision.policyNamespace);
-  const { mfaMethods } = narrowing.decide(namespace, request.path, 'update', request.data, request.wrapTtlSeconds);
-  if (isRestricted(narrowing, { ...request, namespace }, request.path, 'update', mfaMethods)) return undefined;
-  return mfaMethods ? { ...decision, mfaMethods: [...(decision.mfaMethods ?? []), ...mfaMethods] } : decision;
+/** The MFA that the caller must pass; undefined if it may not act in that role. */
+type Mfa = readonly RequiredMfa[] | undefined;
+
+/** A rule for the request's own path grants nothing, but its restrictions hold. */
+function mfaAs(context: RequestContext, ...ordinary: readonly Access[]): Mfa {
+  const withOwn = (one: Access): Access[] => [
+    one,
+    { ...context.request, namespace: one.namespace, only: 'restrictions' },
+  ];
+  return mfaFor(coreContext(context), ...ordinary.flatMap(withOwn));
 }
 
-/** Apart from MFA, which `requireMfa` validates. */
-function mayUpdate(context: RequestContext, namespace: NamespaceRef, path: string): boolean {
-  const decision = decisionOn(context, namespace, path);
-  return decision?.allowed === true && !decision.controlGroup;
-}
+const unwrapBy = ({ token }: Principal): Access => ({ namespace: token.namespace, path: UNWRAP, operation: 'update' });
 
-async function requireMfa(
-  { mfa }: ResolveDeps,
-  { entityId, namespace }: TokenEntry,
-  context: RequestContext,
-  required: readonly RequiredMfa[] = [],
-): Promise<void> {
-  if (required.length === 0) return;
-  const { request, nowMs, mfaCodes } = coreContext(context);
-  const codes = mfaCodes?.() ?? new Map<string, readonly string[]>();
-  await mfa().stepUp({ required, request, requestId: request.id, sentMs: nowMs, codes, entityId, namespace });
-}
-
-async function find(deps: ResolveDeps, accessor: string | undefined, context: RequestContext): Promise<Found> {
-  const { token: caller, transaction, request } = coreContext(context);
-  if (!caller || !isWithin(request.namespace, caller.namespace)) throw new RequestError('permission-denied');
-  if (!mayUpdate(context, request.namespace, AUTHORIZE) && !mayUpdate(context, caller.namespace, UNWRAP))
+async function find(deps: ControlGroups, accessor: string | undefined, context: RequestContext): Promise<Found> {
+  const { principal, transaction, request } = coreContext(context);
+  if (!principal || !isWithin(request.namespace, principal.token.namespace))
+    throw new RequestError('permission-denied');
+  if (!mfaAs(context, { ...request, path: AUTHORIZE }) && !mfaAs(context, unwrapBy(principal)))
     throw new RequestError('permission-denied');
   const entry = await holderOf(deps.tokens, accessor, context);
   const { wrapped } = await deps.wrapping.heldBy(transaction, entry);
   assert(entry !== undefined, 'a held request has a wrapping token');
-  return { caller, entry, wrapped };
+  return { principal, entry, wrapped };
 }
 
 const actsInPerson = (token: TokenEntry, { caller }: RequestContext): boolean =>
   token.entityId !== '' && !isDelegated(token) && !caller?.actsForAnother;
 
-function isRequester(token: TokenEntry, held: HeldRequest, context: RequestContext): boolean {
-  if (!held.isBoundToEntity || !mayUpdate(context, token.namespace, UNWRAP)) return false;
-  if (token.saltedId === held.saltedTokenId) return true;
+async function asRequester(deps: ControlGroups, { principal, wrapped }: Found, context: RequestContext): Promise<Mfa> {
+  const [{ token, entity }, { held }] = [principal, wrapped];
   // Policies of a descendant namespace reach only the tokens of the entity's own.
   const homeId = held.controlGroup.factors[0]?.namespaceId ? namespaceIdOf(held.entityId) : held.policyNamespaceId;
-  const isSameEntity = token.entityId === held.entityId && token.namespace.id === homeId;
-  return isSameEntity && token.type === 'service' && actsInPerson(token, context);
+  const isSameEntity = entity.id === (await deps.identity.entity(held.entityId))?.id && token.namespace.id === homeId;
+  const isOwn =
+    token.saltedId === held.saltedTokenId || (isSameEntity && token.type === 'service' && actsInPerson(token, context));
+  return held.isBoundToEntity && isOwn ? mfaAs(context, unwrapBy(principal)) : undefined;
 }
 
-async function isApprover(deps: ResolveDeps, { caller, wrapped }: Found, context: RequestContext): Promise<boolean> {
-  if (!actsInPerson(caller, context) || !mayUpdate(context, context.request.namespace, AUTHORIZE)) return false;
-  const entity = await deps.identity.entity(caller.entityId);
+async function asApprover(deps: ControlGroups, { principal, wrapped }: Found, context: RequestContext): Promise<Mfa> {
+  const entity = actsInPerson(principal.token, context) && (await deps.identity.entity(principal.entity.id));
   const { held } = wrapped;
-  return entity !== undefined && held.controlGroup.factors.some((one) => countsFor(one, approverOf(entity, held)));
+  if (!entity || !held.controlGroup.factors.some((one) => countsFor(one, approverOf(entity, held)))) return undefined;
+  return mfaAs(context, ...(await approvalAccesses(deps, context.request, held)));
 }
 
 /** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
-export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
+export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
   definePath('control-group/reject', {
     fields,
     help: {
@@ -101,15 +83,11 @@ export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
     update: {
       summary: 'Reject a request',
       response: returns.empty,
-      handler: async (deps: ResolveDeps, { accessor }, context): Promise<undefined> => {
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<undefined> => {
         const found = await find(deps, accessor, context);
-        const isOwn = isRequester(found.caller, found.wrapped.held, context);
-        if (!isOwn && !(await isApprover(deps, found, context)))
-          throw new RequestError('permission-denied', 'only an approver of the request can reject it');
-        const decision = isOwn
-          ? decisionOn(context, found.caller.namespace, UNWRAP)
-          : decisionOn(context, context.request.namespace, AUTHORIZE);
-        await requireMfa(deps, found.caller, context, decision?.mfaMethods);
+        const mfa = (await asRequester(deps, found, context)) ?? (await asApprover(deps, found, context));
+        if (!mfa) throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+        await coreContext(context).stepUp(mfa);
         deps.wrapping.discard(coreContext(context).transaction, found);
       },
     },
@@ -128,18 +106,17 @@ export const resolveRequestPaths: readonly PathDeclaration<ResolveDeps>[] = [
     effect: 'irreversible',
     update: {
       summary: 'Run an approved request',
-      handler: async (deps: ResolveDeps, { accessor }, context): Promise<Response> => {
-        const { transaction, release } = coreContext(context);
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+        const { transaction, release, stepUp } = coreContext(context);
         const found = await find(deps, accessor, context);
-        if (!isRequester(found.caller, found.wrapped.held, context))
-          throw new RequestError('permission-denied', 'only its wrapping token lets you run this request');
+        const mfa = await asRequester(deps, found, context);
+        if (!mfa) throw new RequestError('permission-denied', 'only its wrapping token lets you run this request');
         const approved = await deps.wrapping.unwrap(transaction, found);
         assert('controlGroup' in approved && release !== undefined, 'a held request is released by the pipeline');
-        const { caller } = found;
+        const caller = found.principal.token;
         // An accessor is no secret, so a stolen token must not profit from the MFA that another token passed.
         const repeated = caller.saltedId === approved.saltedTokenId ? [] : (approved.verifiedMfa ?? []);
-        const ofUnwrap = decisionOn(context, caller.namespace, UNWRAP)?.mfaMethods ?? [];
-        await requireMfa(deps, caller, context, [...repeated, ...ofUnwrap]);
+        await stepUp([...repeated, ...mfa]);
         release({ ...approved, saltedTokenId: caller.saltedId });
         return {};
       },

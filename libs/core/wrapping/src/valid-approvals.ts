@@ -1,11 +1,22 @@
-import { countsFor } from '@coffer/core-authorizer';
+import { countsFor, hasCapability } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
-import type { Authorization, HeldRequest, Identity, PolicyStore, TokenEntry } from '@coffer/core-api';
+import type {
+  Access,
+  Authorization,
+  Authorizer,
+  HeldRequest,
+  Identity,
+  NamespaceTree,
+  TokenEntry,
+} from '@coffer/core-api';
 import type { EntityView } from '@coffer/sdk';
+
+export const AUTHORIZE = 'sys/control-group/authorize';
 
 export interface ApprovalDeps {
   readonly identity: Pick<Identity, 'entity' | 'isBarred'>;
-  readonly policies: Pick<PolicyStore, 'aclFor'>;
+  readonly authorizer: Pick<Authorizer, 'resolve'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId'>;
 }
 
 /** The aliases of an entity, in a form that stays the same when an alias moves to another entity. */
@@ -44,7 +55,7 @@ export async function validApprovals(deps: ApprovalDeps, held: HeldRequest): Pro
   const valid: Authorization[] = [];
   for (const given of held.authorizations) {
     const entity = await deps.identity.entity(given.entityId);
-    if (!entity || (await deps.identity.isBarred(entity.id)) || !(await mayApprove(deps, given))) continue;
+    if (!entity || (await deps.identity.isBarred(entity.id)) || !(await mayApprove(deps, given, held))) continue;
     const marks = [entity.id, ...loginsOf(entity), ...(given.logins ?? [])];
     const now = { ...given, ...approverOf(entity, held) };
     const counts = held.controlGroup.factors.some((factor) => countsFor(factor, now));
@@ -55,13 +66,24 @@ export async function validApprovals(deps: ApprovalDeps, held: HeldRequest): Pro
   return valid;
 }
 
+/**
+ * The ordinary requests that an approval in a namespace stands for. The approver chooses that, so the restrictions in
+ * the namespace that requires the approval hold too.
+ */
+export async function approvalAccesses(
+  { namespaces }: ApprovalDeps,
+  { namespace, data, wrapTtlSeconds }: Pick<Access, 'namespace' | 'data' | 'wrapTtlSeconds'>,
+  { policyNamespaceId }: HeldRequest,
+): Promise<readonly Access[]> {
+  const sent: Access = { namespace, path: AUTHORIZE, operation: 'update', data, wrapTtlSeconds };
+  const required = policyNamespaceId === namespace.id ? undefined : await namespaces().byId(policyNamespaceId);
+  return required ? [sent, { ...sent, namespace: required, only: 'restrictions' }] : [sent];
+}
+
 /** By today's policies of the approving token, which itself may have expired: logging out withdraws no approval. */
-async function mayApprove({ policies }: ApprovalDeps, { by }: Authorization): Promise<boolean> {
+async function mayApprove(deps: ApprovalDeps, { by }: Authorization, held: HeldRequest): Promise<boolean> {
   // Older releases did not record the token.
   if (!by) return true;
-  const granted = (await policies.aclFor(by.token, by.address)).capabilities(
-    by.namespace,
-    'sys/control-group/authorize',
-  );
-  return granted.includes('update') || granted.includes('root');
+  const principal = await deps.authorizer.resolve(by.token, { remoteAddress: by.address });
+  return (await approvalAccesses(deps, by, held)).every((access) => hasCapability(principal, access));
 }

@@ -25,9 +25,14 @@ function world() {
   const transactor = store.transactor();
   const service = new WrappingService({
     tokens,
-    policies: { aclFor: nobodysRules },
+    namespaces: nobodysRules,
     identity: { entity: () => undefined, isBarred: () => true },
-    authorizer: { requireOpen: () => Promise.resolve(), authenticate: nobodysRules, authorize: nobodysRules },
+    authorizer: {
+      requireOpen: () => Promise.resolve(),
+      authenticate: nobodysRules,
+      authorize: nobodysRules,
+      resolve: nobodysRules,
+    },
     clock,
     ttlSecondsMax: 3600,
     apiAddress: API,

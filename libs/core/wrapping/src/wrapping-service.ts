@@ -25,7 +25,7 @@ import { isJwt, packToken, unpackToken } from './wrapping-jwt.ts';
 
 export interface WrappingServiceDeps extends ApprovalDeps {
   readonly tokens: TokenTaker & Pick<TokenStore, 'spendUse'>;
-  readonly authorizer: Pick<Authorizer, 'authenticate' | 'authorize' | 'requireOpen'>;
+  readonly authorizer: Pick<Authorizer, 'authenticate' | 'authorize' | 'requireOpen' | 'resolve'>;
   readonly clock: Clock;
   /**
    * How long a wrapping token lives at most, whatever is asked for: nothing else ends it before its answer is taken.

@@ -5,11 +5,12 @@ import { wrappingPaths } from './wrapping.path.ts';
 /** Keeps answers for those who may take them once. */
 export const wrapping = definePart({
   name: 'wrapping',
-  needs: ['tokens', 'policies', 'authorizer', 'identity'],
-  create: ({ tokens, policies, authorizer, identity, clock, settings, apiAddress }) =>
+  needs: ['tokens', 'authorizer', 'identity'],
+  uses: ['namespaces'],
+  create: ({ tokens, namespaces, authorizer, identity, clock, settings, apiAddress }) =>
     new WrappingService({
       tokens,
-      policies,
+      namespaces,
       authorizer,
       identity,
       clock,

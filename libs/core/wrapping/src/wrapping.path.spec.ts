@@ -1,7 +1,7 @@
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import { PolicyAuthorizer } from '@coffer/core-authorizer';
+import { NO_ENTITY, PolicyAuthorizer } from '@coffer/core-authorizer';
 import { servedPaths } from '@coffer/core-define-part';
 import type { Acl, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
@@ -29,17 +29,20 @@ function world() {
       return { allowed: state.usesLeft, last: false };
     },
   };
-  const policies = { aclFor: () => ({ decide: () => ({ allowed: state.allowed }) }) as unknown as Acl };
+  const policies = {
+    aclFor: () => ({ decide: () => ({ effect: state.allowed ? 'permit' : 'deny' }) }) as unknown as Acl,
+  };
   const authorizer = new PolicyAuthorizer({
     tokens: () => ({ ...tokens, stillGood: () => true }),
     policies: () => policies,
+    identity: () => ({ resolve: () => NO_ENTITY }),
     namespaces: () => ({ byId: () => ROOT_NAMESPACE, refuseClosed: () => undefined }),
     router: () => ({ route: () => undefined }),
     transactor,
   });
   const service = new WrappingService({
     tokens,
-    policies,
+    namespaces: () => ({ byId: () => ROOT_NAMESPACE }),
     identity: { entity: () => undefined, isBarred: () => true },
     authorizer,
     clock: new ManualClock(),

@@ -37,7 +37,7 @@ function servicesOf({ deps }: NodeReplication): NodeServices {
 /** These paths are no way around a policy for their DR counterparts, nor do they act on a DR-only cluster. */
 function admit(replication: NodeReplication, context: RequestContext, id: unknown): void {
   const { relativePath } = context;
-  authorizeDrCounterpart(context, servicesOf(replication).router, isDrSite(replication.records, id));
+  authorizeDrCounterpart(context, isDrSite(replication.records, id));
   const isDrOnly = replication.performanceMode === 'disabled' && replication.records.set !== undefined;
   if (isDrOnly && !BEFORE_ENABLING.test(relativePath))
     throw badRequest('performance replication is not enabled on this cluster');

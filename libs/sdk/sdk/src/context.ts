@@ -20,14 +20,14 @@ export interface Caller {
   /** An agent that acts for the entity, below a ceiling: it is not to get what proves to be that entity. */
   readonly actsForAnother?: boolean;
   /**
-   * Whether a `deny` in the caller's policies applies to another path of the mount, for responses that span many paths.
+   * Whether a response that names many paths must omit this one: the caller's policies forbid it, or restrict its `list`.
    *
    * @param path below the mount
    */
   readonly isDenied?: (path: string, operation: Request['operation']) => boolean;
   /**
-   * As `isDenied`, and also where the path has a control group, or a parameter or wrapping constraint that this request
-   * does not meet. For responses that include what another path returns.
+   * As `isDenied`, and also where the path has a control group, or MFA, a parameter or wrapping constraint that this
+   * request does not meet. For responses that include what another path returns.
    */
   readonly isRestricted?: (path: string, operation: Request['operation']) => boolean;
   readonly policies: readonly string[];

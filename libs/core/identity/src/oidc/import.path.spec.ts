@@ -1,8 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
-import type { Acl } from '@coffer/core-api';
 import { world } from '../identity-world.fixture.ts';
 
-const ROOT = { acl: { describe: () => ({ root: true }) } as unknown as Acl };
+const ROOT = { decision: { effect: 'permit', root: true } as never };
 
 const pair = (kid: string, namedCurve = 'P-256') => {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve });

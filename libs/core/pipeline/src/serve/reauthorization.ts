@@ -86,7 +86,7 @@ async function isStillAllowed(run: CallerRun, then: Decision, tx: Transaction): 
   try {
     const { decision: now } = await reauthorize(run, tx);
     // The handler may have relied on `sudo` where the path does not require it.
-    return now.sudo || now.root || !(then.sudo || then.root);
+    return now.sudo || !(then.effect === 'permit' && then.sudo);
   } catch (error) {
     if (error instanceof RequestError && error.status === 403) return false;
     throw error;

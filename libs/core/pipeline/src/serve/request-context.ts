@@ -1,24 +1,24 @@
 import { RequestError } from '@coffer/sdk';
-import type { Caller, LeaseEnd, OffLoopWork, Request } from '@coffer/sdk';
-import type { CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
+import type { Caller, LeaseEnd, OffLoopWork, Operation, Request } from '@coffer/sdk';
+import type { Access, CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { isDenied, isRestricted, narrowingAcl } from '@coffer/core-authorizer';
+import { isHiddenFromScan, permits } from '@coffer/core-authorizer';
 import { headersFor, leaseEnd } from '@coffer/core-engine-host';
 import type { WantedTerms } from '@coffer/core-engine-host';
-import { codesOfHeader } from '@coffer/core-mfa';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
 import { isServing } from '../run.ts';
 import type { RoutedRun } from '../run.ts';
 import { auditAccesses } from '../stages/audit.stage.ts';
 import { leadToReason } from '../stages/explained-refusal.ts';
 import { reauthorize } from '../stages/reauthorize.ts';
+import { validateMfa } from '../stages/step-up.stage.ts';
 import { refuseLeaseOfLastUse } from '../stages/use.stage.ts';
 import { recheckCreateOrUpdate } from '../stages/which-write.ts';
 import { WorkDone } from '../work-done.ts';
 
 /** What a handler sees of this run, on a transaction. */
 export function contextFor(run: RoutedRun, transaction: Transaction, warnings: string[]): CoreRequestContext {
-  const { route, token, acl } = run;
+  const { route, token } = run;
   const { mount } = route;
   return {
     request: requestFor(run, mount),
@@ -41,10 +41,12 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     mount,
     token,
     caller: token && callerOf(run, token, mount),
-    acl,
-    policyNamespace: run.decision?.policyNamespace,
+    principal: run.principal,
+    decision: run.decision,
+    verifiedMfa: run.verifiedMfa,
+    authorizations: run.authorizations,
     hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
-    mfaCodes: () => codesOfHeader(run.request.headers['x-vault-mfa']),
+    stepUp: (required) => validateMfa(run, required),
     reauthorize: () => reauthorize(run),
     confirmWrite: () => recheckCreateOrUpdate(run, contextFor(run, transaction, warnings)),
     confirmLeadership: () => run.leadership.confirm(),
@@ -64,7 +66,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
 }
 
 async function mayMoveCredentials({ decision }: RoutedRun, transaction: Transaction): Promise<boolean> {
-  if (!decision) return false;
+  if (decision?.effect !== 'permit') return false;
   return decision.root || (decision.sudo && (await sudoMovesCredentials(transaction)));
 }
 
@@ -90,17 +92,28 @@ function requestFor(run: RoutedRun, mount: LiveMount): Request {
   return seen;
 }
 
+/** Another request to the same mount. Page parameters belong to a list, not to the reads of its entries. */
+function accessIn({ request, route }: RoutedRun, path: string, operation: Operation): Access {
+  const { namespace, data, wrapTtlSeconds } = request;
+  return {
+    namespace,
+    path: route.mount.prefix + path,
+    operation,
+    data: operation === 'read' ? {} : data,
+    wrapTtlSeconds,
+  };
+}
+
 function callerOf(run: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
-  const { services, request, verifiedMfa } = run;
-  const acl = run.acl && narrowingAcl(run.acl, token, run.decision?.policyNamespace);
+  const { services, request } = run;
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     entityId: token.entityId,
     entity: () => services.identity.entityOf(token, request.namespace),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
-    isDenied: (path, operation) => !acl || isDenied(acl, request, mount.prefix + path, operation, verifiedMfa),
-    isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation, verifiedMfa),
+    isDenied: (path, operation) => isHiddenFromScan(run, accessIn(run, path, operation)),
+    isRestricted: (path, operation) => !permits(run, { ...accessIn(run, path, operation), only: 'restrictions' }),
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,

@@ -60,7 +60,7 @@ function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: Req
     isBuiltIn: route?.mount.builtIn !== undefined,
     needsNoToken: path?.unauthenticated === true,
     token: run.token ?? run.shownToken,
-    identityPolicies: run.identityPolicies,
+    identityPolicies: run.principal?.entity.policies ?? run.identityPolicies,
     decision: run.decision,
     publicRequestKeys: joined(path?.auditPublicFields, tuning?.auditNonHmacRequestKeys),
     publicResponseKeys:

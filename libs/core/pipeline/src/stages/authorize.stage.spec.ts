@@ -1,4 +1,4 @@
-import type { Decision } from '@coffer/core-api';
+import type { Access } from '@coffer/core-api';
 import type { Operation } from '@coffer/sdk';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
@@ -14,8 +14,8 @@ function writeBy(granted: readonly Operation[], isAudited: boolean) {
     asked.times++;
     return false;
   };
-  const decide = (_: unknown, __: unknown, operation: Operation): Partial<Decision> => ({
-    allowed: granted.includes(operation),
+  const decide = ({ operation }: Access) => ({
+    effect: granted.includes(operation) ? 'permit' : 'deny',
     ...(granted.length === 1 ? { onlyAs: operation as 'create' | 'update' } : {}),
   });
   const run = {
@@ -24,7 +24,7 @@ function writeBy(granted: readonly Operation[], isAudited: boolean) {
     path: { exists, sudo: [] },
     route: { mount: { context: {}, entry: { tuning: {} }, storagePrefix: '' } },
     fields: {},
-    acl: { decide },
+    principal: { acl: { decide }, connection: {} },
     operation: 'update',
   } as unknown as CallerRun;
   const transactor = new OptimisticTransactor(NOBODY, { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) });
@@ -36,7 +36,7 @@ describe('authorize', () => {
   it('does not look whether a thing is there where the rules grant both kinds of writes', async () => {
     const { run, asked } = writeBy(['create', 'update'], false);
     await authorize(run);
-    expect([asked.times, run.decision?.allowed]).toEqual([0, true]);
+    expect([asked.times, run.decision?.effect === 'permit']).toEqual([0, true]);
   });
 
   it('looks where audit devices write down which it was', async () => {
@@ -52,6 +52,6 @@ describe('authorize', () => {
     const { run, asked } = writeBy([granted], false);
     if (isAllowed) await authorize(run);
     else await expect(authorize(run)).rejects.toMatchObject({ code: 'permission-denied' });
-    expect([asked.times, run.decision?.allowed]).toEqual([1, isAllowed]);
+    expect([asked.times, run.decision?.effect === 'permit']).toEqual([1, isAllowed]);
   });
 });

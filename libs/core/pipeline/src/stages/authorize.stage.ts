@@ -1,7 +1,7 @@
 import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
-import { decide } from '@coffer/core-authorizer';
-import type { Acl, Decision } from '@coffer/core-api';
+import { decide, isGrant, isVisible } from '@coffer/core-authorizer';
+import type { Decision } from '@coffer/core-api';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
@@ -37,27 +37,24 @@ export async function authorize(run: CallerRun): Promise<void> {
     return;
   }
   const operation = await operationOf(run);
-  const { acl } = run;
   run.operation = operation;
-  if (!acl || (operation === 'help' && !mayBeHelped(run, acl))) throw denied(run);
-  let decision = judge(run, acl, operation);
+  if (operation === 'help' && !mayBeHelped(run)) throw denied(run);
+  let decision = judge(run, operation);
   // Without its fields nobody can tell whether the thing exists: either right is enough to hear what is wrong.
-  if (!decision.allowed && run.fieldError && operation === 'update' && run.path?.exists)
-    decision = judge(run, acl, 'create');
+  if (!isGrant(decision) && run.fieldError && operation === 'update' && run.path?.exists)
+    decision = judge(run, 'create');
   settle(run, decision);
 }
 
-function judge(run: CallerRun, acl: Acl, operation: Operation): Decision {
-  const { request, token, services, route } = run;
-  if (!token) throw denied(run);
-  const principal = { token, acl, connection: request.connection };
-  return decide(principal, accessOf(run, operation), services.router, route);
+function judge(run: CallerRun, operation: Operation): Decision {
+  if (!run.principal) throw denied(run);
+  return decide(run.principal, accessOf(run, operation), run.route);
 }
 
 /** @throws RequestError `permission-denied` */
 function settle(run: CallerRun, decision: Decision): void {
   run.decision = decision;
-  if (!decision.allowed) throw denied(run);
+  if (!isGrant(decision)) throw denied(run);
 }
 
 /**
@@ -65,10 +62,10 @@ function settle(run: CallerRun, decision: Decision): void {
  * devices write down which of the two it was.
  */
 function judgedAsEither(run: CallerRun): Decision | undefined {
-  const { request, path, acl, services } = run;
-  if (request.operation !== 'update' || !path?.exists || !acl || services.audit.enabled) return undefined;
-  const decision = judge(run, acl, 'update');
-  return decision.allowed && decision.onlyAs === undefined ? decision : undefined;
+  const { request, path, principal, services } = run;
+  if (request.operation !== 'update' || !path?.exists || !principal || services.audit.enabled) return undefined;
+  const decision = judge(run, 'update');
+  return isGrant(decision) && decision.onlyAs === undefined ? decision : undefined;
 }
 
 /** The refusal of a request by the caller's rules. */
@@ -81,8 +78,10 @@ function denied(run: CallerRun): RequestError {
  * Help is for who may go anywhere in a mount: it would tell others what is mounted. Those of the core are everywhere.
  * Vault helps anybody with a token.
  */
-function mayBeHelped({ route, request }: CallerRun, acl: Acl): boolean {
-  return route?.mount.partOfCore === true || acl.touches(request.namespace, route?.mount.prefix ?? request.path);
+function mayBeHelped({ route, request, principal }: CallerRun): boolean {
+  return (
+    route?.mount.partOfCore === true || isVisible(principal, request.namespace, route?.mount.prefix ?? request.path)
+  );
 }
 
 /** `create` or `update`, where the path tells them apart. */

@@ -7,7 +7,6 @@ function besideOlderMember(role: 'active' | 'standby') {
   const base = world();
   const require = (feature: string) => Promise.reject(badRequest(`node-old lacks ${feature}`));
   Object.assign(base.node, { formats: { isUpgrading: true, isSupported: () => false, require } });
-  Object.assign(base.acl, { capabilities: () => [base.state.allowed ? 'update' : 'read'] });
   base.state.role = role;
   return base;
 }

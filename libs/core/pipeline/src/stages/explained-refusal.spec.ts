@@ -7,11 +7,16 @@ const [root, payments, dev] = ['', 'payments/', 'payments/dev/'].map((path) => (
 /** @param grantedIn the namespaces in which the token may ask */
 function headerFor(namespace: NamespaceRef | undefined, grantedIn: readonly string[], home = payments): unknown {
   const acl = {
-    decide: (at: NamespaceRef, path: string) => ({
-      allowed: path === 'sys/internal/explain' && grantedIn.includes(at.path),
+    decide: ({ namespace: at, path }: { namespace: NamespaceRef; path: string }) => ({
+      effect: path === 'sys/internal/explain' && grantedIn.includes(at.path) ? 'permit' : 'deny',
     }),
   };
-  const run = { request: { namespace }, token: { namespace: home }, acl, headers: { a: 'b' } } as unknown as CallerRun;
+  const run = {
+    request: { namespace },
+    token: { namespace: home },
+    principal: { acl },
+    headers: { a: 'b' },
+  } as unknown as CallerRun;
   leadToReason(run);
   return run.headers;
 }

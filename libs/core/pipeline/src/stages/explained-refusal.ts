@@ -1,3 +1,4 @@
+import { hasCapability } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
 import type { CallerRun } from '../run.ts';
 
@@ -9,10 +10,10 @@ const EXPLAIN = 'sys/internal/explain';
  * token, whose own `default` says so. The body stays as clients know it.
  */
 export function leadToReason(run: CallerRun): void {
-  const { acl, token, request } = run;
+  const { token, request } = run;
   const home = token && isWithin(request.namespace, token.namespace) ? [token.namespace] : [];
-  const at = [request.namespace, ...home].find(
-    (namespace) => acl?.decide(namespace, EXPLAIN, 'update', {}, undefined).allowed,
+  const at = [request.namespace, ...home].find((namespace) =>
+    hasCapability(run.principal, { namespace, path: EXPLAIN, operation: 'update' }),
   );
   if (!at) return;
   // A header cannot hold every character that a namespace's name can.

@@ -52,7 +52,8 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
 
 /** @throws RequestError `permission-denied` for a request that needs approval, if its client only checks for that */
 export function denyApprovalCheck({ request, decision, authorizations }: CallerRun): void {
-  if (!decision?.controlGroup || authorizations || request.headers[APPROVAL_HEADER] !== 'check') return;
+  if (decision?.effect !== 'conditional' || !decision.controlGroup) return;
+  if (authorizations || request.headers[APPROVAL_HEADER] !== 'check') return;
   throw new RequestError(
     'permission-denied',
     `permission denied: approval required by ${approvers(decision.controlGroup)}`,

@@ -40,10 +40,9 @@ async function identify(run: CallerRun): Promise<void> {
 async function admit(run: CallerRun, token: TokenEntry): Promise<void> {
   const { authorizer, activity } = run.services;
   run.token = token;
-  run.acl = (await authorizer.principalOf(token, run.request)).acl;
+  run.principal = await authorizer.principalOf(token, run.request);
   activity.used(token, run.nowMs);
   await goHome(run, token);
-  await noteIdentityPolicies(run, token);
 }
 
 /** The handler that unwraps judges its caller itself, by the token that it sees. The audit must name the caller. */

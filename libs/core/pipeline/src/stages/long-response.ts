@@ -1,3 +1,4 @@
+import { deny } from '@coffer/core-authorizer';
 import { RequestError, isStreamed } from '@coffer/sdk';
 import { AuthorizedStream } from '../authorized-stream.ts';
 import { classify } from '../classify-error.ts';
@@ -62,7 +63,7 @@ async function auditClosedStream(opened: ServingRun, { clock, log }: StageContex
   // A sealed node has no audit devices.
   if (error.code === 'sealed') return;
   const reason = 'the authorization expired or was revoked while the response was being sent';
-  const decision = { allowed: false, sudo: false, root: false, grantingPolicies: [], reason };
+  const decision = deny('expired', reason);
   const run: ServingRun = { ...opened, nowMs: clock.nowMs(), decision, auditNotes: [] };
   try {
     await Promise.all([

@@ -23,6 +23,6 @@ export async function unlessOpened(run: CallerRun, stage: (run: CallerRun) => Pr
   } catch (error) {
     if (!isOpen || !(error instanceof RequestError)) throw error;
     limitUnauthenticatedBody(run.request);
-    run.token = run.acl = run.decision = undefined;
+    run.token = run.principal = run.decision = undefined;
   }
 }

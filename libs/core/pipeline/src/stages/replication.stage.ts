@@ -59,6 +59,6 @@ export async function identifyOnSecondary(run: CallerRun, gate: ReplicationGate)
     if (token.numUses !== 0)
       throw new RequestError('permission-denied', 'a DR secondary cannot count the uses of a token: use another one');
     run.token = token;
-    run.acl = (await services.authorizer.principalOf(token, request)).acl;
+    run.principal = await services.authorizer.principalOf(token, request);
   });
 }

@@ -1,7 +1,7 @@
-import { isApproved } from '@coffer/core-authorizer';
 import { askEngine } from '@coffer/core-engine-host';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
+import { assert } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
@@ -24,9 +24,11 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   if (run.idempotency.previous) return asBefore(run.idempotency.previous);
   run.idempotency.checkQuota(run);
   if (run.path.login) return serveLogin(run);
-  const { controlGroup } = run.decision ?? {};
-  if (controlGroup && !isApproved(controlGroup, run.authorizations ?? []))
+  if (run.decision?.effect === 'conditional') {
+    const { controlGroup, mfaMethods } = run.decision;
+    assert(controlGroup !== undefined && mfaMethods.length === 0, 'MFA is validated before a request is served');
     return forOneUse(run, () => hold(run, controlGroup));
+  }
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
   const work = async (): Promise<Outcome> => guardLongResponse(run, context, await serve(run));
@@ -35,8 +37,8 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
 }
 
 /** Whether the handler's transaction is all that the request does. */
-function isOneTransaction({ idempotency, decision, token }: ServingRun): boolean {
-  return !idempotency.previous && !decision?.controlGroup && !token?.numUses;
+function isOneTransaction({ idempotency, decision, authorizations, token }: ServingRun): boolean {
+  return !idempotency.previous && decision?.effect !== 'conditional' && !authorizations && !token?.numUses;
 }
 
 /** Comes from the declarations, or from an external plugin; no handler runs. */

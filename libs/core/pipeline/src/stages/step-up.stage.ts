@@ -1,5 +1,5 @@
-import type { Decision } from '@coffer/core-api';
-import { decide, missingMfa } from '@coffer/core-authorizer';
+import type { RequiredMfa } from '@coffer/core-api';
+import { decide, deny, missingMfa } from '@coffer/core-authorizer';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { RequestError } from '@coffer/sdk';
 import type { CallerRun } from '../run.ts';
@@ -13,21 +13,42 @@ import { accessOf } from './reauthorize.ts';
  *
  * @throws RequestError `permission-denied`; `bad-request` for an invalid header
  */
-export async function stepUp(run: CallerRun, decision: Decision, { node }: StageContext): Promise<Forward | undefined> {
-  const required = missingMfa(decision, run.verifiedMfa);
+export async function stepUp(
+  run: CallerRun,
+  required: readonly RequiredMfa[],
+  { node }: StageContext,
+): Promise<Forward | undefined> {
   if (required.length === 0) return undefined;
   const isActive = canWrite(run, node);
   if (!isActive && run.declared?.runs !== 'local') return forward('it requires MFA');
-  const { request, token, services } = run;
   // What the audit log records if anything below fails.
-  run.decision = { ...decision, allowed: false, grantingPolicies: [], reason: 'the rule requires MFA' };
+  run.decision = deny('condition', 'the rule requires MFA');
   if (run.onSecondary)
     throw new RequestError(
       'permission-denied',
       'permission denied: a secondary cannot validate MFA for its own paths: use a token whose rule requires none',
     );
-  if (!isActive || !token)
+  if (!isActive)
     throw new RequestError('permission-denied', 'permission denied: only the active node can validate MFA');
+  await validateMfa(run, required);
+  // A push notification can take minutes, in which access may have been revoked. Approval comes later.
+  const { authorizer } = run.services;
+  const access = accessOf(run, run.operation);
+  await authorizer.requireOpenTo(run, access);
+  run.principal = await authorizer.principalOf(await authorizer.authenticate(run), run.request);
+  const decision = decide(run.principal, access);
+  if (decision.effect === 'conditional' ? decision.mfaMethods.length > 0 : decision.effect !== 'permit')
+    throw new RequestError('permission-denied');
+  run.decision = decision;
+  return undefined;
+}
+
+/** Validates the methods that the request has not passed yet. @throws RequestError as `stepUp` */
+export async function validateMfa(run: CallerRun, methods: readonly RequiredMfa[]): Promise<void> {
+  const { request, token, services } = run;
+  const required = missingMfa(methods, run.verifiedMfa);
+  if (required.length === 0) return;
+  if (!token) throw new RequestError('permission-denied');
   await services.mfa.stepUp({
     required,
     request,
@@ -38,19 +59,4 @@ export async function stepUp(run: CallerRun, decision: Decision, { node }: Stage
     namespace: token.namespace,
   });
   run.verifiedMfa.push(...required);
-  run.decision = await decideAgain(run);
-  return undefined;
-}
-
-/** A push notification can take minutes, in which access may have been revoked. Approval comes later. */
-async function decideAgain(run: CallerRun): Promise<Decision> {
-  const { authorizer, router } = run.services;
-  const access = accessOf(run, run.operation);
-  await authorizer.requireOpenTo(run, access);
-  const principal = await authorizer.principalOf(await authorizer.authenticate(run), run.request);
-  const decision = decide(principal, access, router);
-  if (!decision.allowed || missingMfa(decision, run.verifiedMfa).length > 0)
-    throw new RequestError('permission-denied');
-  run.acl = principal.acl;
-  return decision;
 }

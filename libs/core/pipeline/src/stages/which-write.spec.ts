@@ -1,21 +1,22 @@
 import type { RequestContext } from '@coffer/sdk';
-import type { Decision } from '@coffer/core-api';
+import type { Grant } from '@coffer/core-api';
 import type { RoutedRun } from '../run.ts';
 import { recheckCreateOrUpdate } from './which-write.ts';
 
 const CONTEXT = {} as RequestContext;
 
 /** A write that the rules allow, of something that is there or not when it is written. */
-function runOf(onlyAs: Decision['onlyAs'], isThere: boolean | undefined) {
+function runOf(onlyAs: Grant['onlyAs'], isThere: boolean | undefined) {
   const asked = { times: 0 };
   const exists = (): boolean => {
     asked.times++;
     return isThere ?? false;
   };
-  const decision = { allowed: true, grantingPolicies: [{ name: 'p', namespaceId: 'root' }], reason: 'granted' };
+  const decision = { effect: 'permit', grantingPolicies: [{ name: 'p', namespaceId: 'root' }], reason: 'granted' };
   const run = {
     path: isThere === undefined ? {} : { exists },
     route: { mount: { context: {} } },
+    request: {},
     fields: {},
     operation: onlyAs ?? 'update',
     decision: onlyAs ? { ...decision, onlyAs } : decision,
@@ -32,7 +33,7 @@ describe('recheckCreateOrUpdate', () => {
     await expect(async () => recheckCreateOrUpdate(run, CONTEXT)).rejects.toMatchObject({ code: 'permission-denied' });
     expect(run.operation).toBe(became);
     // Audit devices write that it was refused, and by whose rules it would have been granted no more.
-    expect(run.decision).toMatchObject({ allowed: false, grantingPolicies: [] });
+    expect(run.decision).toMatchObject({ effect: 'deny' });
   });
 
   it('lets pass what is still the same', async () => {
@@ -42,7 +43,7 @@ describe('recheckCreateOrUpdate', () => {
     ] as const) {
       const { run, asked } = runOf(onlyAs, isThere);
       await recheckCreateOrUpdate(run, CONTEXT);
-      expect([asked.times, run.decision?.allowed]).toEqual([1, true]);
+      expect([asked.times, run.decision?.effect === 'permit']).toEqual([1, true]);
     }
   });
 

@@ -1,7 +1,9 @@
+import { deny, permits } from '@coffer/core-authorizer';
 import { askEngine } from '@coffer/core-engine-host';
 import { RequestError } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { RoutedRun } from '../run.ts';
+import { accessOf } from './reauthorize.ts';
 
 /** As Vault words what policies refuse; clients show it line by line. */
 export const DENIED = '1 error occurred:\n\t* permission denied\n\n';
@@ -24,12 +26,13 @@ export async function whichWrite(
  * @throws RequestError `permission-denied`
  */
 export async function recheckCreateOrUpdate(run: RoutedRun, context: RequestContext): Promise<void> {
-  const { decision } = run;
-  if (decision?.onlyAs === undefined || !run.path.exists) return;
+  const { principal, decision } = run;
+  if (decision?.effect !== 'permit' || decision.onlyAs === undefined || !run.path.exists) return;
   const operation = await whichWrite(run, context);
   if (operation === decision.onlyAs) return;
   run.operation = operation;
+  if (permits({ principal }, { ...accessOf(run, operation), sudo: decision.sudo })) return;
   const reason = `the rules grant ${decision.onlyAs}, and it became ${operation} before it was written`;
-  run.decision = { ...decision, allowed: false, grantingPolicies: [], reason };
+  run.decision = deny('missing-capability', reason);
   throw new RequestError('permission-denied', DENIED);
 }

@@ -41,7 +41,8 @@ export async function wrapIfAsked(
   const wrapInfo = await run.services.wrapping.wrap(
     transaction,
     { ...enveloped, warnings, mountType: mountTypeOf(run, response) },
-    run.request,
+    // No policy has granted the token anything in the request's namespace.
+    run.token && !run.decision ? { ...run.request, namespace: run.token.namespace } : run.request,
     wrapTtl,
     response.auth?.accessor ?? response.wrappedAccessor,
   );

@@ -5,7 +5,8 @@ import { Evaluator } from './evaluator.ts';
 /** Evaluates the requests of an audit log, for `operator import verify`. */
 export const evaluations = definePart({
   name: 'evaluations',
-  needs: ['policies', 'router', 'namespaces', 'mounts', 'identity'],
+  needs: ['authorizer', 'router', 'namespaces', 'mounts', 'identity'],
+  uses: ['mfa'],
   create: (deps) => new Evaluator(deps),
   paths: evaluatePaths,
 });

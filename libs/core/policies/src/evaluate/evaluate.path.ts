@@ -58,7 +58,7 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
     help: {
       synopsis: 'Routes and authorizes recorded requests without executing them.',
       description:
-        'Each result has a decision (allow, deny, or unknown if it depends on a hidden parameter), its reason, ' +
+        'Each result has a decision (allow, deny, or unknown if it depends on a hidden parameter, MFA or approval), its reason, ' +
         'and a route (served, no-mount, no-path or no-operation).',
     },
     update: {

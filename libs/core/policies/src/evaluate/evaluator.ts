@@ -1,24 +1,27 @@
-import { decide, tokenLike } from '@coffer/core-authorizer';
+import { isGrant, tokenLike } from '@coffer/core-authorizer';
 import { isNowhere } from '@coffer/core-router';
 import type {
-  Acl,
+  Authorizer,
   Identity,
   Located,
   Mounts,
   NamespaceTree,
-  PolicyStore,
+  Principal,
   Route,
   Router,
+  StepUpMfa,
   TokenEntry,
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
-import { CompiledAcl, capabilityFault, permissionsOf } from '../compiled-acl.ts';
+import { permissionsOf } from '../compiled-acl.ts';
 import { decidingLayer } from '../layered-acl.ts';
+import { canonical, describeDecision, predict } from '../predict.ts';
 
 export interface EvaluatorDeps {
-  readonly policies: Pick<PolicyStore, 'aclFor'>;
-  readonly router: Pick<Router, 'route' | 'mount' | 'byAccessor'>;
+  readonly authorizer: Pick<Authorizer, 'resolve'>;
+  readonly mfa: () => StepUpMfa;
+  readonly router: Pick<Router, 'route' | 'byAccessor'>;
   readonly identity: Pick<Identity, 'entity'>;
   readonly namespaces: Pick<NamespaceTree, 'resolve'>;
   readonly mounts: Pick<Mounts, 'awaken'>;
@@ -42,8 +45,9 @@ export interface RecordedRequest {
 }
 
 export interface Evaluation {
-  /** `unknown`: a policy restricts the value of a hidden parameter. */
+  /** `unknown`: a policy restricts the value of a hidden parameter, or has conditions. */
   readonly decision: 'allow' | 'deny' | 'unknown';
+  readonly conditions?: readonly ('mfa' | 'approval')[];
   readonly reason: string;
   readonly route: 'served' | 'no-mount' | 'no-path' | 'no-operation';
 }
@@ -65,13 +69,8 @@ export class Evaluator {
     const { namespaces, mounts, router } = this.#deps;
     const { namespace, path: sent } = await namespaces.resolve('', request.path);
     if (namespace.id !== ROOT_NAMESPACE.id) await mounts.awaken(namespace);
-    const isWrite = ['create', 'update', 'patch'].includes(request.operation);
-    const trims = isWrite && router.mount(namespace, sent)?.entry.tuning.trimsTrailingSlashes;
-    const path = trims ? sent.replace(/\/$/, '') : sent;
+    const { path, operation } = canonical({ namespace, path: sent, operation: request.operation }, router);
     const route = router.route(namespace, path);
-    // Only a path with an existence check knows `create`.
-    const operation =
-      request.operation === 'create' && route?.path && !route.path.exists ? 'update' : request.operation;
     const verdict = await this.#authorize(request, { namespace, path: route?.spelledPath ?? path, operation }, route);
     return { ...verdict, route: routeStatus(route, operation) };
   }
@@ -83,20 +82,22 @@ export class Evaluator {
     const { namespace: home } = await this.#deps.namespaces.resolve(request.tokenNamespace, '');
     if (isNowhere(home)) return { decision: 'deny', reason: "the token's namespace does not exist" };
     const token = { ...tokenLike(request, home), ...(await loginOf(this.#deps, request)) };
-    const acl = await this.#deps.policies.aclFor(token, request.address);
-    if (dependsOnHidden(acl, access, request))
-      return { decision: 'unknown', reason: 'a policy restricts the value of a parameter that is not known' };
+    const { address: remoteAddress, wrapTtlSeconds } = request;
+    const principal = await this.#deps.authorizer.resolve(token, remoteAddress ? { remoteAddress } : {});
     const data = {
       ...Object.fromEntries(request.hiddenParameters.map((name) => [name, HIDDEN])),
       ...request.parameters,
     };
-    const { allowed, reason } = decide(
-      { token, acl, connection: {} },
-      { ...access, data, wrapTtlSeconds: request.wrapTtlSeconds },
-      this.#deps.router,
-      route,
-    );
-    return { decision: allowed ? 'allow' : 'deny', reason };
+    const decision = await predict(principal, { ...access, data, wrapTtlSeconds }, this.#deps.mfa);
+    const reason = describeDecision(decision);
+    if (
+      (isGrant(decision) || decision.cause === 'parameter-not-allowed') &&
+      dependsOnHidden(principal, access, request)
+    )
+      return { decision: 'unknown', reason: 'a policy restricts the value of a parameter that is not known' };
+    if (decision.effect !== 'conditional') return { decision: decision.effect === 'permit' ? 'allow' : 'deny', reason };
+    const mfa = decision.mfaMethods.length > 0 ? (['mfa'] as const) : [];
+    return { decision: 'unknown', reason, conditions: decision.controlGroup ? [...mfa, 'approval'] : mfa };
   }
 }
 
@@ -120,11 +121,9 @@ function routeStatus(route: Route | undefined, operation: Target['operation']): 
   return route.path.operations[operation === 'create' ? 'update' : operation] ? 'served' : 'no-operation';
 }
 
-function dependsOnHidden(whole: Acl, { namespace, path, operation }: Target, request: RecordedRequest): boolean {
-  const { acl } = decidingLayer(whole, namespace, path, operation, {}, undefined);
-  if (!(acl instanceof CompiledAcl) || request.hiddenParameters.length === 0) return false;
-  const rules = permissionsOf(acl.deciding(namespace, path, operation));
-  if (rules.some((rule) => capabilityFault(rule, operation, request.wrapTtlSeconds) !== undefined)) return false;
+function dependsOnHidden({ acl }: Principal, access: Target, request: RecordedRequest): boolean {
+  const layer = request.hiddenParameters.length > 0 && decidingLayer(acl, access);
+  const rules = layer ? permissionsOf(layer.acl.deciding(access.namespace, access.path, access.operation)) : [];
   const known = new Set(Object.keys(request.parameters).map((name) => name.toLowerCase()));
   // Any list counts unless its parameter is known: a hidden parameter may be an alias of the one that it names.
   return rules

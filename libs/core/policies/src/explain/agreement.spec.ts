@@ -80,8 +80,15 @@ it(
           address: ADDRESS,
         };
         const want = expected(rules, operation, path, sent);
-        const { allowed } = acl.decide(ROOT_NAMESPACE, path, operation, sent.parameters, sent.wrap);
-        const why = explain(acl, asked, NOWHERE, clock.nowMs());
+        const decision = acl.decide({
+          namespace: ROOT_NAMESPACE,
+          path,
+          operation,
+          data: sent.parameters,
+          wrapTtlSeconds: sent.wrap,
+        });
+        const allowed = decision.effect === 'permit';
+        const why = explain(acl, asked, decision, clock.nowMs());
         counts.judged++;
         if (want) counts.granted++;
         const told = { rules: rules.map(written), path, operation, sent, want };

@@ -6,7 +6,7 @@ import { Explainer } from './explainer.ts';
 export const explanations = definePart({
   name: 'explanations',
   needs: ['tokens', 'policies', 'router', 'namespaces', 'authorizer'],
-  create: ({ tokens, policies, router, namespaces, authorizer, clock }) =>
-    new Explainer({ tokens, policies, router, namespaces, authorizer, clock }),
+  uses: ['mfa', 'mounts'],
+  create: (deps) => new Explainer(deps),
   paths: explainPaths,
 });

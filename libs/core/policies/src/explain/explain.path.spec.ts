@@ -4,6 +4,7 @@ import { servedPaths } from '@coffer/core-define-part';
 import type { Route, TokenEntry } from '@coffer/core-api';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { PolicyService } from '../policy-service.ts';
+import { principalWith } from '../principal.fixture.ts';
 import { explainPaths } from './explain.path.ts';
 import { Explainer } from './explainer.ts';
 
@@ -53,13 +54,17 @@ async function world() {
   };
   const router = { route, foldsNames: () => false };
   const policies = new PolicyService({
+    tokens: () => ({ creatorsOf: () => [] }),
     backend: store,
     transactor,
     identity: {
       entityOf: ({ entityId }) => (entityId === 'e1' ? ANN : undefined),
-      isBarred: (id) => id === 'gone',
-      descendantPoliciesOf: () => [],
-      policiesOf: () => [],
+      resolve: ({ entityId: id }: { entityId: string }) => ({
+        id,
+        isDisabled: id === 'gone',
+        policies: [],
+        descendantPolicies: [],
+      }),
       versionOf: () => '1',
     },
     clock,
@@ -97,6 +102,8 @@ async function world() {
     token('agent', ['dev'], { limits: [{ policies: ['dev'], entityId: '' }] }),
   ];
   const tokens = { byAccessor: (accessor: string) => all.find((one) => one.accessor === accessor) };
+  const resolve = async (entry: TokenEntry, { remoteAddress }: { remoteAddress?: string } = {}) =>
+    principalWith(await policies.aclFor(entry, remoteAddress), entry, router);
   const { ask } = askPaths(
     servedPaths(
       explainPaths,
@@ -106,7 +113,9 @@ async function world() {
           policies,
           router,
           namespaces: { ...namespaces, byId: () => undefined },
-          authorizer: { requireOpen: () => Promise.resolve() },
+          authorizer: { requireOpen: () => Promise.resolve(), resolve },
+          mfa: () => ({ obstacleTo: () => Promise.resolve(undefined) }) as never,
+          mounts: () => ({ awaken: () => Promise.resolve() }),
           clock,
         }),
     ),
@@ -114,8 +123,7 @@ async function world() {
   );
   return async (who: string, data: Readonly<Record<string, unknown>>): Promise<unknown> => {
     const entry = tokens.byAccessor(who) as TokenEntry;
-    const acl = await policies.aclFor(entry);
-    return outcomeOf(ask('update', 'internal/explain', data, { token: entry, acl }));
+    return outcomeOf(ask('update', 'internal/explain', data, { principal: await resolve(entry) }));
   };
 }
 
@@ -126,6 +134,7 @@ describe('sys/internal/explain', () => {
       path: 'kv/dev/a',
       operation: 'write',
       allowed: false,
+      decision: 'not-applicable',
       reason: 'missing-capability',
       message: 'only update is denied: the rule for "kv/dev/*" does not grant update (policy "dev", line 2)',
       rules: [
@@ -223,7 +232,13 @@ describe('sys/internal/explain', () => {
       reason: 'deny',
       message: 'a rule denies it; you do not have permission to read some of the rules',
     };
-    expect(await explain('auditor', asked)).toEqual({ path: 'kv/dev/prod', operation: 'read', rules: [], ...short });
+    expect(await explain('auditor', asked)).toEqual({
+      path: 'kv/dev/prod',
+      operation: 'read',
+      rules: [],
+      decision: 'deny',
+      ...short,
+    });
     expect(await explain('chief', asked)).toMatchObject({ rules: [{ policy: 'dev', line: 6 }, {}, {}] });
     expect(await explain('chief', { ...asked, accessor: 'nobody' })).toEqual([400, 'invalid accessor']);
   });

@@ -36,8 +36,8 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
       runs: 'any',
       response: explanationResponse,
       handler: async (explainer: Explainer, fields, context) => {
-        const { token, acl, request } = coreContext(context);
-        if (!token || !acl) throw new RequestError('permission-denied');
+        const { principal: asker, request } = coreContext(context);
+        if (!asker) throw new RequestError('permission-denied');
         const [sent = ''] = askedPaths('path', [fields.path ?? '']);
         const path = sent.replace(/^\/+(v1\/+)?/, '');
         if (path === '') throw badRequest('path: expected the path of a request');
@@ -50,7 +50,6 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
           wrapTtlSeconds: fields.wrap_ttl,
           address: addressOf(fields.client_address, remoteAddress),
         };
-        const asker = { token, acl, connection: request.connection };
         const { accessor, policies = [], entity_id: entityId } = fields;
         const told = await (accessor
           ? explainer.other(asker, accessor, asked)
@@ -71,12 +70,13 @@ function operationsOf(text: string): readonly Asked['operation'][] {
   return [operation];
 }
 
-function described({ allowed, reason, message, rules, grant, ...told }: Told) {
+function described({ decision, reason, message, rules, grant, ...told }: Told) {
   const { secretPath, perhapsAt } = told;
   const mayBeElsewhere = `If this is a KV version 2 mount, the secret is at "${perhapsAt ?? ''}": check that path.`;
   return {
     ...(secretPath === undefined ? {} : { secret_path: secretPath }),
-    allowed,
+    allowed: decision === 'permit' || decision === 'conditional',
+    decision,
     reason,
     message,
     rules,

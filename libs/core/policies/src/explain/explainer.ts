@@ -1,21 +1,23 @@
 import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom, policyNames } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isServedWhileLocked, needsSudo, permits, tokenLike } from '@coffer/core-authorizer';
+import { isGrant, isServedWhileLocked, needsSudo, permits, tokenLike } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type {
   Authorizer,
+  Decision,
+  Mounts,
   NamespaceTree,
   PolicyStore,
   Principal,
   SilentRule,
+  StepUpMfa,
   TokenEntry,
   TokenStore,
 } from '@coffer/core-api';
 import type { TokenLikeness } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
-import { CompiledAcl } from '../compiled-acl.ts';
-import type { NameRouter } from '../compiled-acl.ts';
+import type { CompiledAcl, NameRouter } from '../compiled-acl.ts';
 import { ANY_TEXT } from '../reach.ts';
 import { explain } from './explain.ts';
 import type { Asked, Explanation, Reason } from './explain.ts';
@@ -23,15 +25,18 @@ import { reaches } from './matching-rules.ts';
 import { smallestGrant } from './smallest-grant.ts';
 import type { Grant } from './smallest-grant.ts';
 import { perhapsSecretPlace, secretPlace } from './secret-place.ts';
-import { LayeredAcl } from '../layered-acl.ts';
+import { decidingLayer } from '../layered-acl.ts';
 import type { Layer } from '../layered-acl.ts';
+import { canonical, describeDecision, predict } from '../predict.ts';
 
 export interface ExplainerDeps {
   readonly tokens: Pick<TokenStore, 'byAccessor'>;
-  readonly policies: Pick<PolicyStore, 'aclFor' | 'get' | 'namesOf' | 'silentRules'>;
+  readonly policies: Pick<PolicyStore, 'get' | 'namesOf' | 'silentRules'>;
   readonly router: NameRouter;
   readonly namespaces: Pick<NamespaceTree, 'resolve' | 'byId'>;
-  readonly authorizer: Pick<Authorizer, 'requireOpen'>;
+  readonly authorizer: Pick<Authorizer, 'requireOpen' | 'resolve'>;
+  readonly mfa: () => StepUpMfa;
+  readonly mounts: () => Pick<Mounts, 'awaken'>;
   readonly clock: Clock;
 }
 
@@ -47,8 +52,8 @@ export interface ToldRule {
 }
 
 export interface Told {
-  readonly allowed: boolean;
-  readonly reason: Reason | 'root' | 'entity-disabled' | 'agent' | 'namespace';
+  readonly decision: Decision['effect'];
+  readonly reason: Reason | 'root' | 'agent';
   readonly message: string;
   readonly rules: readonly ToldRule[];
   /** Set if the policies of a descendant namespace decided. */
@@ -71,19 +76,19 @@ type MayRead = (namespace: NamespaceRef, policy: string) => boolean;
 const readableBy =
   (asker: Principal): MayRead =>
   (namespace, policy) =>
-    permits(asker, { namespace, path: `sys/policies/acl/${policy}`, operation: 'read' });
+    permits({ principal: asker }, { namespace, path: `sys/policies/acl/${policy}`, operation: 'read' });
 
 /** @throws RequestError `permission-denied` */
 function refuseStranger(asker: Principal, { namespace, path }: AskedOf, sent: object): void {
   const data = { ...sent, paths: [path] };
-  if (!permits(asker, { namespace, path: 'sys/capabilities-accessor', operation: 'update', data }))
+  if (!permits({ principal: asker }, { namespace, path: 'sys/capabilities-accessor', operation: 'update', data }))
     throw new RequestError(
       'permission-denied',
       'explaining another token requires access to sys/capabilities-accessor',
     );
 }
 
-const refused = (reason: Told['reason'], message: string): Told => ({ allowed: false, reason, message, rules: [] });
+const refused = (reason: Told['reason'], message: string): Told => ({ decision: 'deny', reason, message, rules: [] });
 
 /** Explains what the policies of a token say of a request. */
 export class Explainer {
@@ -147,66 +152,51 @@ export class Explainer {
   }
 
   async #explain(entry: TokenEntry, request: AskedOf, mayRead: MayRead): Promise<Told> {
-    const { policies, router, namespaces } = this.#deps;
+    const { authorizer, mounts, namespaces } = this.#deps;
     // Paths may begin with namespaces, as those of requests.
     const sent = { ...request, ...(await namespaces.resolve(request.namespace.path, request.path)) };
-    const { operations, ...common } = sent;
     const closed = await this.#closed(entry.namespace, sent);
     if (closed !== undefined) return refused('namespace', closed);
     if (!isAllowedFrom(sent.address, entry.boundCidrs))
       return refused('client-address', `the token is only valid for clients at ${entry.boundCidrs.join(', ')}`);
-    const acl = await policies.aclFor(entry, sent.address);
-    if (!(acl instanceof CompiledAcl || acl instanceof LayeredAcl)) {
-      const principal = { token: entry, acl, connection: {} };
-      const decisions = operations.map((operation) => decide(principal, { ...common, operation }, router));
-      const decision = decisions.find(({ allowed }) => !allowed) ?? decisions[0];
-      if (!decision) throw badRequest('operation: expected one');
-      const { allowed, reason: message } = decision;
-      if (!allowed) return refused(entry.limits ? 'agent' : 'entity-disabled', message);
-      return { allowed, reason: entry.limits ? 'granted' : 'root', message, rules: [] };
-    }
-    return this.#explainRules(entry, acl, sent, mayRead);
+    if (sent.namespace.id !== request.namespace.id) await mounts().awaken(sent.namespace);
+    return this.#explainRules(await authorizer.resolve(entry, { remoteAddress: sent.address }), sent, mayRead);
   }
 
-  #explainOne(
-    whole: CompiledAcl | LayeredAcl,
-    asked: Asked,
-  ): Layer & { readonly asked: Asked; readonly why: Explanation } {
+  async #predict(principal: Principal, sent: Asked): Promise<{ readonly asked: Asked; readonly decision: Decision }> {
+    const { router, mfa } = this.#deps;
+    // What a route declares would reveal the mount.
+    const mount = router.route(sent.namespace, sent.path)?.mount;
+    const isKnown = mount && (mount.partOfCore || principal.acl.touches(sent.namespace, mount.prefix));
+    const asked = canonical(sent, isKnown ? router : { route: () => undefined });
+    return { asked, decision: await predict(principal, asked, mfa) };
+  }
+
+  async #explainRules(principal: Principal, sent: AskedOf, mayReadIn: MayRead): Promise<Told> {
+    const { token: entry, acl: whole } = principal;
     const { router, clock } = this.#deps;
-    const { namespace, path, operation, data, wrapTtlSeconds } = asked;
-    const declared = router.route(namespace, path)?.path;
-    const wantsSudo = declared !== undefined && needsSudo(declared, operation);
-    const layer =
-      whole instanceof LayeredAcl
-        ? whole.layerFor(namespace, path, operation, data, wrapTtlSeconds, wantsSudo)
-        : { acl: whole };
-    return { ...layer, asked, why: explain(layer.acl, asked, router, clock.nowMs(), whole) };
-  }
-
-  async #explainRules(
-    entry: TokenEntry,
-    whole: CompiledAcl | LayeredAcl,
-    sent: AskedOf,
-    mayReadIn: MayRead,
-  ): Promise<Told> {
-    const { router } = this.#deps;
     const { operations, ...common } = sent;
     const [first = 'read'] = operations;
     const secretPath = secretPlace(whole, sent, first, router);
     const place = secretPath === undefined ? common : { ...common, path: secretPath };
-    const requests = operations.map((operation): Asked => ({ ...place, operation }));
-    const all = requests.map((asked) => this.#explainOne(whole, asked));
-    const against = all.filter(({ why }) => !why.allowed);
-    const [told] = [...against, ...all];
-    if (!told) throw badRequest('operation: expected one');
-    const { asked, why, acl, source } = told;
+    const all = await Promise.all(operations.map((operation) => this.#predict(principal, { ...place, operation })));
+    const against = all.filter(({ decision }) => !isGrant(decision));
+    const [worst] = [...against, ...all.filter(({ decision }) => decision.effect === 'conditional'), ...all];
+    if (!worst) throw badRequest('operation: expected one');
+    const { asked, decision } = worst;
+    const declared = router.route(asked.namespace, asked.path)?.path;
+    const layer = decidingLayer(whole, { ...asked, sudo: declared && needsSudo(declared, asked.operation) });
+    if (!layer || entry.limits) return withoutRules(decision, entry);
+    const { acl, source } = layer;
+    const explained = explain(acl, asked, decision, clock.nowMs());
+    const why = declared?.unauthenticated ? { ...explained, ...OPEN } : explained;
     const closed = source && why.allowed ? await this.#closed(source.namespace, sent) : undefined;
     if (closed !== undefined) return refused('namespace', closed);
     const { namespace } = source ?? entry;
     const mayRead = (policy: string): boolean => mayReadIn(namespace, policy);
     const rules = [...why.rules.map(toldRule), ...(await this.#silent(entry, namespace, acl, asked))];
     const seen = rules.filter(({ policy }) => mayRead(policy));
-    const verdict = { allowed: why.allowed, reason: why.reason, rules: seen };
+    const verdict = { decision: why.reason === 'open' ? 'permit' : decision.effect, reason: why.reason, rules: seen };
     const isWhole = seen.length === rules.length;
     const only = against.length === 1 && all.length > 1 ? `only ${asked.operation} is denied: ` : '';
     const text = isWhole
@@ -253,6 +243,15 @@ export class Explainer {
   }
 }
 
+const OPEN = { allowed: true, reason: 'open', message: 'the path is unauthenticated: no policy applies' } as const;
+
+/** For a root token, an agent and a disabled entity. */
+function withoutRules(decision: Decision, { limits }: TokenEntry): Told {
+  const [granted, denied] = limits ? (['granted', 'agent'] as const) : (['root', 'entity-disabled'] as const);
+  const reason = isGrant(decision) ? granted : denied;
+  return { decision: decision.effect, reason, message: describeDecision(decision), rules: [] };
+}
+
 function groupsWith(source: Layer['source'], rules: readonly ToldRule[]): readonly string[] {
   const listed = new Set(rules.map(({ policy }) => policy));
   const groups = source?.groups.filter(({ policies }) => policyNames(policies ?? []).some((name) => listed.has(name)));
@@ -276,6 +275,9 @@ const WITHOUT_RULES: Readonly<Record<Reason, string>> = {
   'parameter-not-allowed': 'the applicable rule does not allow a parameter that was sent',
   'client-address': 'the rule that grants it does not apply to the client address',
   sudo: 'the path needs the capability "sudo" as well',
+  condition: 'the token cannot pass the required MFA or approval',
+  namespace: 'the namespace is out of reach',
+  'entity-disabled': 'the entity of the token is disabled or deleted',
   expired: 'the rule that granted it has expired',
 };
 

@@ -1,11 +1,11 @@
-import { needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
+import { isGrant, needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
 import type { Capability } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, Operation } from '@coffer/sdk';
-import { NEEDED } from '../compiled-acl.ts';
 import type { AppliedPolicy, CompiledAcl, NameRouter } from '../compiled-acl.ts';
 import { parsePolicy } from '../parse-policy.ts';
+import { capabilityOf } from '../rule-decision.ts';
 import type { PathRule } from '../rule.ts';
 import type { Asked, Explanation } from './explain.ts';
 import { loosened, newlyAllowed } from './loosened.ts';
@@ -17,6 +17,7 @@ export type Grant = { readonly policy: string } | { readonly advice: string };
 
 /** Parameters that a proposal names: each token may ask for one, and it is parsed and tried several times. */
 const PARAMETERS_MAX = 100;
+const NOT_GRANTABLE: Grant = { advice: 'an additional policy cannot grant it: change the rules that apply' };
 
 const OPERATIONS: readonly Exclude<Operation, 'help' | 'head'>[] = [
   'read',
@@ -58,6 +59,7 @@ export function smallestGrant(
   const route = router.route(namespace, asked.path);
   const denial = route && acl.touches(namespace, route.mount.prefix) && ordinaryAccessDenial(acl, asked, route, router);
   if (denial) return { advice: denial };
+  if (why.reason === 'condition' || (why.reason !== 'sudo' && isGrant(acl.decide(asked)))) return NOT_GRANTABLE;
   const deciding = acl.deciding(namespace, `${bare}/`, 'list');
   const own = deciding.path.slice(0, -1);
   const kept = why.rules
@@ -66,7 +68,7 @@ export function smallestGrant(
   const base = policiesOf(matchingRules(acl, deciding));
   const requests = operations.map((operation) => ({ ...asked, operation }));
   const needed = requests.flatMap((request): readonly Capability[] => [
-    NEEDED[request.operation],
+    capabilityOf(request.operation),
     ...(sudoIsNeeded(acl, request, router) ? (['sudo'] as const) : []),
   ]);
   const elsewhere = why.reason === 'client-address' ? { clientCidrs: [asked.address] } : {};
@@ -79,7 +81,7 @@ export function smallestGrant(
     const policy = tried(acl, base, rules, requests, home);
     if (policy !== undefined) return { policy };
   }
-  return { advice: 'an additional policy cannot grant it: change the rules that apply' };
+  return NOT_GRANTABLE;
 }
 
 /** Others than those who may go to a mount do not learn which of its paths need it. */
@@ -102,21 +104,20 @@ function tried(
   const [first] = requests;
   if (!policy || !first) return undefined;
   const after = acl.withPolicies([...base, policy], first.address);
-  const isGranted = ({ namespace, path, operation, data, wrapTtlSeconds }: Asked): boolean =>
-    after.decide(namespace, path, operation, data, wrapTtlSeconds).allowed;
-  if (!requests.every(isGranted)) return undefined;
+  if (!requests.every((request) => isGrant(after.decide(request)))) return undefined;
   const { namespace, path } = first;
   const bare = withoutEndSlashes(path);
   const lost = OPERATIONS.filter((other) =>
     [bare, `${bare}/`].some((place) => {
-      const may = (rulesOf: CompiledAcl): boolean => rulesOf.decide(namespace, place, other, {}, undefined).allowed;
+      const may = (rulesOf: CompiledAcl): boolean =>
+        isGrant(rulesOf.decide({ namespace, path: place, operation: other }));
       return may(acl) && !may(after);
     }),
   );
   if (lost.length === 0) return text;
   const [grant, ...others] = rules;
-  if (!grant || lost.every((other) => grant.capabilities.has(NEEDED[other]))) return undefined;
-  const capabilities = new Set([...grant.capabilities, ...lost.map((other) => NEEDED[other])]);
+  if (!grant || lost.every((other) => grant.capabilities.has(capabilityOf(other)))) return undefined;
+  const capabilities = new Set([...grant.capabilities, ...lost.map((other) => capabilityOf(other))]);
   return tried(acl, base, [{ ...grant, capabilities }, ...others], requests, home);
 }
 

@@ -1,7 +1,6 @@
 import type { Acl, Capability } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
-import { CompiledAcl } from '../compiled-acl.ts';
 import type { PathRule, Permission } from '../rule.ts';
 import { decidingLayer } from '../layered-acl.ts';
 
@@ -61,8 +60,7 @@ class Restrictions {
   readonly #texts = new Map<Permission | undefined, string>();
 
   at(whole: Acl, namespace: NamespaceRef, path: string): string {
-    const { acl } = decidingLayer(whole, namespace, path, 'read', {}, undefined);
-    const own = acl instanceof CompiledAcl ? acl.deciding(namespace, path, 'read').own : undefined;
+    const own = decidingLayer(whole, { namespace, path, operation: 'read' })?.acl.deciding(namespace, path, 'read').own;
     const text = this.#texts.get(own) ?? textOf(own);
     this.#texts.set(own, text);
     return text;

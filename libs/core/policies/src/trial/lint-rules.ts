@@ -1,4 +1,5 @@
-import type { Acl, LiveMount, Router } from '@coffer/core-api';
+import type { LiveMount, Principal, Router } from '@coffer/core-api';
+import { isVisible } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { hasPlace, placesIn } from '../mount-places.ts';
@@ -24,14 +25,14 @@ const LENGTH_MAX = 200_000;
 /**
  * What is hardly meant in a policy. It takes linear time, and other requests have their turn.
  *
- * @param acl the author's: of mounts out of its reach nothing is told
+ * @param author learns nothing of mounts that it may not see
  * @throws RequestError `bad-request` for a policy that cannot be parsed
  */
 export async function lintPolicy(
   router: Pick<Router, 'route'>,
   namespace: NamespaceRef,
   text: string,
-  acl: Acl,
+  author: Principal,
 ): Promise<readonly Finding[]> {
   const { rules } = parsePolicy('', text);
   if (text.length > LENGTH_MAX)
@@ -40,7 +41,7 @@ export async function lintPolicy(
   return lintRules(rules, (path) => {
     const mount = router.route(namespace, path)?.mount;
     if (!mount) return undefined;
-    const isKnown = seen.get(mount) ?? (mount.partOfCore === true || acl.touches(namespace, mount.prefix));
+    const isKnown = seen.get(mount) ?? (mount.partOfCore === true || isVisible(author, namespace, mount.prefix));
     seen.set(mount, isKnown);
     return isKnown ? mount : undefined;
   });

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
-import { coreContext, isUnconditional } from '@coffer/core-authorizer';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
@@ -31,14 +31,14 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
       runs: 'any',
       response: trialResponse,
       handler: async (trial: PolicyTrial, fields, context) => {
-        const { acl, request } = coreContext(context);
+        const { principal, request } = coreContext(context);
         const name = foldName(fields.name);
         const { policy } = fields;
         if (policy === undefined) throw badRequest('policy: expected the rules, or "" for none');
         if (IMMUTABLE.has(name)) throw badRequest(`cannot update "${name}" policy`);
         const written = `sys/policies/acl/${name}`;
-        const decision = acl?.decide(request.namespace, written, 'update', { policy }, undefined);
-        if (!acl || !decision || !isUnconditional(decision))
+        const write = { namespace: request.namespace, path: written, operation: 'update', data: { policy } } as const;
+        if (!principal || !permits({ principal }, write))
           throw new RequestError('permission-denied', `previewing a change requires permission to write ${written}`);
         const proposal = {
           namespace: request.namespace,
@@ -47,7 +47,7 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
           paths: askedPaths('paths', fields.paths),
           address: addressOf(fields.client_address, request.connection.remoteAddress),
         };
-        const { findings, changes, holders, tokens, complete } = await trial.run(proposal, acl);
+        const { findings, changes, holders, tokens, complete } = await trial.run(proposal, principal);
         return {
           data: {
             warnings: findings,

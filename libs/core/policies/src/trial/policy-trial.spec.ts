@@ -4,6 +4,7 @@ import { servedPaths } from '@coffer/core-define-part';
 import type { TokenEntry } from '@coffer/core-api';
 import { TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { PolicyService } from '../policy-service.ts';
+import { principalWith } from '../principal.fixture.ts';
 import { policyTrialPaths } from './policy-trial.path.ts';
 import { PolicyTrial } from './policy-trial.ts';
 
@@ -35,13 +36,23 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
   const identity = {
     entityOf: () => undefined,
     entity: () => ({ name: 'entity_1b6d09af', aliases: [{ name: 'ann' }] }) as unknown as EntityView,
-    isBarred: () => false,
-    descendantPoliciesOf: () => [],
+    resolve: ({ entityId: id }: { entityId: string }) => ({
+      id,
+      isDisabled: false,
+      policies: ['dev'],
+      descendantPolicies: [],
+    }),
     memberNamespaces: () => [],
-    policiesOf: () => ['dev'],
     versionOf: () => '1',
   };
-  const policies = new PolicyService({ backend: store, transactor, identity, clock, router });
+  const policies = new PolicyService({
+    tokens: () => ({ creatorsOf: () => [] }),
+    backend: store,
+    transactor,
+    identity,
+    clock,
+    router,
+  });
   const write = (name: string, text: string) =>
     transactor.run((tx) => policies.write(tx, ROOT_NAMESPACE, name, { text }));
   await write('dev', DEV);
@@ -59,7 +70,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
   );
   return async (data: Readonly<Record<string, unknown>>, author = 'author', name = 'Dev') => {
     const acl = await policies.aclFor(token('', [author]));
-    const told = await outcomeOf(ask('update', `policies/trial/acl/${name}`, data, { acl }));
+    const told = await outcomeOf(ask('update', `policies/trial/acl/${name}`, data, { principal: principalWith(acl) }));
     expect((await policies.get(ROOT_NAMESPACE, 'dev'))?.text).toBe(DEV);
     return told;
   };

@@ -1,4 +1,4 @@
-import type { Acl, Identity, PolicyStore, Router, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { Acl, Identity, PolicyStore, Principal, Router, TokenEntry, TokenStore } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { parseStoredPolicy } from '../parse-policy.ts';
@@ -78,10 +78,10 @@ export class PolicyTrial {
   }
 
   /** @throws RequestError `bad-request` for a policy that cannot be parsed */
-  async run(proposal: Proposal, acl: Acl): Promise<TrialResult> {
+  async run(proposal: Proposal, author: Principal): Promise<TrialResult> {
     const { policies, router } = this.#deps;
     const { namespace, name, text, paths, address } = proposal;
-    const findings = text === undefined ? [] : await lintPolicy(router, namespace, text, acl);
+    const findings = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
     const before = await policies.get(namespace, name);
     const rules = [before?.text, text].flatMap((one) => (one === undefined ? [] : parseStoredPolicy(name, one).rules));
     const places = [...placesOf(rules), ...paths.map((path): Place => ({ name: path, path }))];

@@ -1,5 +1,5 @@
 import type { UsageGroup } from '@coffer/core-api';
-import { isRestricted } from '@coffer/core-authorizer';
+import { isGrant } from '@coffer/core-authorizer';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { RandomPolicies, written } from '../explain/random-policies.fixture.ts';
 import { writeRule } from '../explain/write-rule.ts';
@@ -89,9 +89,12 @@ it('never grants more, alone or with other policies, and denies no recorded requ
         const isRecorded = index === held && traffic.includes(probe);
         const { parameters: data, wrap } = isRecorded ? { parameters: {}, wrap: undefined } : random.request();
         const rightsOf = (acl: typeof before) => ({
-          ...acl.decide(namespace, path, operation, data, wrap),
+          allowed: isGrant(acl.decide({ namespace, path, operation, data, wrapTtlSeconds: wrap })),
+          sudo: isGrant(acl.decide({ namespace, path, operation, data, wrapTtlSeconds: wrap, sudo: true })),
           isHidden:
-            operation === 'read' && !path.endsWith('/') && isRestricted(acl, { namespace } as never, path, operation),
+            operation === 'read' &&
+            !path.endsWith('/') &&
+            acl.decide({ namespace, path, operation, only: 'restrictions' }).effect !== 'permit',
         });
         const [had, has] = [rightsOf(before), rightsOf(after)];
         const gains = (has.allowed && (!had.allowed || (has.sudo && !had.sudo))) || (had.isHidden && !has.isHidden);

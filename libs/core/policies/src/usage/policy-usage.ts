@@ -5,7 +5,7 @@ import type { Request } from '@coffer/sdk';
 import type { CompiledAcl } from '../compiled-acl.ts';
 import { loginOf } from '../evaluate/evaluator.ts';
 import { writeRule } from '../explain/write-rule.ts';
-import { load } from '../loaded-policy.ts';
+import { load, loadChanged } from '../loaded-policy.ts';
 import type { LoadedPolicy } from '../loaded-policy.ts';
 import { PolicySet } from '../policy-set.ts';
 import type { PathRule } from '../rule.ts';
@@ -100,7 +100,7 @@ export class PolicyUsage {
   /** The requests that another text would deny, or might. */
   async regressions(text: string): Promise<readonly (UsageGroup & Regression)[]> {
     const { policy } = this.#uses;
-    const changed = load({ ...policy.stored, text, supportsMfa: true });
+    const changed = loadChanged(policy.stored, text);
     const found: (UsageGroup & Regression)[] = [];
     for (const group of this.#groups) {
       const regression = replay(

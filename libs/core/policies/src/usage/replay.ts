@@ -1,8 +1,7 @@
-import type { Router, UsageGroup } from '@coffer/core-api';
-import { needsSudo } from '@coffer/core-authorizer';
-import { NEEDED, capabilityFault, permissionsOf } from '../compiled-acl.ts';
+import type { Decision, Denial, Router, UsageGroup } from '@coffer/core-api';
+import { isGrant, needsSudo } from '@coffer/core-authorizer';
+import { permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl } from '../compiled-acl.ts';
-import { approvalFor } from '../control-group.ts';
 import { restrictsParameters } from '../parameters.ts';
 import type { Permission } from '../rule.ts';
 import { mayNeedSudo, withImplied } from './rule-use.ts';
@@ -15,15 +14,13 @@ export interface Regression {
 
 type RouteFinder = Pick<Router, 'route' | 'isLegacy'>;
 
-/** Why the rules deny a request whatever its parameters are, if they do. */
-function faultOf(rules: readonly Permission[], request: UsageGroup, router: RouteFinder): string | undefined {
-  const { namespace, path, operation, wrapTtlSeconds } = request;
-  if (rules.length === 0) return `no rule matches "${path}"`;
-  const declared = router.route(namespace, path)?.path;
-  const lacksSudo = declared && needsSudo(declared, operation) && !hasSudo(rules);
-  const fault = rules.map((rule) => capabilityFault(rule, operation, wrapTtlSeconds)).find(Boolean);
-  return fault ?? (lacksSudo ? 'the path needs the capability "sudo"' : undefined);
-}
+const isByParameter = ({ cause }: Denial): boolean =>
+  cause === 'required-parameter' || cause === 'parameter-not-allowed';
+
+const conditionsOf = (decision: Decision): readonly string[] =>
+  decision.effect === 'conditional'
+    ? [...decision.mfaMethods, ...(decision.controlGroup?.factors ?? [])].map((one) => JSON.stringify(one))
+    : [];
 
 const hasSudo = (rules: readonly Permission[]): boolean => rules.every(({ capabilities }) => capabilities.has('sudo'));
 
@@ -50,21 +47,20 @@ function compare(
   const { namespace, path, operation, parameters, wrapTtlSeconds } = request;
   const rulesOf = (acl: CompiledAcl): readonly Permission[] => permissionsOf(acl.deciding(namespace, path, operation));
   const [had, has] = [rulesOf(before), rulesOf(after)];
-  if (faultOf(had, request, router) !== undefined) return undefined;
-  const fault = faultOf(has, request, router);
-  if (fault !== undefined) return { decision: 'deny', reason: fault };
+  const declared = router.route(namespace, path)?.path;
+  const data = Object.fromEntries((parameters ?? []).map((name) => [name, 'hidden']));
+  const access = { namespace, path, operation, data, wrapTtlSeconds, sudo: declared && needsSudo(declared, operation) };
+  const [then, now] = [before.decide(access), after.decide(access)];
+  if (!isGrant(then) && !isByParameter(then)) return undefined;
+  if (!isGrant(now) && !isByParameter(now))
+    return { decision: 'deny', reason: now.cause === 'no-rule' ? `no rule matches "${path}"` : now.reason };
   if (has.some(restrictsParameters) && parameterRules(has) !== parameterRules(had)) {
     if (!parameters || (parameters.length > 0 && has.some(restrictsValues)))
       return { decision: 'unknown', reason: 'the rule restricts parameters that the audit log does not show' };
-    const data = Object.fromEntries(parameters.map((name) => [name, 'hidden']));
-    const { allowed, reason } = after.decide(namespace, path, operation, data, wrapTtlSeconds);
-    if (!allowed) return { decision: 'deny', reason };
+    if (!isGrant(now)) return { decision: 'deny', reason: now.reason };
   }
-  const conditionsOf = (rules: readonly Permission[]): readonly string[] =>
-    rules
-      .flatMap(({ controlGroup, requiredMfa }) => [approvalFor(controlGroup, NEEDED[operation]), requiredMfa])
-      .flatMap((condition) => (condition ? JSON.stringify(condition) : []));
-  if (conditionsOf(has).some((condition) => !conditionsOf(had).includes(condition)))
+  const passed = conditionsOf(before.decide({ ...access, only: 'conditions' }));
+  if (conditionsOf(after.decide({ ...access, only: 'conditions' })).some((condition) => !passed.includes(condition)))
     return { decision: 'unknown', reason: 'the request would need another approval or MFA' };
   if (hasSudo(had) && !hasSudo(has) && mayNeedSudo(router.route(namespace, path), request))
     return { decision: 'unknown', reason: 'the request loses "sudo", which some parameters need' };

@@ -1,9 +1,10 @@
 import type { Capability, Route, Router, UsageGroup } from '@coffer/core-api';
 import { needsSudo, ordinaryRequests } from '@coffer/core-authorizer';
-import { NEEDED, permissionsOf } from '../compiled-acl.ts';
+import { permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl } from '../compiled-acl.ts';
 import { matchingRules } from '../explain/matching-rules.ts';
 import type { LoadedPolicy } from '../loaded-policy.ts';
+import { capabilityOf } from '../rule-decision.ts';
 import type { PathRule } from '../rule.ts';
 import { isTemplated } from '../templates.ts';
 
@@ -74,7 +75,7 @@ export class RuleUses {
     const { namespace, operation } = access;
     const deciding = acl.deciding(namespace, access.path, operation);
     const permissions = permissionsOf(deciding);
-    const capability = NEEDED[operation];
+    const capability = capabilityOf(operation);
     if (permissions.some(({ capabilities }) => !capabilities.has(capability))) return [];
     // The same write is `create` the first time, and `update` the next.
     const needed: Capability[] =

@@ -1,6 +1,6 @@
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, isVisible } from '@coffer/core-authorizer';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
 import { BoundedCache, asFolder, mapSharing } from '@coffer/kernel';
 import { tagOf } from './describe-help.ts';
@@ -31,14 +31,14 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
     return number;
   };
   const answer = async (context: RequestContext, only: string | undefined): Promise<ResponseWith> => {
-    const { acl } = coreContext(context);
+    const { principal } = coreContext(context);
     const { namespace } = context.request;
     const isRoot = namespace.id === ROOT_NAMESPACE.id;
     const visible = deps
       .router()
       .all(namespace)
       .filter(({ prefix }) => !only || prefix === asFolder(only))
-      .map((mount) => ({ mount, part: partFor(mount, acl?.touches(namespace, mount.prefix) ?? false) }))
+      .map((mount) => ({ mount, part: partFor(mount, isVisible(principal, namespace, mount.prefix)) }))
       .filter(({ part }) => part !== 'none');
     const shown = await Promise.all(
       visible.map(async ({ mount, part }) => {

@@ -153,7 +153,7 @@ describe('sys/internal/specs/openapi', () => {
   const seenBy = async (acl?: Pick<Acl, 'touches'>, fields = {}): Promise<readonly string[]> => {
     const answer = await call('read', 'internal/specs/openapi', fields, {
       request: { namespace: ROOT_NAMESPACE },
-      acl,
+      principal: acl && { acl },
     });
     return Object.keys((JSON.parse(answer?.raw?.body as string) as { paths: object }).paths);
   };
@@ -171,7 +171,7 @@ describe('sys/internal/specs/openapi', () => {
   });
 
   it('builds one document for concurrent requests', async () => {
-    const context = { request: { namespace: ROOT_NAMESPACE }, acl: { touches: () => true } };
+    const context = { request: { namespace: ROOT_NAMESPACE }, principal: { acl: { touches: () => true } } };
     const [first, second] = await Promise.all([1, 2].map(() => call('read', 'internal/specs/openapi', {}, context)));
     expect(first?.raw?.body).toBeInstanceOf(Buffer);
     expect(second?.raw?.body).toBe(first?.raw?.body);

@@ -23,7 +23,7 @@ function world(isRoot = true) {
   const ask = (operation: Operation, path: string, sent = {}, bodyStream?: unknown): Promise<unknown> =>
     outcome(
       call(operation, path, sent, {
-        acl: { describe: () => ({ root: isRoot }) },
+        decision: { effect: 'permit', root: isRoot },
         caller: { displayName: 'root' },
         request: { token: new Secret('mine'), connection: { remoteAddress: '10.0.0.1' }, bodyStream },
       }),

@@ -1,10 +1,10 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, sameTokenTypes } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, PathTraits, RequestContext } from '@coffer/sdk';
-import { coreContext, hasSudo, isUnconditional } from '@coffer/core-authorizer';
+import { coreContext, hasSudo, requireAccess } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
-import type { MountEntry, Mounts } from '@coffer/core-api';
+import type { ManagedKeyRegistry, MountEntry, Mounts } from '@coffer/core-api';
 import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';
 import { checkMountVersion, shownVersion } from './plugin-version.ts';
@@ -13,6 +13,7 @@ import { tuningResponse } from './responses.ts';
 
 export interface TuningDeps {
   readonly mounts: () => Mounts;
+  readonly managedKeys: () => ManagedKeyRegistry;
   readonly systemTtl: SystemTtl;
   readonly version: string;
 }
@@ -82,10 +83,8 @@ export function servingMount(mounts: Mounts, { request }: RequestContext, path: 
  * @throws RequestError `permission-denied`
  */
 function authorizeAt(ownPath: string, context: RequestContext): void {
-  const { namespace, data, wrapTtlSeconds } = context.request;
-  const own = coreContext(context).acl?.decide(namespace, ownPath, context.operation, data, wrapTtlSeconds);
-  if (!own || !isUnconditional(own) || (hasSudo(context) && !own.sudo && !own.root))
-    throw new RequestError('permission-denied', `permission denied: the request also needs access to ${ownPath}`);
+  const access = { ...context.request, path: ownPath, sudo: hasSudo(context) };
+  requireAccess(coreContext(context), access, `permission denied: the request also needs access to ${ownPath}`);
 }
 
 /** `…/tune`: the settings of a mount. */
@@ -135,6 +134,8 @@ export function tunePath(
         // Also at `sys/mounts/auth/…/tune`, which needs none otherwise: lockout is what stops password guessing.
         if (tuning.userLockout && !hasSudo(context))
           throw new RequestError('permission-denied', 'permission denied: user_lockout_config needs sudo');
+        const added = tuning.allowedManagedKeys?.filter((key) => !entry.tuning.allowedManagedKeys?.includes(key));
+        if (added) await deps.managedKeys().authorizeGrant(context, added);
         await mounts().tune(entry, tuning, {
           ...(fields.description === undefined ? {} : { description: fields.description }),
           ...(fields.options && Object.keys(fields.options).length > 0 ? { options: fields.options } : {}),

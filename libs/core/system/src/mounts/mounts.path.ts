@@ -22,7 +22,7 @@ const LOCAL_IS_COPIED = 'local has no effect: performance secondaries copy and s
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
   description: field.string('Description of the mount.'),
-  config: field.map('Configuration of the mount.'),
+  config: field.map('Configuration of the mount.', { members: tuneFields }),
   local: field.bool('Stored for compatibility: local mounts are replicated, too.', { default: false }),
   seal_wrap: field.bool('Enable seal wrapping: values are also encrypted by the auto-unseal KMS.', { default: false }),
   external_entropy_access: field.bool(
@@ -120,6 +120,8 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
         const warnings = [...unusedSettings(config), ...unknownInLockout(config.user_lockout_config)];
+        const tuning = readTuning(config);
+        if (tuning.allowedManagedKeys) await deps.managedKeys().authorizeGrant(context, tuning.allowedManagedKeys);
         const { external } = await deps.mounts().enable({
           table,
           namespace: context.request.namespace,
@@ -138,7 +140,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           ...chosenHold(fields.import_hold, context),
           ...(fields.backend_uuid ? { backendUuid: fields.backend_uuid } : {}),
           pluginVersion: version,
-          tuning: readTuning(config),
+          tuning,
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
         if (fields.local && deps.hasServingSites?.()) return { warnings: [LOCAL_IS_COPIED, ...warnings] };

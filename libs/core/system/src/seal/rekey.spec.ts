@@ -195,7 +195,7 @@ describe('the first recovery keys of a cluster', () => {
       400,
       'there are no recovery keys yet: creating them requires a token with sudo',
     ]);
-    const withoutSudo = { acl: { decide: () => ({ root: false, sudo: false }) } };
+    const withoutSudo = { decision: { effect: 'permit', root: false, sudo: false } };
     expect(await outcome(call('update', 'rekey-recovery-key/init', INIT, withoutSudo))).toContain(400);
     const first = await outcome(call('update', 'rotate/recovery/init', INIT));
     expect(first).toMatchObject({ complete: true, keys: [0, 1, 2].map((index) => seal.share(index)) });

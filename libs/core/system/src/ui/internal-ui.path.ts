@@ -1,7 +1,7 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { Infer, IsLegacy, PathDeclaration } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-authorizer';
+import { coreContext, isVisible, resultantAclOf } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
@@ -27,9 +27,9 @@ const resultantAclPath = definePath('internal/ui/resultant-acl', {
     summary: 'Read the resultant ACL',
     response: aclResponse,
     handler: (_: unknown, _fields, context) => {
-      const { acl } = coreContext(context);
-      if (!acl) throw new RequestError('permission-denied');
-      const { root, exactPaths, globPaths } = acl.describe();
+      const { principal } = coreContext(context);
+      if (!principal) throw new RequestError('permission-denied');
+      const { root, exactPaths, globPaths } = resultantAclOf(principal);
       const rules = root ? {} : { exact_paths: exactPaths, glob_paths: globPaths };
       return { data: { ...rules, root, chroot_namespace: context.request.connection.chrootNamespace ?? '' } };
     },
@@ -60,18 +60,18 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
         summary: 'Read the mount of a path',
         response: mountResponse,
         handler: async (_: unknown, { path }, context) => {
-          const { acl, leadToReason } = coreContext(context);
+          const { principal, leadToReason } = coreContext(context);
           const refusal = new RequestError(
             'permission-denied',
             `preflight capability check returned 403, please ensure client's policies grant access to path "${withEndSlash(path)}"`,
           );
-          if (!acl) throw new RequestError('permission-denied');
+          if (!principal) throw new RequestError('permission-denied');
           // Clients ask with the whole path that they are given, and that may begin with namespaces.
           const asking = context.request.namespace;
           const { namespace, path: inner } = await deps.namespaces().resolve(asking.path, path);
           if (!isNowhere(namespace)) await deps.mounts().awaken(namespace);
           const mount = deps.router().mount(namespace, inner);
-          if (!mount || !acl.touches(namespace, mount.prefix)) {
+          if (!mount || !isVisible(principal, namespace, mount.prefix)) {
             leadToReason?.();
             throw refusal;
           }
@@ -94,14 +94,14 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
         summary: 'List visible namespaces',
         response: returns.keys,
         handler: async (_: unknown, _fields, context) => {
-          const { acl, request } = coreContext(context);
-          if (!acl) throw new RequestError('missing-token');
+          const { principal, request } = coreContext(context);
+          if (!principal) throw new RequestError('missing-token');
           const { namespace } = request;
           const names = await deps.namespaces().childNames(namespace);
-          const isVisible = (name: string): boolean => acl.touches(namespace, `${name}/`);
+          const isShown = (name: string): boolean => isVisible(principal, namespace, `${name}/`);
           // The empty path is the namespace itself.
           const own = context.isLegacy?.('response-values') ? [] : [''];
-          return { data: { keys: [...own, ...names.filter(isVisible).map((name) => `${name}/`)] } };
+          return { data: { keys: [...own, ...names.filter(isShown).map((name) => `${name}/`)] } };
         },
       },
     }),
@@ -111,15 +111,15 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
 /** The mounts of a table that the caller may go to, and those that anybody may know of. */
 function visible(
   deps: InternalUiDeps,
-  { request: { namespace }, acl, isLegacy }: CoreRequestContext,
+  { request: { namespace }, principal, isLegacy }: CoreRequestContext,
   table: 'secret' | 'auth',
 ) {
   const shown: Record<string, Infer<typeof visibleMountShape>> = {};
   for (const entry of deps.mounts().list(table, namespace)) {
     const isOpen = entry.tuning.listingVisibility === 'unauth';
     const prefix = prefixOf(entry);
-    if (!isOpen && !acl?.touches(namespace, prefix)) continue;
-    shown[entry.path] = { ...(acl ? dataOf(entry, deps, isLegacy) : openData(entry)), ...aliasData(entry) };
+    if (!isOpen && !isVisible(principal, namespace, prefix)) continue;
+    shown[entry.path] = { ...(principal ? dataOf(entry, deps, isLegacy) : openData(entry)), ...aliasData(entry) };
   }
   return shown;
 }

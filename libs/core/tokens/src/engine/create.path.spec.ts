@@ -2,7 +2,7 @@ import { Secret, silentLog } from '@coffer/kernel';
 import { PathTable, coerceFields, inCidrs } from '@coffer/sdk';
 import type { Operation, Response } from '@coffer/sdk';
 import { MountView } from '@coffer/core-records';
-import type { Acl, CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
 import { createTokenEngine } from './token-engine.ts';
 import { world } from '../world.fixture.ts';
 
@@ -65,10 +65,14 @@ function engineWorld() {
         transaction,
         mount,
         token: caller.entry,
-        acl: {
-          decide: () => ({ allowed: true, sudo, root: false }),
-          describe: () => ({ root: caller.entry.policies.includes('root') }),
-        } as unknown as Acl,
+        decision: {
+          effect: 'permit',
+          sudo,
+          root: caller.entry.policies.includes('root'),
+          grantingPolicies: [],
+          reason: '',
+        },
+        stepUp: () => Promise.reject(new Error('not here')),
       };
       return { response: await declared.handler(null, values as never, context), warnings: said };
     });

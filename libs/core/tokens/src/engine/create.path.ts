@@ -16,6 +16,7 @@ import type { FieldValues, PathDeclaration, RequestContext, ResponseWith } from 
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
+import { withCreators } from '../creators.ts';
 import { TOKEN_LENGTH_MAX } from '../salts.ts';
 import { authOf } from '../token-auth.ts';
 import { callerOf } from './caller.ts';
@@ -274,7 +275,7 @@ function entityOf(
 
 async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<ResponseWith> {
   const { context, sent } = asked;
-  const { transaction } = coreContext(context);
+  const { transaction, verifiedMfa } = coreContext(context);
   const tokens = deps.tokens();
   const caller = callerOf(context);
   if (caller.type === 'batch') throw badRequest('batch tokens cannot create more tokens');
@@ -290,7 +291,7 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
       if (await tokens.isTaken(transaction, token.id)) throw badRequest('cannot create a token with a duplicate ID');
     }
   }
-  const created = await tokens.create(transaction, token);
+  const created = await tokens.create(transaction, await withCreators(tokens, token, parent, verifiedMfa));
   for (const name of token.policies) {
     if (name !== 'root' && !(await deps.policies().get(token.namespace, name)))
       context.warn(`Policy "${name}" does not exist`);

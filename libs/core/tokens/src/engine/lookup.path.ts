@@ -1,6 +1,7 @@
 import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
+import { NO_ENTITY } from '@coffer/core-authorizer';
 import type { TokenEngineDeps } from './deps.ts';
 import { findByAccessor, findToken, ownToken } from './find-token.ts';
 import { accessorLookupResponse, lookupResponse } from '../responses.ts';
@@ -13,9 +14,8 @@ async function describe(
   { nowMs }: RequestContext,
 ): Promise<{ readonly data: DataOf<typeof lookupResponse> }> {
   const ends = entry.expiresMs > 0;
-  const hasIdentity = entry.entityId !== '' && !entry.noIdentityPolicies;
-  const identityPolicies = hasIdentity ? await deps.identity().policiesOf(entry.entityId, entry.namespace) : [];
-  const below = hasIdentity ? await deps.identity().descendantPoliciesOf(entry.entityId, entry.namespace) : [];
+  const entity = entry.entityId === '' ? NO_ENTITY : await deps.identity().resolve(entry);
+  const { policies: identityPolicies, descendantPolicies: below } = entity.isDisabled ? NO_ENTITY : entity;
   const external = Object.fromEntries(below.map(({ namespace, policies }) => [namespace.id, policies]));
   return {
     data: {

@@ -75,6 +75,8 @@ export interface FieldOptions<D> {
    * there, too.
    */
   readonly alsoIn?: string;
+  /** Of a map: members that are parameters of another path. A policy that names such a parameter restricts them, too. */
+  readonly members?: Fields;
   /**
    * The text is a JSON object, such as a key file, and the handler reads keys only from its members. The check of PEM
    * applies to the decoded members, since the text has their line breaks escaped.

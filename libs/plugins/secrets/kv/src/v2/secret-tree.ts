@@ -80,7 +80,7 @@ function writes(name: string, { versions, customMetadata, settings }: WholeSecre
 export const kv2Secrets: SecretTree = {
   prefix: keyRecords.prefix,
   listPath: (folder) => `metadata/${folder}`,
-  readPaths: (name) => [`data/${name}`, `metadata/${name}`, `subkeys/${name}`],
+  readPaths: (name) => [`data/${name}`, `metadata/${name}`],
   reads,
   deletePath: (name) => `metadata/${name}`,
   events: { written: 'kv-v2/data-write', removed: 'kv-v2/metadata-delete' },

@@ -1,0 +1,23 @@
+/* What a caller's policies mention. None of this authorizes a request. */
+import type { Access, Acl, Capability, Principal, RequiredMfa } from '@coffer/core-api';
+import type { NamespaceRef } from '@coffer/sdk';
+import { dependsOnInput, isGrant } from './decision.ts';
+
+/** Whether the caller may know of a mount or namespace: as in Vault, if any rule grants anything below it. */
+export const isVisible = (principal: Principal | undefined, namespace: NamespaceRef, prefix: string): boolean =>
+  principal?.acl.touches(namespace, prefix) ?? false;
+
+/** Whether a request could be served with some parameters, MFA and approvals. */
+export function hasCapability(principal: Principal | undefined, access: Access): boolean {
+  const decision = principal?.acl.decide(access);
+  return decision !== undefined && (isGrant(decision) || dependsOnInput(decision));
+}
+
+export const capabilitiesOf = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly Capability[] =>
+  acl.capabilities(namespace, path);
+
+export const resultantAclOf = ({ acl }: Principal): ReturnType<Acl['describe']> => acl.describe();
+
+/** The methods that the caller needs for any path. */
+export const mfaMethodsOf = (principal: Principal | undefined): readonly RequiredMfa[] =>
+  principal?.acl.mfaMethods() ?? [];
