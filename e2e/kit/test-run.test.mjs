@@ -103,6 +103,22 @@ for (const [what, source, fields, isStrict, expected] of [
     assert.match(mock.calls.map((call) => call.arguments[0]).join('\n'), expected);
   });
 
+test('a long run starts one task at a time, with only the named tests', async (t) => {
+  const file = join(folder, 'alone.test.mjs');
+  writeFileSync(file, `import { it } from 'node:test'; ${PASSING} it('other', () => { throw new Error(); });`);
+  t.mock.method(console, 'log', () => undefined);
+  const order = [];
+  // A task's variables are read when it starts.
+  const env = {
+    get STARTED() {
+      return String(order.push('start'));
+    },
+  };
+  const run = new TestRun({ tasks: [] }, { isLong: true, namePattern: 'passes', onPass: () => order.push('pass') });
+  await run.run(['sample', 'sample-2'].map((name) => ({ ...TASK, name, env, cores: 0.25, files: [file] })));
+  assert.deepEqual(order, ['start', 'pass', 'start', 'pass']);
+});
+
 test('a task that hangs fails, even if it exits with 0 when it is stopped', async () => {
   const args = ['-e', "process.on('SIGTERM', () => process.exit(0)); setInterval(() => {}, 1000)"];
   const { exit } = await runProcess(args, { env: {}, log: join(folder, 'hang.log'), limitSeconds: 0 });

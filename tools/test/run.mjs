@@ -18,8 +18,9 @@ Builds, then runs the fast tier, or the tasks, subjects and tiers that are named
   --share=N      the same with another share
   --all          all tasks, with a new seed; resumes an unfinished run
   --long         --all, with more repetition and large sizes
-  --seed=N       is added to each test's fixed seed
+  --seed=N       is added to each test's fixed seed; default: COFFER_TEST_SEED
   --without=NEED leaves out the tasks with that requirement
+  --test-name-pattern=REGEX  only those tests of the named e2e tasks
   --cores=N      default: those of this machine
   --no-build     uses the last build
   --record       writes the time of each task that passes into the manifest
@@ -30,7 +31,7 @@ Builds, then runs the fast tier, or the tasks, subjects and tiers that are named
 const FLAGS = ['ci', 'all', 'long', 'no-build', 'record', 'list', 'install', 'help', 'quick'];
 const NUMBERS = { share: 1, seed: 0, cores: 1, lanes: 1 };
 /** All variables of the tests, except those that say where something is. */
-const OVERRIDES = /^(COFFER_(?!(TUTORIAL|LIMBO|REFERENCE|WYCHEPROOF|CONSUL)$)|SIM_|REPLICATION_SEEDS$)/;
+const OVERRIDES = /^(COFFER_(?!(TUTORIAL|LIMBO|REFERENCE|WYCHEPROOF|CONSUL|TEST_SEED)$)|SIM_|REPLICATION_SEEDS$)/;
 
 function readOptions() {
   const { values, positionals: names } = parseArgs({
@@ -38,9 +39,12 @@ function readOptions() {
     options: {
       ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
       ...Object.fromEntries(Object.keys(NUMBERS).map((name) => [name, { type: 'string' }])),
+      'test-name-pattern': { type: 'string' },
       without: { type: 'string', multiple: true, default: [] },
     },
   });
+  values.seed ??= process.env.COFFER_TEST_SEED;
+  if (values['test-name-pattern'] && names.length === 0) throw new Error('--test-name-pattern: name the tasks');
   for (const [name, least] of Object.entries(NUMBERS)) {
     if (values[name] === undefined) continue;
     if (!/^\d{1,9}$/.test(values[name]) || Number(values[name]) < least)
@@ -85,14 +89,16 @@ async function test(manifest, tasks, options) {
   const override = isResumable && Object.keys(process.env).find((name) => OVERRIDES.test(name));
   if (override) throw new Error(`${override} may change what the tests check: unset it, or name the tasks`);
   const left = tasks.filter(({ name }) => !(isResumable && progress.passed.includes(name)));
+  if (options.without.length > 0 && left.every(({ tier }) => tier === 'optional') && isResumable)
+    throw new Error('--without: these tasks have passed: leave it out to run the rest, or give another --seed');
   const seed = progress?.seed ?? options.seed;
   const notes = all ? [`seed ${seed}; ${tasks.length - left.length} of ${tasks.length} tasks passed before`] : [];
   for (const note of notes) console.log(note);
   const run = new TestRun(manifest, {
     seed,
     isLong,
-    // Long runs assert durations, so their tasks run one at a time.
-    cores: options.cores ?? options.lanes ?? (isLong ? 1 : undefined),
+    namePattern: options['test-name-pattern'],
+    cores: options.cores ?? options.lanes,
     isStrict: Boolean(process.env.CI || options.ci || all),
     variables: isLong ? manifest.long : {},
     countsSetup: tasks.length > 0 && left.every(({ tier }) => tier === (isResumable ? 'optional' : 'setup')),

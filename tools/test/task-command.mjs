@@ -10,10 +10,13 @@ import { findProgram } from './requirements.mjs';
 const BASE_PROGRAMS =
   'bash cat chmod cp dirname echo env false grep gzip head id ln ls mkdir mkfifo mv printf readlink rm sed setpriv sh sleep tar touch true';
 
-const reporter = (name) => [`--test-reporter=${name}`, '--test-reporter-destination=stdout'];
+export const REPORTERS = ['spec', join(root, 'tools/test/count-reporter.mjs')].flatMap((name) => [
+  `--test-reporter=${name}`,
+  '--test-reporter-destination=stdout',
+]);
 
-/** @param {Task} task @param {{seed: number, isLong?: boolean}} run @returns {string[]} for Node */
-export function argumentsOf({ run, files, needs }, { seed, isLong }) {
+/** @param {Task} task @param {{seed: number, isLong?: boolean, namePattern?: string}} run @returns {string[]} for Node */
+export function argumentsOf({ run, files, needs }, { seed, isLong, namePattern }) {
   const prefix = needs.includes('netns') ? ['e2e/harness/isolated.mjs'] : [];
   if (process.env.COFFER_PLANTED) prefix.push('--import=./tools/test/planted/plant.mjs');
   if (run) return [...prefix, ...run.replace(/(?<=--seed=)\d+/, (fixed) => Number(fixed) + seed).split(' '), ...files];
@@ -21,8 +24,8 @@ export function argumentsOf({ run, files, needs }, { seed, isLong }) {
   return [
     ...prefix,
     ...['--test', '--test-isolation=none', `--test-timeout=${isLong ? 3_600_000 : 600_000}`],
-    ...reporter('spec'),
-    ...reporter('./tools/test/count-reporter.mjs'),
+    ...(namePattern ? [`--test-name-pattern=${namePattern}`] : []),
+    ...REPORTERS,
     ...files,
   ];
 }

@@ -28,7 +28,8 @@ export class TestRun {
    * @param {number} [options.cores]
    * @param {number} [options.seed] added to each test's fixed seed
    * @param {boolean} [options.isStrict] an unlisted skip is a failure
-   * @param {boolean} [options.isLong]
+   * @param {boolean} [options.isLong] its tests assert durations, so tasks run one at a time
+   * @param {string} [options.namePattern] for the tests of `e2e`
    * @param {boolean} [options.countsSetup] no test is due: only set-up was named, or all have passed before
    * @param {object} [options.variables] for all tasks
    * @param {(task: Task, seconds: number) => void} [options.onPass]
@@ -49,7 +50,7 @@ export class TestRun {
     const runnable = [];
     for (const task of tasks) {
       const missing = task.needs.filter((need) => unmet.includes(need));
-      if (missing.length === 0) runnable.push(task);
+      if (missing.length === 0) runnable.push(this.#options.isLong ? { ...task, cores: Infinity } : task);
       else this.#leaveOut(task, `needs ${describeUnmet(missing)}`, task.tier !== 'optional');
     }
     await schedule(withSetup(this.#manifest, runnable), this.#options.cores, async (task) => {

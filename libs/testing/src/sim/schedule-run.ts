@@ -35,17 +35,8 @@ export function emptyTotals(): ScheduleFigures {
   return { schedules: 0, events: 0, answered: 0, unknown: 0, applied: 0, undecided: 0 };
 }
 
-/**
- * Runs the schedules of seeds `first`, `first + 1`, … until there were `count`, or `enough` says so, or `failuresMax`
- * have failed.
- */
-export function runSchedules(
-  setup: SimulationSetup,
-  first: number,
-  count: number,
-  enough: (totals: ScheduleTotals) => boolean = () => false,
-  failuresMax = 1,
-): ScheduleTotals {
+/** Runs the schedules of seeds `first`, `first + 1`, … until there were `count`, or `failuresMax` have failed. */
+export function runSchedules(setup: SimulationSetup, first: number, count: number, failuresMax = 1): ScheduleTotals {
   const totals: ScheduleTotals = { ...emptyTotals(), failures: [] };
   for (let seed = first; seed < first + count; seed += 1) {
     try {
@@ -55,7 +46,7 @@ export function runSchedules(
       totals.failures.push(cause);
     }
     totals.schedules += 1;
-    if (totals.failures.length >= failuresMax || enough(totals)) break;
+    if (totals.failures.length >= failuresMax) break;
   }
   return totals;
 }

@@ -8,7 +8,7 @@ import type { RangeReport, SeedRange } from './schedule-pool.ts';
 
 process.on('message', (range: SeedRange) => {
   const setup = { createRaft, ...(range.steps === undefined ? {} : { steps: range.steps }) };
-  const { failures, ...totals } = runSchedules(setup, range.first, range.count, () => false, range.count);
+  const { failures, ...totals } = runSchedules(setup, range.first, range.count, range.count);
   const report: RangeReport = { first: range.first, ...totals, failures: failures.map(plainFailure) };
   process.send?.(report);
 });
