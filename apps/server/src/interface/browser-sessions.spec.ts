@@ -111,6 +111,17 @@ describe('a web UI session', () => {
     expect(await isRevoked()).toBe(true);
   });
 
+  it('is rejected by the pipeline where a lagging node let its cookie pass', async () => {
+    const { send, lock } = await signIn('ann');
+    const { auth } = await send('auth/token/create', { type: 'batch' });
+    await lock();
+    const lagging = jest.spyOn(SessionTracker.prototype, 'hasEnded').mockResolvedValue(false);
+    const replies = [await send(SELF), await send('cubbyhole/a', { a: 1 }), await lock()];
+    lagging.mockRestore();
+    expect(replies.map(({ status }) => status)).toEqual([403, 403, 403]);
+    await server.write('team/ssh/creds/app', { ip: '127.0.0.1' }, auth.client_token);
+  });
+
   it('ends with a batch token too', async () => {
     const { send, lock } = await signIn('batch');
     await lock();
@@ -161,9 +172,9 @@ describe('a web UI session', () => {
 describe('a request that needs approval', () => {
   async function held(headers: object = { 'x-coffer-approval': 'request' }) {
     const [ann, bob, eve] = [await signIn('ann'), await signIn('bob'), await signIn('eve')];
-    const { accessor } = (await ann.send('kv/a', undefined, headers)).wrap_info;
+    const { accessor, token } = (await ann.send('kv/a', undefined, headers)).wrap_info;
     const act = (user: typeof ann, action: string) => user.send(`sys/control-group/${action}`, { accessor });
-    return { ann, bob, eve, act };
+    return { ann, bob, eve, act, token };
   }
 
   it('is not filed by a check', async () => {
@@ -181,6 +192,14 @@ describe('a request that needs approval', () => {
     const later = await signIn('ann');
     expect((await act(later, 'run')).data).toEqual({ key: 'value' });
     expect((await act(later, 'run')).status).toBe(400);
+  });
+
+  it('does not run with the token of an ended session', async () => {
+    const { ann, bob, act, token } = await held();
+    await ann.send('auth/token/create', {});
+    await act(bob, 'authorize');
+    await ann.lock();
+    expect((await server.call({ method: 'POST', path: 'sys/wrapping/unwrap', token })).status).toBe(403);
   });
 
   it('requires its MFA again from another token, and the MFA of an approver to be rejected', async () => {

@@ -150,7 +150,7 @@ export interface TokenStore {
   /**
    * One look-up by salted id, cached. Undefined for unknown, ended or revoked tokens. Judges no use limit.
    *
-   * @param request left out: no token of another issuer counts
+   * @param request left out: no token of another issuer counts, and that of an ended UI session does
    * @throws RequestError `permission-denied` for the token of an agent that lets nobody in
    */
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined>;

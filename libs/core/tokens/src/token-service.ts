@@ -212,7 +212,11 @@ export class TokenService implements TokenStore, TokenLineage {
 
   /** Returns a cached token without a promise: the gateway attributes abandoned requests to it synchronously. */
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined> {
-    return timed(this.#deps, 'token.lookup', () => this.#lookUp(token, request));
+    const found = timed(this.#deps, 'token.lookup', () => this.#lookUp(token, request));
+    return whenReady(found, (entry): MaybePromise<TokenEntry | undefined> => {
+      if (!entry || !request) return entry;
+      return whenReady(this.uiSessions.hasEnded(entry.saltedId), (hasEnded) => (hasEnded ? undefined : entry));
+    });
   }
 
   #lookUp(token: Secret<string>, request: ShownBy | undefined): MaybePromise<TokenEntry | undefined> {
@@ -261,7 +265,9 @@ export class TokenService implements TokenStore, TokenLineage {
     if (token.keyVersion !== undefined && (await this.batchRevocations.isRevoked(tx, token))) return false;
     // A batch token ends with its parent.
     const stored = type === 'batch' ? parent : saltedId;
-    return stored === '' || (await this.inTransaction(tx, stored)) !== undefined;
+    if (stored !== '' && !(await this.inTransaction(tx, stored))) return false;
+    // A lock rewrites a service token, so its writes need not conflict with each extension of the session.
+    return !(await this.uiSessions.hasEnded(saltedId, type === 'batch' ? tx : undefined));
   }
 
   creatorsOf(entry: TokenEntry): Promise<readonly Creator[]> {

@@ -1,7 +1,9 @@
 import type { LeasesByToken, TokenEntry, TokenStore, TokenTaker } from '@coffer/core-api';
 import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
-import { childrenOf, hasFormat5 } from './records.ts';
+import { childrenOf, encode, hasFormat5, tokenKey } from './records.ts';
 import type { TokenTaskDeps, TokenTasks } from './token-tasks.ts';
 
 /** By salted token ID, for all namespaces. Each record has one scheduled task. */
@@ -34,8 +36,8 @@ type Tokens = Pick<TokenStore, 'bySaltedId'> & Pick<TokenTaker, 'inTransaction' 
 const parseSession = (bytes: Uint8Array): SessionRecord => parseFrozen(bytes) as SessionRecord;
 
 /**
- * Tracks the tokens of web UI logins. Such a token exists only in an encrypted cookie, so it is unusable once its
- * session has ended. It is revoked when no lease or child token depends on it any more.
+ * Tracks the tokens of web UI logins. Such a token authenticates nothing once its session has ended. It is revoked
+ * when no lease or child token depends on it any more.
  */
 export class UiSessions {
   readonly #deps: Deps;
@@ -48,9 +50,10 @@ export class UiSessions {
     this.#tokens = tokens;
   }
 
-  async hasEnded(saltedId: string): Promise<boolean> {
-    const record = await this.#deps.backend.getParsed(SESSION_KEYS + saltedId, parseSession);
-    return record !== undefined && record.expiresMs <= this.#deps.clock.nowMs();
+  /** Synchronous where the record, or its absence, is cached. */
+  hasEnded(saltedId: string, reader: Pick<Transaction, 'getParsed'> = this.#deps.backend): MaybePromise<boolean> {
+    const found = reader.getParsed(SESSION_KEYS + saltedId, parseSession);
+    return whenReady(found, (record) => record !== undefined && record.expiresMs <= this.#deps.clock.nowMs());
   }
 
   /** Starts a session, or restarts its idle timeout. One that has ended stays so. */
@@ -63,6 +66,8 @@ export class UiSessions {
     const record = await this.#setExpiry(tx, token, 0);
     const entry = await this.#tokens.inTransaction(tx, token.saltedId);
     if (entry && !(await this.#isNeeded(token.saltedId, record))) this.#tokens.consume(tx, entry);
+    // Unchanged: the token's writes in flight conflict with this, and its subscriptions are authorized again.
+    else if (entry) tx.put(tokenKey(entry.saltedId), encode(entry));
   }
 
   /** Keeps the parent of a new batch token, if it belongs to a session. */
