@@ -268,6 +268,7 @@ tasks:
     specs:
       - apps/server/src/incident-exposure.spec.ts
       - apps/server/src/incidents.spec.ts
+      - apps/server/src/merged-entities.spec.ts
       - apps/server/src/spellings.spec.ts
       - apps/server/src/usage-reports.spec.ts
       - libs/plugins/auth/azure/src/azure.spec.ts

@@ -44,6 +44,13 @@ describe('the list of tokens', () => {
     expect(await listed()).toEqual([{ accessor: 'a' }]);
   });
 
+  it('includes the tokens of entities that were merged into the owner', async () => {
+    // The mock returns this for the entity, too.
+    first = { accessor: 'a', entity_id: 'another', merged_entity_ids: ['absorbed'] };
+    other = [200, { data: { accessor: 'b', entity_id: 'absorbed' } }];
+    expect(await listed(new Map([['owner', ['0'.repeat(36)]]]))).toMatchObject([{ accessor: 'b' }]);
+  });
+
   it('shows those that nobody uses: a token without a known use is as idle as it is old', async () => {
     const now = new Date().toISOString();
     first = { accessor: 'a', issue_time: '2026-01-01T00:00:00Z', last_used_time: now };

@@ -1,7 +1,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { systemClock } from '@coffer/kernel';
-import type { Command } from '../command.ts';
+import type { Command, CommandContext } from '../command.ts';
 import { withErrorPrefix } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
 
@@ -33,6 +33,19 @@ async function tokensOf(client: ApiClient, accessors: readonly string[]): Promis
   };
   await Promise.all(Array.from({ length: CONCURRENT }, worker));
   return found;
+}
+
+/** Tokens keep the ID of an entity that was merged into another. */
+async function entityIdsOf(owner: string, { client, print }: CommandContext): Promise<readonly unknown[]> {
+  if (!/^[0-9a-f-]{36}(\.\w+)?$/.test(owner)) return [owner];
+  try {
+    const entity = await client.send({ method: 'GET', path: `identity/entity/id/${owner}` });
+    if (entity?.data) return [owner, entity.data.merged_entity_ids ?? []].flat();
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+  }
+  print.warnings({ warnings: ['The entity could not be read: tokens of entities merged with it are not listed'] });
+  return [owner];
 }
 
 const policiesOf = (token: Token): readonly string[] =>
@@ -75,7 +88,8 @@ const list: Command = {
     },
   ],
   arguments: { min: 0, max: 0 },
-  async run({ client, flags, print }) {
+  async run(context) {
+    const { client, flags, print } = context;
     const answer = await withErrorPrefix(
       'Error listing tokens',
       client.send({ method: 'LIST', path: 'auth/token/accessors' }),
@@ -84,10 +98,11 @@ const list: Command = {
     const accessors = Array.isArray(keys) ? keys.map(String) : [];
     const all = await withErrorPrefix('Error looking up tokens', tokensOf(client, accessors));
     const [policy, owner, within] = [flags.text('policy'), flags.text('owner'), flags.seconds('expires-within')];
+    const entityIds = await entityIdsOf(owner ?? '', context);
     const unusedSinceMs = systemClock.nowMs() - flags.seconds('unused-for') * 1000;
     const wanted = all
       .filter((token) => policy === undefined || policiesOf(token).includes(policy))
-      .filter((token) => !owner || String(token.display_name).includes(owner) || token.entity_id === owner)
+      .filter((token) => !owner || String(token.display_name).includes(owner) || entityIds.includes(token.entity_id))
       .filter((token) => within === 0 || endOf(token) <= systemClock.nowMs() + within * 1000)
       .filter((token) => !flags.bool('never-expires') || endOf(token) === Number.POSITIVE_INFINITY)
       .filter((token) => !flags.has('unused-for') || idleSinceOf(token) <= unusedSinceMs)

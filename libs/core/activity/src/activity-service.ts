@@ -106,11 +106,16 @@ export class ActivityService implements Activity, TokenBelongings {
         const counts = isCounting(await readConfig(tx));
         for (const use of some) {
           if (use.type === 'service') await this.#writeLastUse(tx, use);
-          if (counts) await countClient(tx, use);
+          if (counts) await countClient(tx, await this.#afterMerges(use));
         }
       });
       this.#recent.forget(some);
     }
+  }
+
+  async #afterMerges({ client, ...use }: TokenUse): Promise<TokenUse> {
+    const entity = client?.kind === 'entity' ? await this.#deps.identity().entity(client.id) : undefined;
+    return { ...use, client: client && { ...client, id: entity?.id ?? client.id } };
   }
 
   /** Nothing is kept of a token that is gone. */

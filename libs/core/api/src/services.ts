@@ -87,7 +87,12 @@ export interface Identity {
    * @param namespace where group names are read
    */
   entityOf(token: TokenIdentity, namespace: NamespaceRef): MaybePromise<EntityView | undefined>;
-  /** In milliseconds since 1970. Undefined if it is unknown, deleted or merged into another. */
+  /**
+   * All IDs that the tokens and audit entries of an entity may carry, given any of them: merges change neither. Also
+   * after its deletion. While it exists, its present ID comes first.
+   */
+  linkedIds(entityId: string, tx?: Transaction): MaybePromise<readonly string[]>;
+  /** Of the oldest of `linkedIds`, in milliseconds since 1970. Undefined if it is deleted, or one time is unknown. */
   entityCreatedMs(entityId: string): MaybePromise<number | undefined>;
   /** Whether tokens of the entity are good for nothing: it is disabled, or gone. */
   isBarred(entityId: string): MaybePromise<boolean>;

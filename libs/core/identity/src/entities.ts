@@ -5,7 +5,18 @@ import { AliasIndex } from './alias-index.ts';
 import { indexExternalId } from './external-ids.ts';
 import { dropMember } from './group/members.ts';
 import type { ParsedReader } from './reader.ts';
-import { encodeEntity, encodeId, entityKey, mergedKey, parseEntity, parseId, rewrittenAlias } from './records.ts';
+import {
+  encodeEntity,
+  encodeId,
+  encodeIds,
+  entityKey,
+  linkedKey,
+  mergedKey,
+  parseEntity,
+  parseId,
+  parseIds,
+  rewrittenAlias,
+} from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { Register } from './register.ts';
 
@@ -24,6 +35,22 @@ export async function entityOfToken(reader: ParsedReader, id: string): Promise<S
 
 /** Its own id comes first, then those of entities that were merged into it. */
 export const idsOfEntity = ({ id, mergedIds = [] }: StoredEntity): readonly string[] => [id, ...mergedIds];
+
+/** See `Identity.linkedIds`. */
+export async function linkedIds(reader: ParsedReader, id: string): Promise<readonly string[]> {
+  const entity = await entityOfToken(reader, id);
+  const ids = new Set(entity ? [...idsOfEntity(entity), id] : [id]);
+  for (const known of ids)
+    for (const other of (await reader.getParsed(linkedKey(known), parseIds)) ?? []) ids.add(other);
+  return [...ids];
+}
+
+/** Before a deletion: the leases of merged entities outlive it, and must still be found. */
+export async function keepLinks(tx: Transaction, { id }: StoredEntity): Promise<void> {
+  const [, ...others] = await linkedIds(tx, id);
+  if (others.length > 0) tx.put(linkedKey(id), encodeIds(others));
+  for (const other of others) tx.put(linkedKey(other), encodeId(id));
+}
 
 async function byIndex(
   reader: ParsedReader,

@@ -25,6 +25,7 @@ export function viewOf(
 ): EntityView {
   return {
     id: entity.id,
+    ...(entity.mergedIds && { mergedIds: entity.mergedIds }),
     name: entity.name,
     metadata: entity.metadata ?? {},
     aliases: entity.aliases.map((alias) => ({

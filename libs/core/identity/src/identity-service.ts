@@ -30,6 +30,8 @@ import {
   entityOfToken,
   entityRegister,
   idsOfEntity,
+  keepLinks,
+  linkedIds,
   putEntity,
   putLoginMetadata,
 } from './entities.ts';
@@ -220,6 +222,7 @@ export class IdentityService implements Identity {
   /** Removes an entity with all that is its own. */
   async remove(tx: Transaction, entity: StoredEntity): Promise<void> {
     await this.#deps.secondFactor().forget(tx, entity.namespaceId, idsOfEntity(entity));
+    await keepLinks(tx, entity);
     await deleteEntity(tx, entity);
   }
 
@@ -300,9 +303,15 @@ export class IdentityService implements Identity {
     return entityId === '' ? undefined : entityOfToken(this.#deps.backend, entityId);
   }
 
+  linkedIds(entityId: string, tx?: Transaction): Promise<readonly string[]> {
+    return linkedIds(tx ?? this.#deps.backend, entityId);
+  }
+
   async entityCreatedMs(entityId: string): Promise<number | undefined> {
     const entity = await this.#entity(entityId);
-    return entity?.id === entityId ? entity.createdMs : undefined;
+    const ids = await this.linkedIds(entityId);
+    const times = ids.map((id) => (id === entity?.id ? entity.createdMs : entity?.mergedCreatedMs?.[id]));
+    return times.every((ms) => ms !== undefined) ? Math.min(...times) : undefined;
   }
 
   async isBarred(entityId: string): Promise<boolean> {
@@ -374,10 +383,8 @@ export class IdentityService implements Identity {
   async scimClients(namespace: NamespaceRef): Promise<ReadonlyMap<string, string>> {
     const { backend } = this.#deps;
     const names = new Map<string, string>();
-    for (const [name, { principalId }] of await scimClients.all(backend, namespace.id)) {
-      const entity = await entityOfToken(backend, principalId);
-      for (const id of entity ? idsOfEntity(entity) : [principalId]) names.set(id, name);
-    }
+    for (const [name, { principalId }] of await scimClients.all(backend, namespace.id))
+      for (const id of await this.linkedIds(principalId)) names.set(id, name);
     return names;
   }
 

@@ -52,6 +52,10 @@ export async function mergeEntities(tx: Transaction, router: Router, merge: Merg
     aliases: [...to.aliases, ...moved].filter(({ id }) => !dropped.has(id)).map(rewrittenAlias),
     groupIds: [...to.groupIds, ...groupIds],
     mergedIds: [...(to.mergedIds ?? []), ...mergedIds],
+    mergedCreatedMs: Object.fromEntries([
+      ...[to, ...from].flatMap(({ mergedCreatedMs = {} }) => Object.entries(mergedCreatedMs)),
+      ...from.map(({ id, createdMs }) => [id, createdMs] as const),
+    ]),
     updatedMs: nowMs,
   };
   await putEntity(tx, merged, to);

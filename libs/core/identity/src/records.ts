@@ -40,6 +40,8 @@ export interface StoredEntity extends WithPolicies {
   readonly groupIds: readonly string[];
   /** Entities that were merged into this one: their tokens are its tokens. */
   readonly mergedIds?: readonly string[];
+  /** When they were created, by ID. Imports and releases up to 0.4.0 do not record it. */
+  readonly mergedCreatedMs?: Readonly<Record<string, number>>;
   /** Of those that a directory brought. */
   readonly scim?: ScimMark;
   /** The directory that deleted it while an operator had it disabled. */
@@ -63,6 +65,8 @@ export function segment(name: string): string {
 export const entityKey = (id: string): string => `${placeOfId(id)}sys/identity/entity/${id}`;
 /** Leads from an entity that was merged to the one that it is a part of. */
 export const mergedKey = (id: string): string => `${placeOfId(id)}sys/identity/merged/${id}`;
+/** Links a deleted entity with those that were merged into it, both ways. It grants nothing. */
+export const linkedKey = (id: string): string => `${placeOfId(id)}sys/identity/linked/${id}`;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -3,6 +3,7 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { askEngine } from '@coffer/core-engine-host';
 import { encodeJson } from '@coffer/core-records';
 import type {
+  Identity,
   LeaseManager,
   LeasePlace,
   Meter,
@@ -48,6 +49,7 @@ export interface QuotaServiceDeps {
   readonly namespaces: () => Pick<NamespaceTree, 'resolve' | 'lineage'>;
   readonly mounts: () => Pick<Mounts, 'awaken'>;
   readonly leases: () => Pick<LeaseManager, 'each'>;
+  readonly identity: () => Pick<Identity, 'entity'>;
   readonly tokens: () => Pick<TokenStore, 'lookup'>;
   readonly clock: Clock;
   readonly random: Random;
@@ -230,7 +232,8 @@ export class QuotaService implements Quotas {
     const found = this.#deps.tokens().lookup(token, asked.request);
     // A token of another issuer that lets nobody in is refused further on, with the reason.
     const entry = await Promise.resolve(found).catch(undefinedIfRefused);
-    return this.#count(asked, running, entry?.entityId ?? '');
+    const entity = entry && (await this.#deps.identity().entity(entry.entityId));
+    return this.#count(asked, running, entity?.id ?? entry?.entityId ?? '');
   }
 
   #count({ request }: RoutedRequest, running: RunningLimit, entityId: string): PartVerdict | undefined {

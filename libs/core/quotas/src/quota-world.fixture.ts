@@ -73,6 +73,7 @@ export async function world() {
     transactor,
     random: systemRandom,
     leases: () => ({ each }),
+    identity: () => ({ entity: () => undefined }),
     tokens: () => ({ lookup }),
     router,
     mounts: () => ({ awaken: () => undefined }),

@@ -8,7 +8,7 @@ import { rateLimitPaths } from './rate-limit.path.ts';
 export const quotas = definePart({
   name: 'quotas',
   needs: ['router'],
-  uses: ['leases', 'mounts', 'namespaces', 'tokens'],
+  uses: ['identity', 'leases', 'mounts', 'namespaces', 'tokens'],
   create: ({ barrier, log, ...context }) =>
     new QuotaService({
       ...context,

@@ -134,7 +134,8 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
   const followed: unknown[] = [];
   const identity = {
     agentToken: (): Promise<TokenEntry | undefined> => Promise.resolve(undefined),
-    entityCreatedMs: () => undefined,
+    entity: () => undefined,
+    linkedIds: (id: string) => [id],
     entityForLogin: () => ({ id: 'entity-1', disabled: false }),
     followLogin: (...[, entityId, accessor, groups]: Parameters<Identity['followLogin']>): void => {
       followed.push([entityId, accessor, groups]);

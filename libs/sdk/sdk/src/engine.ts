@@ -83,6 +83,8 @@ export interface SystemView {
 
 export interface EntityView {
   readonly id: string;
+  /** Of the entities that were merged into it. `Caller.entityId` may be one of them. */
+  readonly mergedIds?: readonly string[];
   readonly name: string;
   readonly metadata: Readonly<Record<string, string>>;
   readonly aliases: readonly {

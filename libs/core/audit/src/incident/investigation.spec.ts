@@ -76,7 +76,7 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
         resolve: () => ({ namespace, path: '' }),
       },
     },
-    { type: 'accessor', value: new Secret('leaked'), tokens: [], leases: [] },
+    { type: 'accessor', value: new Secret('leaked'), entityIds: [], tokens: [], leases: [] },
     { device, namespace, sinceMs: undefined, untilMs: undefined, signal: NEVER_ABORTED },
   );
 }

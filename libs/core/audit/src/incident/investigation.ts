@@ -60,7 +60,6 @@ export class Investigation {
   /** A search ran out of time. */
   isCutShort = false;
   readonly #deps: InvestigationDeps;
-  readonly #entityId: string | undefined;
   /** Requests that involve a token of the family. Their callers may turn out to be of the family, too. */
   readonly #ofOthers = new Set<FoundRequest>();
   readonly #counted = new WeakSet<FoundRequest>();
@@ -80,9 +79,8 @@ export class Investigation {
     this.accesses = new PathAccesses(!scope.device.options.exclude);
     this.credentials = new IssuedCredentials(this, deps.clock);
     const text = subject.value.reveal();
-    if (subject.type === 'entity') this.#entityId = text;
-    else if (subject.own) this.family.addStored(subject.own, [text]);
-    else this.family.add({ keys: [text], namespaceId: namespaceIdOf(text) });
+    if (subject.own) this.family.addStored(subject.own, [text]);
+    else if (subject.type !== 'entity') this.family.add({ keys: [text], namespaceId: namespaceIdOf(text) });
     for (const token of subject.tokens) this.#addStored(token);
   }
 
@@ -90,11 +88,11 @@ export class Investigation {
   async run(budgetMs: number): Promise<void> {
     const { clock } = this.#deps;
     const { family } = this;
-    const [entityId, previousMs] = [this.#entityId, this.#lastRunMs];
+    const [entityIds, previousMs] = [this.subject.entityIds, this.#lastRunMs];
     this.#lastRunMs = clock.nowMs();
     this.#deadlineMs = clock.monotonicMs() + budgetMs;
     const searched = previousMs === undefined ? [] : family.keys;
-    await family.load(storedTokens(this.#deps, this.scope.namespace, this.mounts.fields.idFields), entityId);
+    await family.load(storedTokens(this.#deps, this.scope.namespace, this.mounts.fields.idFields), entityIds);
     const walked = new Set<string>();
     await this.#extend(walked);
     let sizeBefore = family.size;
@@ -102,8 +100,10 @@ export class Investigation {
       await this.#search({ keys: searched.slice(at, at + KEYS_PER_SEARCH) }, previousMs ?? 0);
     // The first search reads all lines, so that it finds where the coverage of each log begins.
     if (previousMs === undefined)
-      await this.#search({ keys: family.takeUnsearched(KEYS_PER_SEARCH).keys, entityId }, 0);
-    else if (entityId !== undefined) await this.#search({ keys: [], entityId }, previousMs);
+      await this.#search({ keys: family.takeUnsearched(KEYS_PER_SEARCH).keys, entityId: entityIds[0] }, 0);
+    // A pass for each ID: nodes of older releases take only one.
+    for (const entityId of entityIds.slice(previousMs === undefined ? 1 : 0))
+      await this.#search({ keys: [], entityId }, previousMs ?? 0);
     for (;;) {
       if (family.size > sizeBefore) {
         await this.#addLineage(previousMs ?? 0);
@@ -163,7 +163,7 @@ export class Investigation {
     const issuer = family.holderOf(presentedSecrets);
     // The caller of a completed login is the token that it returns.
     const isLogin = issuer !== undefined && request.caller.type !== undefined;
-    const isOfEntity = this.#entityId !== undefined && request.caller.entityId === this.#entityId;
+    const isOfEntity = this.subject.entityIds.some((id) => id === request.caller.entityId);
     const caller =
       isLogin || isOfEntity || family.find(request.caller) ? family.add(request.caller, issuer) : undefined;
     if (!caller) this.#ofOthers.add(request);

@@ -9,7 +9,7 @@ import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 export type StoredSubjectDeps = StoredTokensDeps & {
   readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
   readonly leases: LeasesByToken;
-  readonly identity: Pick<Identity, 'entityCreatedMs' | 'isBarred'>;
+  readonly identity: Pick<Identity, 'entityCreatedMs' | 'linkedIds' | 'isBarred'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
 };
 
@@ -23,6 +23,8 @@ export interface Subject {
 export interface StoredSubject {
   /** The subject's own valid token, unless it is an entity. */
   readonly own?: StoredToken | undefined;
+  /** See `Identity.linkedIds`. Empty unless it is an entity. */
+  readonly entityIds: readonly string[];
   /** Of an entity that exists within the scope. */
   readonly createdMs?: number | undefined;
   /** Set if that entity can still log in. */
@@ -43,7 +45,7 @@ async function storedEntity(
   const namespace = await deps.namespaces.byId(namespaceIdOf(id));
   if (!namespace || !isWithin(namespace, within)) return {};
   const createdMs = await deps.identity.entityCreatedMs(id);
-  const isEnabled = createdMs !== undefined && !(await deps.identity.isBarred(id));
+  const isEnabled = !(await deps.identity.isBarred(id));
   return { createdMs, enabledEntity: isEnabled ? { namespace, id } : undefined };
 }
 
@@ -54,10 +56,11 @@ export async function storedSubject(
   within: NamespaceRef,
 ): Promise<StoredSubject> {
   const tokens = new Map<string, StoredToken>();
+  const entityIds = type === 'entity' ? await deps.identity.linkedIds(value.reveal()) : [];
   let own: StoredToken | undefined;
   if (type === 'entity') {
     for await (const token of storedTokens(deps, within))
-      if (token.entityId === value.reveal()) tokens.set(token.saltedId, token);
+      if (entityIds.includes(token.entityId)) tokens.set(token.saltedId, token);
   } else {
     const entry = await (type === 'token' ? deps.tokens.lookup(value) : deps.tokens.byAccessor(value.reveal()));
     own = entry && isWithin(entry.namespace, within) ? storedOf(entry) : undefined;
@@ -77,6 +80,6 @@ export async function storedSubject(
       if (leases.length === RECORDS_MAX) break;
       if (isWithin(namespace, within)) leases.push({ namespace, id, of });
     }
-  const entity = type === 'entity' ? await storedEntity(deps, value.reveal(), within) : undefined;
-  return { own, ...entity, tokens: [...tokens.values()], leases };
+  const entity = entityIds[0] ? await storedEntity(deps, entityIds[0], within) : undefined;
+  return { own, entityIds, ...entity, tokens: [...tokens.values()], leases };
 }

@@ -142,15 +142,15 @@ export class TokenFamily {
     return this.#byHmac.has(hmac) || this.#storedByHmac.has(hmac) || this.#secretHolders.has(hmac);
   }
 
-  /** Takes in the token store as it is now. @param entityId all its tokens belong to the family */
-  async load(all: AsyncIterable<StoredToken>, entityId: string | undefined): Promise<void> {
+  /** Takes in the token store as it is now. @param entityIds all their tokens belong to the family */
+  async load(all: AsyncIterable<StoredToken>, entityIds: readonly string[]): Promise<void> {
     const byHmac = new Map<string, StoredToken>();
     const byCredential = new Map<string, StoredToken[]>();
     for await (const stored of all) {
       if (stored.accessor === '') continue;
       const hmac = this.hmacOf(stored.accessor);
       byHmac.set(hmac, stored);
-      if (this.#byHmac.has(hmac) || stored.entityId === entityId) this.addStored(stored);
+      if (this.#byHmac.has(hmac) || entityIds.includes(stored.entityId)) this.addStored(stored);
       if (stored.credentialId === undefined) continue;
       const credential = this.hmacOf(stored.credentialId);
       const logins = byCredential.get(credential) ?? [];

@@ -51,8 +51,8 @@ export class TokenRevoker {
    * @throws RequestError `bad-request`, with nothing done, if the caller would revoke itself
    */
   async revokeSubject(subject: Subject & StoredSubject, within: NamespaceRef, subrequest: Subrequest): Promise<number> {
-    const entityId = subject.type === 'entity' ? subject.value.reveal() : undefined;
-    const isOwnEntity = entityId !== undefined && entityId === this.#caller?.entityId;
+    const [entityId] = subject.entityIds;
+    const isOwnEntity = subject.entityIds.some((id) => id === this.#caller?.entityId);
     if (isOwnEntity || subject.tokens.some((token) => this.isCaller(token))) throw badRequest(OWN_TOKEN);
     if (subject.own) await this.#revokeStored(subject.own, subrequest);
     await inParallel(subject.tokens, (token) => this.#revokeStored(token, subrequest));

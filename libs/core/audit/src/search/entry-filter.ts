@@ -21,7 +21,9 @@ export interface EntryFilter {
   /** Ends with `/`. */
   readonly mountPoint?: string;
   readonly requestId?: string;
-  readonly entityId?: string;
+  readonly entityId?: string | undefined;
+  /** In place of `entityId`, after a merge. Nodes up to 0.4.0 ignore it. */
+  readonly entityIds?: readonly string[];
   readonly displayName?: string;
   readonly remoteAddress?: string;
   readonly outcome?: Outcome;
@@ -59,7 +61,7 @@ export class LinePreview {
     this.#type = type;
     const { callers } = filter;
     this.#callers = callers?.keys.every(isPlain) && isPlain(callers.entityId ?? '-') ? callers : undefined;
-    const either = filter.values ?? filter.accessors ?? [];
+    const either = filter.values ?? filter.accessors ?? filter.entityIds ?? [];
     this.#either = either.every(isPlain) ? either : [];
   }
 
@@ -89,6 +91,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     same(filter.requestId, request.id) &&
     same(filter.remoteAddress, request.remote_address) &&
     same(filter.entityId, auth?.entity_id) &&
+    isOfEntities(entry, filter) &&
     same(filter.displayName, auth?.display_name) &&
     (outcome === undefined || outcomeOf(entry) === outcome) &&
     (!accessors || accessors.includes(auth?.accessor ?? request.client_token_accessor ?? '')) &&
@@ -96,6 +99,9 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     (!values || (request.path !== SEARCH_PATH && hasValue(entry, values)))
   );
 }
+
+export const isOfEntities = ({ auth }: LogEntry, { entityIds }: EntryFilter): boolean =>
+  entityIds?.includes(auth?.entity_id ?? '') ?? true;
 
 const isOf = ({ type, error }: LogEntry, wanted: EntryFilter['type']): boolean =>
   type === wanted || (wanted === 'response' && type === 'request' && error !== undefined);

@@ -6,14 +6,10 @@ import { unsearchedSites } from './unsearched-sites.ts';
 /** Tells who did what, from the files of audit devices. */
 export const auditSearch = definePart({
   name: 'auditSearch',
-  needs: ['audit', 'namespaces'],
-  create: ({ audit, namespaces, otherNodes, fileReads, clock, log, barrier, sites }) =>
+  needs: ['audit', 'identity', 'namespaces'],
+  create: ({ log, barrier, sites, ...deps }) =>
     new LogSearch({
-      audit,
-      namespaces,
-      otherNodes,
-      fileReads,
-      clock,
+      ...deps,
       log: log.named('audit-search'),
       unsearchedSites: (period) => unsearchedSites({ barrier, sites }, period),
     }),

@@ -1,12 +1,13 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
-import type { AuditDeviceRecord, Client, NamespaceTree } from '@coffer/core-api';
+import type { AuditDeviceRecord, Client, Identity, NamespaceTree } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { ROOT_NAMESPACE, overloaded } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { routingGaps } from '../device-routing.ts';
 import { decodeCursor, encodeCursor } from './cursor.ts';
 import type { Cursor } from './cursor.ts';
+import { isOfEntities } from './entry-filter.ts';
 import type { EntryFilter } from './entry-filter.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { mergeScans } from './merge-scans.ts';
@@ -17,6 +18,7 @@ import type { Scan } from './scan-logs.work.ts';
 import { loggedForms, searchableDevice } from './searchable-device.ts';
 
 export interface LogSearchDeps extends NodeScansDeps {
+  readonly identity: Pick<Identity, 'linkedIds'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly unsearchedSites: (period: EntryFilter) => Promise<readonly string[]>;
 }
@@ -92,7 +94,7 @@ export class LogSearch {
   async #search(question: LogQuestion, namespace: NamespaceRef): Promise<LogAnswer> {
     const cursor = question.cursor === undefined ? undefined : decodeCursor(question.cursor);
     const device = await searchableDevice(this.#deps.audit, cursor?.device ?? question.device);
-    const filter = this.#filterOf(question, device, namespace);
+    const filter = await this.#filterOf(question, device, namespace);
     const { silent, scans } = await this.#nodes.scanAll(cursor, (from, untilMs) => ({
       device: device.path,
       order: {
@@ -112,7 +114,7 @@ export class LogSearch {
     const gaps = routingGaps(device);
     return {
       device: device.path,
-      entries: await this.#shown(merged, namespace),
+      entries: (await this.#shown(merged, namespace)).filter(({ entry }) => isOfEntities(entry, filter)),
       ...rest,
       isComplete: rest.cursor === undefined && !hasSkipped && [...silent, ...unsearchedSites, ...gaps].length === 0,
       damaged: sum(({ damaged }) => damaged),
@@ -137,10 +139,12 @@ export class LogSearch {
     return { cursor, searchedBackToMs: untilMs };
   }
 
-  #filterOf({ filter, accessor, value }: LogQuestion, device: AuditDeviceRecord, { path }: NamespaceRef): EntryFilter {
-    const { audit } = this.#deps;
+  async #filterOf({ filter, accessor, value }: LogQuestion, device: AuditDeviceRecord, { path }: NamespaceRef): Promise<EntryFilter> {
+    const { audit, identity } = this.#deps;
+    const entityIds = filter.entityId === undefined ? [] : await identity.linkedIds(filter.entityId);
     return {
       ...filter,
+      ...(entityIds.length > 1 && { entityId: undefined, entityIds }),
       namespacePath: path,
       ...(accessor === undefined ? {} : { accessors: loggedForms(audit, device, accessor) }),
       ...(value === undefined ? {} : { values: loggedForms(audit, device, value) }),

@@ -1,7 +1,7 @@
 import { EXPENSIVE_WAITING, USAGE_FIELDS } from '@coffer/core-api';
-import type { AuditUsage, KnownParts, UsagePeriod, UsageScan, UsageSelector } from '@coffer/core-api';
+import type { AuditUsage, KnownParts, UsageGroup, UsagePeriod, UsageScan, UsageSelector } from '@coffer/core-api';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
-import { Semaphore, isoTime } from '@coffer/kernel';
+import { Semaphore, isoTime, mapInSlices } from '@coffer/kernel';
 import { badRequest, overloaded } from '@coffer/sdk';
 import type { Request, RequestContext } from '@coffer/sdk';
 import { routingGaps } from '../device-routing.ts';
@@ -12,7 +12,7 @@ import type { NodeStreamsDeps } from '../search/node-streams.ts';
 import { searchableDevice } from '../search/searchable-device.ts';
 import { UsageGroups } from './usage-groups.ts';
 
-export type UsageServiceDeps = NodeStreamsDeps & Pick<KnownParts, 'authorizer' | 'namespaces'>;
+export type UsageServiceDeps = NodeStreamsDeps & Pick<KnownParts, 'authorizer' | 'identity' | 'namespaces'>;
 
 /** Of the time that `max_request_duration` leaves. The rest is for the evaluation. */
 const SEARCH_SHARE = 0.6;
@@ -61,6 +61,12 @@ export class UsageService implements AuditUsage {
     await this.#deps.authorizer.authorize(coreContext(context), search);
   }
 
+  async #afterMerges(group: UsageGroup): Promise<UsageGroup> {
+    const { client } = group;
+    const entity = client && (await this.#deps.identity.entity(client.entityId));
+    return entity ? { ...group, client: { ...client, entityId: entity.id } } : group;
+  }
+
   async #scan(
     { namespace, signal, deadlineMs }: Request,
     period: UsagePeriod,
@@ -81,7 +87,8 @@ export class UsageService implements AuditUsage {
     const all = found.sorted();
     const inScope = new Set<string>();
     for (const id of new Set(all.map((group) => group.namespace.id))) if (await trail.isInScope(id)) inScope.add(id);
-    const groups = all.filter((group) => inScope.has(group.namespace.id));
+    const visible = all.filter((group) => inScope.has(group.namespace.id));
+    const groups = await mapInSlices(visible, (group) => this.#afterMerges(group));
     const starts = [...trail.coverage.values()].flatMap(({ fromMs }) => fromMs ?? []);
     const startMs = starts.length === 0 ? Infinity : Math.max(...starts);
     const gaps = [

@@ -9,7 +9,7 @@ export interface TokenEngineDeps {
   readonly policies: () => Pick<PolicyStore, 'get'>;
   readonly identity: () => Pick<
     Identity,
-    'entityCreatedMs' | 'entityForLogin' | 'followLogin' | 'policiesOf' | 'resolve'
+    'entity' | 'linkedIds' | 'entityForLogin' | 'followLogin' | 'policiesOf' | 'resolve'
   >;
   readonly router: () => Router;
   readonly wrapping: () => WrappingImport;

@@ -2,7 +2,6 @@ import { coreContext, rationRevocation } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
-import type { TokenService } from '../token-service.ts';
 import type { RunTask } from '../token-tasks.ts';
 import type { TokenEngineDeps } from './deps.ts';
 
@@ -16,7 +15,8 @@ const fields = {
 };
 type Sent = FieldValues<typeof fields>;
 
-async function revokeById(tokens: TokenService, sent: Sent, context: RequestContext): Promise<RunTask> {
+async function revokeById(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {
+  const tokens = deps.tokens();
   const { namespace } = context.request;
   if (!/^[0-9a-f]{64}$/.test(sent.id)) throw badRequest('id: expected 64 hexadecimal digits');
   for (const name of ['entity_id', 'issued_after', 'issued_before', 'creation_ttl'] as const)
@@ -29,7 +29,7 @@ async function revokeById(tokens: TokenService, sent: Sent, context: RequestCont
   return tokens.batchRevocations.revoke(coreContext(context).transaction, namespace, sent.id, expiresMs);
 }
 
-function revokeByTime(tokens: TokenService, sent: Sent, context: RequestContext): Promise<RunTask> {
+async function revokeByTime(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {
   const { namespace } = context.request;
   const { entity_id: entityId } = sent;
   if (sent.expire_time) throw badRequest('expire_time requires id');
@@ -40,7 +40,14 @@ function revokeByTime(tokens: TokenService, sent: Sent, context: RequestContext)
   const toMs = Math.min(sent.issued_before || Infinity, context.nowMs);
   if (fromMs > toMs) throw badRequest('issued_after must not be later than issued_before, or in the future');
   const range = { fromMs, toMs, ttlSeconds: sent.creation_ttl || undefined };
-  return tokens.batchRevocations.revokeRange(coreContext(context).transaction, namespace, entityId, range);
+  const { transaction } = coreContext(context);
+  const tasks: RunTask[] = [];
+  // Stored under each ID that a token may carry, so that no later merge or deletion changes what is revoked.
+  for (const id of entityId === '' ? [''] : await deps.identity().linkedIds(entityId, transaction))
+    tasks.push(await deps.tokens().batchRevocations.revokeRange(transaction, namespace, id, range));
+  return async () => {
+    for (const task of tasks) await task();
+  };
 }
 
 /** `auth/token/revoke-batch`. */
@@ -57,11 +64,11 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
         // A policy that excepts the other revocations from `auth/token/*` could not name this path.
         if (['revoke', 'revoke-accessor'].every((path) => context.caller?.isRestricted?.(path, 'update')))
           throw new RequestError('permission-denied');
-        const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps.tokens(), sent, context);
-        if (sent.entity_id === '' || (await deps.identity().entityCreatedMs(sent.entity_id)) !== undefined)
+        const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps, sent, context);
+        if (sent.entity_id === '' || (await deps.identity().entity(sent.entity_id)))
           return { afterCommit };
         rationRevocation(coreContext(context).transaction);
-        const warnings = ['entity_id: no entity has this ID: unless it was deleted or merged, no token was revoked'];
+        const warnings = ['entity_id: no entity has this ID: unless it was deleted, no token was revoked'];
         return { afterCommit: () => afterCommit().then(() => ({ warnings })) };
       },
     },

@@ -22,8 +22,9 @@ const checkInAt = (pattern: 'library/:name+/check-in' | 'library/manage/:name+/c
         // Once, and not by the view of the handler: a second run would find them checked in.
         const found = await outside(takingOver, async () => {
           const library = await libraryNamed(ldap.mount.view, name);
+          const entity = await caller?.entity();
           const mayCheckIn = (borrower: Borrower): boolean =>
-            isManager || library.anybodyChecksIn || isBorrower(borrower, caller);
+            isManager || library.anybodyChecksIn || isBorrower(borrower, caller, entity);
           const usernames = await (names.length === 0
             ? onlyBorrowed(ldap.mount.view, library, mayCheckIn)
             : borrowedOf(ldap.mount.view, library, names, mayCheckIn));

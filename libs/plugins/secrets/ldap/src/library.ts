@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { badRequest, collection, definePasswordChange, defineSecretType } from '@coffer/sdk';
-import type { Caller, ChangingPassword } from '@coffer/sdk';
+import type { Caller, EntityView, ChangingPassword } from '@coffer/sdk';
 import { letsIn, setPassword } from './account-password.ts';
 import { configOf, newPassword } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -51,9 +51,10 @@ export const borrowerOf = (caller: Caller | undefined): Pick<Borrower, 'entityId
 });
 
 /** Whether a caller has an account, as the same entity or by the same token. */
-export function isBorrower(borrower: Borrower, caller: Caller | undefined): boolean {
+export function isBorrower(borrower: Borrower, caller: Caller | undefined, entity?: EntityView): boolean {
   const { entityId, token } = borrowerOf(caller);
-  return (entityId !== '' && entityId === borrower.entityId) || (token !== '' && token === borrower.token);
+  const ids = [entityId, entity?.id, ...(entity?.mergedIds ?? [])];
+  return (entityId !== '' && ids.includes(borrower.entityId)) || (token !== '' && token === borrower.token);
 }
 
 /** Checks an account in: who had it is locked out by another password, and only then may the next one have it. */
