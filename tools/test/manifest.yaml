@@ -266,6 +266,7 @@ tasks:
     tier: core
     seconds: 57
     specs:
+      - apps/server/src/audit-events.spec.ts
       - apps/server/src/incident-exposure.spec.ts
       - apps/server/src/incidents.spec.ts
       - apps/server/src/merged-entities.spec.ts

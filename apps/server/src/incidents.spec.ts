@@ -410,10 +410,11 @@ describe('a wrapped response', () => {
     expect((await server.call({ method: 'POST', path: 'one/sys/leases/lookup', body: { lease_id } })).status).toBe(400);
   });
 
-  it('makes the report of a namespace incomplete if it was rewrapped outside', async () => {
+  it('is followed by the report of its namespace if it was rewrapped outside', async () => {
     const leaked = await appToken('one/');
-    await rewrap(await wrap('one/kv/data/a', leaked));
-    expectGap(await run(`one/${REPORT}`, { token: leaked }), 'do not show what became of');
+    const token = await rewrap(await wrap('one/kv/data/a', leaked));
+    expect((await run(`one/${RESPOND}`, { token: leaked, mark: false })).complete).toBe(true);
+    expect((await server.call({ method: 'POST', path: UNWRAP, body: { token } })).status).toBe(400);
   });
 });
 

@@ -73,14 +73,14 @@ export const auditSearch: Command = {
   },
 };
 
-function rowOf({ node_id: node, outcome, entry: { time, auth, request } }: FoundEntry): readonly string[] {
+function rowOf({ node_id: node, outcome, events, entry: { time, auth, request } }: FoundEntry): readonly string[] {
   return [
     time,
     auth?.display_name ?? '',
     request.operation ?? '',
     request.path ?? '',
     request.remote_address ?? '',
-    outcome,
+    events?.includes('held') ? `${outcome} (held)` : outcome,
     node,
   ];
 }

@@ -2011,6 +2011,7 @@ type SysWriteInternalAuditSearchResult = Envelope & {
     readonly entries: readonly {
       readonly node_id: string;
       readonly outcome: 'begun' | 'fine' | 'refused' | 'failed';
+      readonly events?: readonly string[];
       readonly entry: {
         readonly time: string;
         readonly type?: string;

@@ -45,7 +45,17 @@ export interface AuditEvent {
   readonly atMs: number;
   /** The same list for both entries of a request. The broker notes in it what they have in common. */
   readonly notes?: unknown[];
+  /** Of a response. Undefined only where the response of an older release is replayed. */
+  readonly events?: readonly RequestEvent[] | undefined;
+  /** Of a copy in another namespace: the ID of the one to which the request was sent. */
+  readonly originNamespaceId?: string | undefined;
 }
+
+/** The values of `events` in a response entry. docs/operations/audit.md defines them. */
+export type RequestEvent =
+  | ('held' | 'released' | 'indirect' | 'server-error')
+  | ('login' | 'token-issued' | 'child-token' | 'token-renewed')
+  | ('wrapped' | 'unwrapped' | 'contains-token' | 'contains-renewal');
 
 /**
  * Writes to all audit devices. Resolves at once where there is none. Where there are some, resolves as soon as one has

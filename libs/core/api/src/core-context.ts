@@ -1,4 +1,4 @@
-import type { JsonObject, Operation, RequestContext } from '@coffer/sdk';
+import type { JsonObject, Operation, RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Access, Authorized, Principal } from './authorization.ts';
@@ -65,6 +65,15 @@ export interface CoreRequestContext extends RequestContext {
    * @throws RequestError `audit-failed`
    */
   readonly auditAccesses?: (accesses: readonly IndirectAccess[]) => Promise<void>;
+  /**
+   * As `auditAccesses`, before the request acts on another namespace: copies its entries there.
+   *
+   * @param target the full path of that namespace, or of a mount in it
+   * @param withData the request's and response's data concern no other namespace
+   */
+  readonly auditIn?: (target: string, withData?: boolean) => Promise<void>;
+  /** Tells the audit entry what the request takes out of a wrapping token. */
+  readonly noteUnwrapped?: (content: Response) => void;
   /** Only for paths of built-in mounts that need `sudo`. */
   readonly subrequest?: Subrequest | undefined;
   /** Wraps the response, whether or not the client asked for that. The shorter TTL counts. */

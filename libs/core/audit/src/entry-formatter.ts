@@ -109,12 +109,14 @@ export class EntryFormatter {
 
   /** All that follows the members of the request. */
   #endOf(type: EntryType, event: AuditEvent, data: ShownData): string {
-    const { error, request } = event;
+    const { error, request, events, originNamespaceId } = event;
     let end = '}';
     if (type === 'response') {
       const [mount, own] = [this.#mountOf(event, data).response, this.#responseOf(event, data)];
       end += mount === '' ? `,"response":{${own.slice(1)}}` : `,"response":{${mount}${own}}`;
+      if (events) end += events.length === 0 ? ',"events":[]' : `,"events":${inertJson(events)}`;
     }
+    if (originNamespaceId !== undefined) end += `,"origin_namespace_id":${inertText(originNamespaceId)}`;
     if (error !== undefined) end += `,"error":${inertJson(OWN_REASONS.has(error) ? error : data.text(error))}`;
     if (request.forwardedFrom !== undefined)
       end += type === 'request' ? `,"forwarded_from":${inertJson(request.forwardedFrom)}` : ',"forwarded":true';

@@ -27,6 +27,8 @@ export const ENTRY_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
         'warnings wrap_info',
     ),
   ],
+  ['events', []],
+  ['origin_namespace_id', []],
   ['forwarded', []],
   ['forwarded_from', []],
 ]);

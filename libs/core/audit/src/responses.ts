@@ -59,6 +59,7 @@ export const searchResponse = returns.data({
       'refused',
       'failed',
     ]),
+    events: schema.strings('What happened, such as `held`. Inferred for entries of older releases.').optional(),
     entry: schema.object('The audit entry, without fields that the device excludes.', entryShape).open(),
   }),
   complete: schema.bool('Whether all logs were searched to their start.'),

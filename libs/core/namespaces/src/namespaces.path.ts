@@ -26,6 +26,13 @@ function patched(before: Metadata, patch: Readonly<Record<string, unknown>>): Me
   return strings(Object.fromEntries(merged));
 }
 
+/** The name of the child that a request changes, once that is audited there. */
+async function auditedName(context: RequestContext, sent: string): Promise<string> {
+  const name = nameIn(sent);
+  await coreContext(context).auditIn?.(wholePath(context, name));
+  return name;
+}
+
 const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+', {
   fields: { path, custom_metadata: customMetadata },
   help: {
@@ -48,7 +55,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
       const { request, token, decision } = coreContext(context);
       const metadata = strings(fields.custom_metadata ?? {});
       const creator = decision?.policyNamespace ?? token?.namespace;
-      const stored = await namespaces.put(request.namespace, nameIn(fields.path), metadata, creator?.path);
+      const name = await auditedName(context, fields.path);
+      const stored = await namespaces.put(request.namespace, name, metadata, creator?.path);
       return { data: describeNamespace(stored) };
     },
   },
@@ -56,9 +64,10 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     summary: 'Patch the metadata of a namespace',
     effect: 'ordinary',
     response: namespaceResponse,
-    handler: async (namespaces: NamespaceService, fields, { request }) => {
+    handler: async (namespaces: NamespaceService, fields, context) => {
+      const { request } = context;
       const { custom_metadata: patch } = request.data;
-      const after = await namespaces.change(request.namespace, nameIn(fields.path), (before) => ({
+      const after = await namespaces.change(request.namespace, await auditedName(context, fields.path), (before) => ({
         ...before,
         customMetadata: patch === null ? {} : patched(before.customMetadata, fields.custom_metadata ?? {}),
       }));
@@ -69,8 +78,9 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   delete: {
     summary: 'Delete a namespace',
     response: deletionResponse,
-    handler: async (namespaces: NamespaceService, fields, { request, nowMs }) => {
-      const status = await namespaces.end(request.namespace, nameIn(fields.path), nowMs);
+    handler: async (namespaces: NamespaceService, fields, context) => {
+      const { request, nowMs } = context;
+      const status = await namespaces.end(request.namespace, await auditedName(context, fields.path), nowMs);
       return status ? { data: { status } } : { warnings: ['requested namespace does not exist'] };
     },
   },
@@ -106,9 +116,11 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       update: {
         summary: 'Lock a namespace',
         response: lockResponse,
-        handler: async (namespaces: NamespaceService, sent, context) => ({
-          data: { unlock_key: await namespaces.lock(wholePath(context, below(sent))) },
-        }),
+        handler: async (namespaces: NamespaceService, sent, context) => {
+          const path = wholePath(context, below(sent));
+          await coreContext(context).auditIn?.(path);
+          return { data: { unlock_key: await namespaces.lock(path) } };
+        },
       },
     }),
     definePath(`namespaces/api-lock/unlock${pattern}`, {
@@ -127,6 +139,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
         handler: async (namespaces: NamespaceService, sent, context) => {
           const key = sent.unlock_key;
           const path = wholePath(context, below(sent));
+          await coreContext(context).auditIn?.(path);
           if (!key) refuseWithoutKey(context, path);
           await namespaces.unlock(path, key ? key : undefined);
           return key ? undefined : { warnings: ['Namespace unlocked using sudo capabilities'] };

@@ -1,4 +1,4 @@
-import type { SecondFactorDemand } from '@coffer/core-api';
+import type { RequestEvent, SecondFactorDemand } from '@coffer/core-api';
 import type { Response, TokenAuth } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 
@@ -10,6 +10,8 @@ export interface Answered {
   readonly demand?: SecondFactorDemand | undefined;
   readonly warnings: readonly string[];
   readonly mountType: string;
+  /** See `AuditEvent.events`. */
+  readonly events?: readonly RequestEvent[];
 }
 
 /** What became of a request. */

@@ -18,6 +18,7 @@ import type {
   Request,
   RequestContext,
   RequestError,
+  Response,
   TokenAuth,
 } from '@coffer/sdk';
 import type { CoreServices, PerformanceSecondary, ReplicationGate } from './node-status.ts';
@@ -114,6 +115,8 @@ export interface RoutedRun extends CallerRun {
   fields: FieldValues<Fields>;
   /** The token that its login has created. */
   auth?: TokenAuth | undefined;
+  /** What it takes out of a wrapping token. */
+  unwrapped?: Response;
   workDone?: WorkDone;
   /** The same object in each run of the handler: auth methods know by it that they have asked their server. */
   engineRequest?: { readonly of: Request; readonly seen: Request };

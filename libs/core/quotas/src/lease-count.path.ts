@@ -91,6 +91,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
         const inheritable = inheritance(place, fields.inheritable);
         const { transaction } = coreContext(context);
         const before = await quotas.leaseLimits.get(transaction, place.name);
+        for (const each of [place, before ?? place]) await coreContext(context).auditIn?.(each.namespacePath);
         const limit = { ...place, inheritable, maxLeases, ...childCoverage(fields.inheritable, before) };
         await quotas.leaseQuotas.write(transaction, limit);
         return onceCounted(quotas);
@@ -100,6 +101,8 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
       summary: 'Delete a quota',
       response: returns.empty,
       handler: async (quotas: QuotaService, { name }, context) => {
+        const limit = await quotas.leaseLimits.get(coreContext(context).transaction, name);
+        if (limit) await coreContext(context).auditIn?.(limit.namespacePath);
         await quotas.leaseQuotas.delete(coreContext(context).transaction, name);
         return onceCounted(quotas);
       },

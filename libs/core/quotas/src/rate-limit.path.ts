@@ -93,6 +93,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
           context.warn('"inheritable" has no effect on a quota for a mount');
         const { transaction } = coreContext(context);
         const before = await quotas.rateLimits.get(transaction, place.name);
+        for (const each of [place, before ?? place]) await coreContext(context).auditIn?.(each.namespacePath);
         await quotas.rateLimits.write(transaction, {
           ...place,
           rate,
@@ -108,6 +109,8 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
       summary: 'Delete a quota',
       response: returns.empty,
       handler: async (quotas: QuotaService, fields, context): Promise<undefined> => {
+        const limit = await quotas.rateLimits.get(coreContext(context).transaction, fields.name);
+        if (limit) await coreContext(context).auditIn?.(limit.namespacePath);
         await quotas.rateLimits.delete(coreContext(context).transaction, fields.name);
       },
     },

@@ -160,9 +160,11 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
 export async function holderOf(
   tokens: ControlGroups['tokens'],
   accessor: string | undefined,
-  { request }: RequestContext,
+  context: RequestContext,
 ): Promise<TokenEntry | undefined> {
   if (!accessor) throw badRequest('accessor: expected the accessor of a pending control group request');
   const holder = await tokens.byAccessor(accessor);
-  return holder && isWithin(holder.namespace, request.namespace) ? holder : undefined;
+  if (!holder?.wrapping || !isWithin(holder.namespace, context.request.namespace)) return undefined;
+  await coreContext(context).auditIn?.(holder.namespace.path, true);
+  return holder;
 }

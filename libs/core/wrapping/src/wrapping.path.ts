@@ -3,12 +3,18 @@ import { RequestError, badRequest, definePath, field, returns } from '@coffer/sd
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { refuseEmptyToken } from './wrapping-service.ts';
-import type { WrappingService } from './wrapping-service.ts';
+import type { FoundWrapping, WrappingService } from './wrapping-service.ts';
 import { lookupResponse, wrappedResponse } from './responses.ts';
 
 const tokenField = {
   token: field.string('The wrapping token. Default: the calling token.', { default: '', secret: true }),
 };
+
+/** A wrapping token works in any namespace, so its use is audited in its own, too. */
+async function auditUnwrapping({ entry, wrapped }: FoundWrapping, context: RequestContext): Promise<void> {
+  await coreContext(context).auditIn?.(entry.namespace.path, true);
+  coreContext(context).noteUnwrapped?.(wrapped.response);
+}
 
 async function lookup(
   wrapping: WrappingService,
@@ -19,7 +25,8 @@ async function lookup(
   const wanted = token === '' ? context.request.token : new Secret(token);
   if (!wanted) throw badRequest('missing "token" value in input');
   const { transaction } = coreContext(context);
-  const { wrapped } = await wrapping.find(transaction, wanted, context.request);
+  const { wrapped, entry } = await wrapping.find(transaction, wanted, context.request);
+  await coreContext(context).auditIn?.(entry.namespace.path, true);
   return {
     data: {
       creation_path: wrapped.creationPath,
@@ -58,7 +65,9 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
       response: wrappedResponse,
       handler: async (wrapping: WrappingService, { token }, context) => {
         const { transaction, release } = coreContext(context);
-        const taken = await wrapping.unwrap(transaction, await wrapping.mayTake(transaction, token, context.request));
+        const found = await wrapping.mayTake(transaction, token, context.request);
+        await auditUnwrapping(found, context);
+        const taken = await wrapping.unwrap(transaction, found);
         if (!('controlGroup' in taken)) return taken;
         assert(release !== undefined, 'requests that are held are released within the way of another');
         release(taken);
@@ -82,6 +91,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
         // The policy of a wrapping token lets it be unwrapped, and no more.
         if (token === '' || (own && equalInConstantTime(own.reveal(), token)))
           throw new RequestError('permission-denied');
+        await auditUnwrapping(wanted, context);
         return { wrapInfo: await wrapping.rewrap(transaction, wanted, context.request) };
       },
     },

@@ -60,7 +60,7 @@ export interface TokenAuth {
   readonly tokenType: 'service' | 'batch';
   readonly orphan: boolean;
   readonly numUses: number;
-  /** Audit devices are told this and the three next, and clients are not. */
+  /** Audit devices are told this and the rest, and clients are not. */
   readonly displayName?: string;
   /** Its login has made the entity. */
   readonly entityCreated?: true;
@@ -68,6 +68,8 @@ export interface TokenAuth {
   readonly noDefaultPolicy?: true;
   /** When a renewed token or a batch token was issued, in milliseconds since 1970. */
   readonly issuedMs?: number;
+  /** The token existed before the request. */
+  readonly isRenewal?: true;
 }
 
 /** What an auth method is told of a login that it has answered before. */

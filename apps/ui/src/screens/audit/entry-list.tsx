@@ -88,6 +88,7 @@ function EntryRow({ found, at, isOpen, choose }: EntryRowProps): ReactElement {
       <span className="wide">{request.remote_address}</span>
       <span className={outcome === 'fine' ? '' : 'warn'}>
         {outcome === 'fine' ? '' : OUTCOME_LABELS[outcome]?.toLowerCase()}
+        {found.events?.includes('held') && 'held'}
       </span>
     </button>
   );

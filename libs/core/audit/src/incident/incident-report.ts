@@ -72,6 +72,7 @@ interface RequestRow extends InNamespace {
   readonly operation: string;
   readonly path: string;
   readonly outcome: string;
+  readonly held?: boolean;
   readonly remote_address: string;
 }
 
@@ -157,6 +158,7 @@ function requestRows({ requests }: Investigation): readonly RequestRow[] {
       namespace: request.namespace.path,
       path: request.path,
       outcome: request.outcome,
+      ...(request.isHeld && { held: true }),
       remote_address: request.remoteAddress,
     }));
 }

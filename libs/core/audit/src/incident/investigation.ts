@@ -115,6 +115,7 @@ export class Investigation {
       await this.#search({ keys }, issuedMs);
     }
     this.wrappings.describeBatchTokens();
+    for (const [request, token] of this.wrappings.takeReleased()) this.accesses.add(request, token);
     family.addStoredBatch(this.#storedBatch.splice(0));
     await this.#addLoggedLeases();
     await this.#addStoredLeases();
@@ -181,7 +182,7 @@ export class Investigation {
     // A renewal names a lease, too, which may be somebody else's.
     if (request.outcome === 'fine' && leaseId !== undefined && (leaseId.startsWith(path) || request.unwrapped))
       this.#loggedLeases.push({ namespace, id: leaseId, token });
-    if (!request.unwrapped) this.accesses.add(request, token);
+    if (!request.unwrapped && !request.isHeld) this.accesses.add(request, token);
   };
 
   /** A response can be unwrapped through any namespace: the ID of a lease tells which one has it. */

@@ -215,6 +215,8 @@ export class LogTrail {
       const parts = [request.id, outcome, request.operation, request.namespace.id, request.path];
       const key = hash('sha256', parts.join(' '), 'binary');
       if (this.#seen.has(key)) continue;
+      // A copy counts only where the original is out of sight.
+      if (request.originNamespaceId !== undefined && (await this.isInScope(request.originNamespaceId))) continue;
       if (!(await this.isInScope(request.namespace.id))) {
         this.omitsDeleted ||= !lineage && outcome === 'fine' && request.namespace.path !== this.#scope.namespace.path;
         continue;

@@ -8,6 +8,7 @@ interface WrappingLife {
   origin?: FoundRequest;
   /** The request that unwrapped or rewrapped it. */
   end?: FoundRequest;
+  isCounted?: true;
 }
 
 /**
@@ -66,6 +67,16 @@ export class WrappedResponses {
     }
   }
 
+  /** Held requests of other clients that were run by unwrapping, each once. The log names only their requesters. */
+  *takeReleased(): Generator<readonly [FoundRequest, FamilyToken]> {
+    for (const [token, life] of this.#lives) {
+      const { origin, end, isCounted } = life;
+      if (!origin?.isHeld || !end || isCounted || this.#family.find(origin.caller)) continue;
+      life.isCounted = true;
+      yield [{ ...origin, timeMs: end.timeMs }, token];
+    }
+  }
+
   /** The keys of wrapping tokens that hold the response to a renewal. */
   renewalKeys(): readonly string[] {
     return [...this.#lives.values()].flatMap(({ origin }) =>
@@ -85,10 +96,10 @@ export class WrappedResponses {
    */
   withoutEnd(seesAll: boolean): readonly FamilyToken[] {
     return [...this.#lives].flatMap(([token, { origin, end }]) => {
-      if (!origin) return [];
+      if (!origin || (origin.isHeld && this.#family.find(origin.caller))) return [];
       const hidesToken = origin.wrapped?.hidesToken === true;
       const isLost = end
-        ? end.unwrapped?.isOpaque === true && (hidesToken || !this.#family.find(origin.caller))
+        ? (origin.isHeld || end.unwrapped?.isOpaque) && (hidesToken || !this.#family.find(origin.caller))
         : !token.stored?.isValid && (hidesToken || !seesAll);
       return isLost ? [token] : [];
     });

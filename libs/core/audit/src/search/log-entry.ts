@@ -1,3 +1,4 @@
+import type { RequestEvent } from '@coffer/core-api';
 import { OWN_REASONS, REFUSALS } from '../own-reasons.ts';
 
 /** How a request ended: `refused` is also a sign-in that failed. */
@@ -10,6 +11,9 @@ export interface LogEntry {
   readonly time?: string;
   readonly type?: string;
   readonly error?: string;
+  /** Read it through `eventsOf`. */
+  readonly events?: readonly RequestEvent[];
+  readonly origin_namespace_id?: string;
   readonly auth?: Readonly<Record<string, unknown>> & {
     readonly accessor?: string;
     readonly display_name?: string;
@@ -37,6 +41,12 @@ export function parsed(text: string): LogEntry | undefined {
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
+}
+
+export function memberOf(value: unknown, ...names: readonly string[]): unknown {
+  let inner = value;
+  for (const name of names) inner = (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+  return inner;
 }
 
 /** The caller; undefined without a good token, where lines have an `auth` that says so, or none. */
@@ -79,11 +89,10 @@ export function shownOf(entry: LogEntry): LogEntry {
 }
 
 function withoutValues(entry: LogEntry): LogEntry {
-  const { time, type, request, error } = entry;
+  const { request, error } = entry;
   const auth = callerOf(entry);
   return {
-    ...(time === undefined ? {} : { time }),
-    ...(type === undefined ? {} : { type }),
+    ...only({ ...entry }, ['time', 'type', 'events', 'origin_namespace_id']),
     ...(auth ? { auth: only(auth, CALLER) } : {}),
     ...(request ? { request: only(request, REQUEST) } : {}),
     ...(error !== undefined && OWN_REASONS.has(error) ? { error } : {}),

@@ -2,6 +2,7 @@ import { asFolder } from '@coffer/kernel';
 import { reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
+import { eventsOf } from './entry-events.ts';
 import type { EntryFilter } from './entry-filter.ts';
 import { OUTCOMES } from './log-entry.ts';
 import type { LogAnswer, LogSearch } from './log-search.ts';
@@ -123,6 +124,8 @@ function described({
       entries: entries.map(({ nodeId, outcome, entry }) => ({
         node_id: nodeId,
         outcome,
+        // An older entry that is shown without its response allows no inference.
+        ...((entry.events ?? entry.response) && { events: eventsOf(entry) }),
         // No device can exclude `time` or `request`.
         entry: entry as Infer<typeof entryShape>,
       })),

@@ -139,7 +139,11 @@ export class LogSearch {
     return { cursor, searchedBackToMs: untilMs };
   }
 
-  async #filterOf({ filter, accessor, value }: LogQuestion, device: AuditDeviceRecord, { path }: NamespaceRef): Promise<EntryFilter> {
+  async #filterOf(
+    { filter, accessor, value }: LogQuestion,
+    device: AuditDeviceRecord,
+    { path }: NamespaceRef,
+  ): Promise<EntryFilter> {
     const { audit, identity } = this.#deps;
     const entityIds = filter.entityId === undefined ? [] : await identity.linkedIds(filter.entityId);
     return {

@@ -1,5 +1,7 @@
+import type { RequestEvent } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
-import { mountPointOf, outcomeOf } from './log-entry.ts';
+import { eventsOf } from './entry-events.ts';
+import { memberOf, mountPointOf } from './log-entry.ts';
 import type { LogEntry } from './log-entry.ts';
 
 /** A token as an audit entry describes it. */
@@ -63,6 +65,10 @@ export interface TracedRequest {
   readonly wrapped?: Wrapped | undefined;
   readonly unwrapped?: Unwrapped | undefined;
   readonly leaseId?: string | undefined;
+  /** It awaits approval: nothing was read or changed. */
+  readonly isHeld?: boolean;
+  /** See `AuditEvent.originNamespaceId`. */
+  readonly originNamespaceId?: string | undefined;
   /** The response had data, perhaps wrapped. */
   readonly hasData: boolean;
   /** Part of another request, such as the source or destination of a copy. Its entry has no response data. */
@@ -81,17 +87,7 @@ export interface TracedRequest {
   readonly presentedSecrets?: readonly string[] | undefined;
 }
 
-/** Other responses with a token, such as that of a renewal, give the caller none. */
-const CREATES_TOKEN = /^auth\/(token\/create(-orphan$|\/|$)|.+\/login(\/|$))|^sys\/mfa\/validate$/;
-const LOGS_IN = /^auth\/(?!token\/).+\/login\/?$|^sys\/mfa\/validate$/;
-const RENEWS_TOKEN = /^auth\/token\/renew/;
-const UNWRAPS = /^sys\/wrapping\/(unwrap|rewrap)$/;
-
-function memberOf(value: unknown, ...names: readonly string[]): unknown {
-  let inner = value;
-  for (const name of names) inner = (inner as Readonly<Record<string, unknown>> | null | undefined)?.[name];
-  return inner;
-}
+type Events = ReadonlySet<RequestEvent>;
 
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
 const numberOf = (value: unknown): number | undefined => (Number.isFinite(value) ? (value as number) : undefined);
@@ -119,43 +115,40 @@ function tokenOf(auth: unknown): LoggedToken {
   };
 }
 
-function creationOf({ time = '', request }: LogEntry): Omit<LoggedToken, 'keys'> {
-  const hasParent = request?.path === 'auth/token/create' && !memberOf(request.data, 'no_parent');
+function creationOf({ time = '', request }: LogEntry, events: Events): Omit<LoggedToken, 'keys'> {
   return {
     namespaceId: request?.namespace?.id,
-    hasParent,
-    isLogin: !request?.path?.startsWith('auth/token/'),
+    hasParent: events.has('child-token'),
+    isLogin: events.has('login'),
     loggedMs: Date.parse(time),
   };
 }
 
-function obtainedBy(entry: LogEntry): readonly LoggedToken[] {
-  const { request, response } = entry;
-  const path = request?.path ?? '';
-  if (!CREATES_TOKEN.test(path) && !UNWRAPS.test(path)) return [];
+const givesToken = (events: Events): boolean => events.has('token-issued') || events.has('contains-token');
+
+function obtainedBy(entry: LogEntry, events: Events): readonly LoggedToken[] {
+  const { response } = entry;
   const wrap = response?.wrap_info;
-  // Other accessors than those of tokens are wrapped, too.
-  const creationPath = textOf(memberOf(wrap, 'creation_path'));
-  if (creationPath !== undefined && !CREATES_TOKEN.test(creationPath)) return [];
-  const place = CREATES_TOKEN.test(path) && creationOf(entry);
+  // Whoever unwraps a renewal sees the token in it.
+  if (!givesToken(events) && !(events.has('contains-renewal') && wrap === undefined)) return [];
+  const place = events.has('token-issued') && creationOf(entry, events);
   // The caller of a wrapped login is the token in it.
-  const isWrappedLogin = wrap !== undefined && place && !path.startsWith('auth/token/') && !entry.auth?.policy_results;
+  const isWrappedLogin = events.has('wrapped') && events.has('login') && !entry.auth?.policy_results;
   return [tokenOf(isWrappedLogin ? entry.auth : response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
     .filter(({ keys }) => keys.length > 0)
     .map((token) => ({ ...token, ...place }));
 }
 
-function wrappedBy(entry: LogEntry): Wrapped | undefined {
+function wrappedBy(entry: LogEntry, events: Events): Wrapped | undefined {
   const { time = '', response } = entry;
   const wrap = response?.wrap_info;
   const keys = textsOf(wrap, 'token', 'accessor');
   if (keys.length === 0) return undefined;
-  const creationPath = textOf(memberOf(wrap, 'creation_path')) ?? '';
   return {
-    token: { keys, issuedMs: Date.parse(time), ...creationOf(entry) },
-    hidesToken: CREATES_TOKEN.test(creationPath) && memberOf(wrap, 'wrapped_accessor') === undefined,
-    isRenewal: RENEWS_TOKEN.test(creationPath),
-    isCredential: memberOf(wrap, 'accessor') === '',
+    token: { keys, issuedMs: Date.parse(time), ...creationOf(entry, events) },
+    hidesToken: givesToken(events) && memberOf(wrap, 'wrapped_accessor') === undefined,
+    isRenewal: events.has('token-renewed') || events.has('contains-renewal'),
+    isCredential: !events.has('wrapped') && !events.has('held'),
     expiresMs: numberOf(
       Date.parse(textOf(memberOf(wrap, 'creation_time')) ?? '') + Number(memberOf(wrap, 'ttl')) * 1000,
     ),
@@ -163,12 +156,8 @@ function wrappedBy(entry: LogEntry): Wrapped | undefined {
 }
 
 function unwrappedBy(entry: LogEntry): Unwrapped | undefined {
-  const { auth, request } = entry;
-  const isOpaque =
-    request?.path === 'cubbyhole/response' &&
-    request.operation === 'read' &&
-    memberOf(auth, 'policies', '0') === 'response-wrapping';
-  if (outcomeOf(entry) !== 'fine' || !(isOpaque || UNWRAPS.test(request?.path ?? ''))) return undefined;
+  const { request } = entry;
+  const isOpaque = request?.path === 'cubbyhole/response';
   const sent = isOpaque ? [] : textsOf(request?.data, 'token');
   const keys = sent.length > 0 ? sent : callerKeysOf(entry);
   return keys.length > 0 ? { token: { keys }, isOpaque } : undefined;
@@ -199,13 +188,18 @@ function presentedBy({ auth, request }: LogEntry, loginFields: readonly string[]
   return presented.length > 0 ? presented : undefined;
 }
 
-function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: CredentialFields): Partial<TracedRequest> {
+function credentialsOf(
+  entry: LogEntry,
+  events: Events,
+  { idFields = [], loginFields = [] }: CredentialFields,
+): Partial<TracedRequest> {
   const { request: { operation, path = '', data } = {}, response } = entry;
   if (entry.error !== undefined || (operation !== 'update' && operation !== 'create')) return {};
-  const issued = path.startsWith('auth/') || UNWRAPS.test(path) ? valuesOf(response?.data, loginFields) : undefined;
-  const presented = LOGS_IN.test(path) ? presentedBy(entry, loginFields) : undefined;
+  const issued =
+    path.startsWith('auth/') || events.has('unwrapped') ? valuesOf(response?.data, loginFields) : undefined;
+  const presented = events.has('login') ? presentedBy(entry, loginFields) : undefined;
   // A client may send an old token along with a login, which owes nothing to that token.
-  const isOtherLogin = entry.auth?.token_type === 'default' && !presented && !UNWRAPS.test(path);
+  const isOtherLogin = entry.auth?.token_type === 'default' && !presented && !events.has('unwrapped');
   return {
     sentIds: valuesOf(data, idFields),
     returnedIds: valuesOf(response?.data, idFields),
@@ -216,26 +210,30 @@ function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: Cre
 }
 
 export function tracedOf(entry: LogEntry, fields: CredentialFields = {}): TracedRequest {
-  const { request = {}, response } = entry;
+  const { request = {}, response, origin_namespace_id: originNamespaceId } = entry;
+  const events = new Set(eventsOf(entry));
+  const mountPoint = mountPointOf(entry);
+  // A copy may name the mount that the request acted on, which did not serve it.
+  const hasMount = originNamespaceId === undefined || request.path?.startsWith(mountPoint ?? '');
   return {
     id: request.id ?? '',
     operation: request.operation ?? '',
     namespace: { id: request.namespace?.id ?? '', path: request.namespace?.path ?? '' },
     path: request.path ?? '',
-    mountPoint: mountPointOf(entry),
-    mountAccessor: textOf(request.mount_accessor),
+    ...(hasMount && { mountPoint, mountAccessor: textOf(request.mount_accessor) }),
     mountType: textOf(request.mount_type),
+    originNamespaceId,
     remoteAddress: request.remote_address ?? '',
     caller: { ...tokenOf(entry.auth), keys: callerKeysOf(entry) },
-    obtained: obtainedBy(entry),
-    wrapped: wrappedBy(entry),
-    unwrapped: unwrappedBy(entry),
+    obtained: obtainedBy(entry, events),
+    wrapped: wrappedBy(entry, events),
+    unwrapped: events.has('unwrapped') ? unwrappedBy(entry) : undefined,
+    isHeld: events.has('held'),
     leaseId: textOf(memberOf(response, 'secret', 'lease_id')),
     hasData: hasData(entry),
-    isIndirect: entry.auth?.policy_results === undefined,
+    isIndirect: events.has('indirect'),
     version: numberOf(memberOf(response, 'data', 'metadata', 'version') ?? memberOf(response, 'data', 'version')),
-    // The entry of a client's error repeats it as data.
-    isInDoubt: entry.type === 'response' && outcomeOf(entry) === 'failed' && response?.data === undefined,
-    ...credentialsOf(entry, fields),
+    isInDoubt: events.has('server-error'),
+    ...credentialsOf(entry, events, fields),
   };
 }

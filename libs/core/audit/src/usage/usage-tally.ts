@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { UsageClient, UsageGroup, UsageSelector } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { eventsOf } from '../search/entry-events.ts';
 import { shownOf } from '../search/log-entry.ts';
 import type { LogEntry } from '../search/log-entry.ts';
 import { tracedOf } from '../search/traced-request.ts';
@@ -45,7 +46,7 @@ function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): 
   const policies = [...new Set([...held, ...own])].sort();
   const operation = OPERATIONS.find((known) => known === request.operation);
   // The entry of a login has the policies of the token that it issued.
-  const isLogin = auth.policy_results === undefined && request.mount_class === 'auth';
+  const isLogin = eventsOf(entry).includes('login');
   if (!operation || !allowed || isLogin || isOfOtherNamespace || !policies.includes(name)) return undefined;
   const names = Object.keys(request.data ?? {}).sort();
   // A report must not reveal more of an entry than a search does.
@@ -61,20 +62,14 @@ function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): 
   };
 }
 
-/** A request that awaits approval gets a warning, and a wrapping token with a TTL that it did not ask for. */
-function isHeld({ request, response }: LogEntry): boolean {
-  const wrap = response?.wrap_info as { readonly ttl?: unknown } | null | undefined;
-  return wrap?.ttl !== undefined && wrap.ttl !== request?.wrap_ttl && response?.warnings !== undefined;
-}
-
 function secretKey(entry: LogEntry, { mountAccessors, paths, mayLackData }: Selector<'secrets'>): GroupKey | undefined {
   const operation = WITH_DATA.find((known) => known === entry.request?.operation);
   const mountAccessor = mountAccessors.find((known) => known === entry.request?.mount_accessor);
-  if (!operation || mountAccessor === undefined || entry.error !== undefined || isHeld(entry)) return undefined;
+  if (!operation || mountAccessor === undefined || entry.error !== undefined) return undefined;
   const { namespace, mountPoint = '', hasData, version, caller, ...request } = tracedOf(entry);
   const path = request.path.slice(mountPoint.length);
   const foundNothing = operation === 'read' && !hasData && !request.isIndirect && !mayLackData;
-  if (foundNothing || paths?.includes(path) === false) return undefined;
+  if (request.isHeld || foundNothing || paths?.includes(path) === false) return undefined;
   const key = { namespace, mountAccessor, path, operation };
   if (!paths) return key;
   if (operation !== 'read') return { ...key, version };
@@ -93,7 +88,7 @@ export class UsageTally {
 
   /** @returns by how many characters the tally grew */
   add(entry: LogEntry, timeMs: number, fileId: string): number {
-    if (entry.type !== 'response') return 0;
+    if (entry.type !== 'response' || entry.origin_namespace_id !== undefined) return 0;
     const selector = this.#selector;
     const group = selector.type === 'policy' ? policyKey(entry, selector) : secretKey(entry, selector);
     if (!group) return 0;

@@ -8,7 +8,7 @@ import type { WantedTerms } from '@coffer/core-engine-host';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
 import { isServing } from '../run.ts';
 import type { RoutedRun } from '../run.ts';
-import { auditAccesses } from '../stages/audit.stage.ts';
+import { auditAccesses, auditIn } from '../stages/audit.stage.ts';
 import { leadToReason } from '../stages/explained-refusal.ts';
 import { reauthorize } from '../stages/reauthorize.ts';
 import { validateMfa } from '../stages/step-up.stage.ts';
@@ -59,6 +59,8 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     subrequest: run.subrequest,
     declareEffect: run.declareEffect,
     auditAccesses: (accesses) => auditAccesses(run, accesses),
+    auditIn: (target, withData) => auditIn(run, target, withData),
+    noteUnwrapped: (content) => void (run.unwrapped = content),
     leadToReason: () => {
       leadToReason(run);
     },

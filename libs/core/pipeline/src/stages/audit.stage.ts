@@ -3,6 +3,7 @@ import type { Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, ErrorCode, PathDeclaration, Request } from '@coffer/sdk';
 import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api';
+import { isWithin } from '@coffer/core-router';
 import { classify, timeUnknown } from '../classify-error.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Answered, Outcome } from '../outcome.ts';
@@ -75,6 +76,8 @@ function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: Req
     error: error && textOf(error),
     atMs,
     notes: (run.auditNotes ??= []),
+    events: error ? (error.status >= 500 ? ['server-error'] : []) : answered?.events,
+    originNamespaceId: undefined,
   };
 }
 
@@ -111,47 +114,75 @@ export async function auditResponse(
 ): Promise<void> {
   if (!isRecorded(run, services) || outcome.kind === 'relayed') return;
   const event = outcome.kind === 'failed' ? eventOfFailure(run, atMs, outcome.error) : eventOf(run, atMs, outcome);
-  const accesses = auditedAccesses.get(run);
-  if (accesses) await writeAccesses([...accesses.values()], event, (each) => services.audit.response(each));
+  const derived = derivedEntries.get(run);
+  if (derived) await writeDerived([...derived.values()], event, (each) => services.audit.response(each));
   await written(services.audit.response(event));
 }
 
-/** The accesses of a request that have their request entries, by operation and path. */
-const auditedAccesses = new WeakMap<AuditedRun, Map<string, IndirectAccess>>();
+/** How a further entry of a request differs from its own, whose ID it shares. */
+type Derive = (whole: AuditEvent) => Partial<AuditEvent>;
+
+/** Those whose request entries are written. */
+const derivedEntries = new WeakMap<AuditedRun, ReadonlyMap<string, Derive>>();
 /** Devices reject entries while too many wait. */
-const ACCESSES_AT_ONCE = 250;
+const DERIVED_AT_ONCE = 250;
 
 /** See `CoreRequestContext.auditAccesses`. */
-export async function auditAccesses(run: AuditedRun, accesses: readonly IndirectAccess[]): Promise<void> {
-  const { services } = run;
-  if (!isRecorded(run, services)) return;
-  const known = auditedAccesses.get(run) ?? new Map<string, IndirectAccess>();
-  const keyOf = ({ operation, path }: IndirectAccess): string => `${operation} ${path}`;
-  const fresh = accesses.filter((access) => !known.has(keyOf(access)));
-  await writeAccesses(fresh, eventOf(run, run.nowMs), (each) => services.audit.request(each));
-  for (const access of fresh) known.set(keyOf(access), access);
-  auditedAccesses.set(run, known);
+export function auditAccesses(run: AuditedRun, accesses: readonly IndirectAccess[]): Promise<void> {
+  const entries = accesses.map(({ mount, path, operation }): [string, Derive] => [
+    `${operation} ${path}`,
+    ({ request, events = [] }) => ({
+      request: { ...request, path, operation, data: {} },
+      operation,
+      mount: mount.entry,
+      isBuiltIn: false,
+      response: undefined,
+      events: ['indirect', ...events.filter((event) => event !== 'wrapped')],
+    }),
+  ]);
+  return auditDerived(run, entries);
 }
 
-/** @param whole the request's own event, whose id, caller and error the accesses share */
-async function writeAccesses(
-  accesses: readonly IndirectAccess[],
+/** See `CoreRequestContext.auditIn`. */
+export async function auditIn(run: AuditedRun, target: string, withData = false): Promise<void> {
+  const { namespaces, mounts, router, audit } = run.services;
+  if (!audit.enabled || target === run.request.namespace.path) return;
+  const { namespace, path } = await namespaces.resolve('', target);
+  if (namespace.id === run.request.namespace.id) return;
+  await mounts.awaken(namespace);
+  const mount = router.mount(namespace, path) ?? router.mount(namespace, run.request.path);
+  const derive: Derive = ({ request, token, response }) => {
+    const isOtherTenant = token && !isWithin(namespace, token.namespace) && !isWithin(token.namespace, namespace);
+    return {
+      request: { ...request, namespace, ...(!withData && { data: {} }), ...(isOtherTenant && { headers: {} }) },
+      token: isOtherTenant ? undefined : token,
+      mount: mount?.entry,
+      isBuiltIn: mount?.builtIn !== undefined,
+      response: withData ? response : undefined,
+      originNamespaceId: request.namespace.id,
+    };
+  };
+  await auditDerived(run, [[namespace.id, derive]]);
+}
+
+/** Writes the request entry of each key once, however often the handler runs. */
+async function auditDerived(run: AuditedRun, entries: readonly (readonly [string, Derive])[]): Promise<void> {
+  const { services } = run;
+  if (!isRecorded(run, services)) return;
+  const fresh = new Map(entries.filter(([key]) => !derivedEntries.get(run)?.has(key)));
+  await writeDerived([...fresh.values()], eventOf(run, run.nowMs), (each) => services.audit.request(each));
+  derivedEntries.set(run, new Map([...(derivedEntries.get(run) ?? []), ...fresh]));
+}
+
+async function writeDerived(
+  all: readonly Derive[],
   whole: AuditEvent,
   write: (event: AuditEvent) => Promise<void> | void,
 ): Promise<void> {
-  const eventFor = ({ mount, path, operation }: IndirectAccess): AuditEvent => ({
-    ...whole,
-    request: { ...whole.request, path, operation, data: {} },
-    operation,
-    mount: mount.entry,
-    isBuiltIn: false,
-    decision: undefined,
-    response: undefined,
-    warnings: undefined,
-    notes: [],
-  });
-  for (let at = 0; at < accesses.length; at += ACCESSES_AT_ONCE)
-    await Promise.all(accesses.slice(at, at + ACCESSES_AT_ONCE).map((access) => written(write(eventFor(access)))));
+  const writeOne = (derive: Derive): Promise<void> =>
+    written(write({ ...whole, decision: undefined, warnings: undefined, notes: [], ...derive(whole) }));
+  for (let at = 0; at < all.length; at += DERIVED_AT_ONCE)
+    await Promise.all(all.slice(at, at + DERIVED_AT_ONCE).map(writeOne));
 }
 
 function textOf(error: RequestError): string {

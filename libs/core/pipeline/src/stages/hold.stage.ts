@@ -46,7 +46,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
     const wrapInfo = await services.wrapping.hold(transaction, held, request);
-    return answer(run, { wrapInfo }, [whoseApproval(controlGroup)]);
+    return { ...answer(run, { wrapInfo }, [whoseApproval(controlGroup)]), events: ['held'] };
   });
 }
 

@@ -48,5 +48,5 @@ async function help(route: Route, request: Request): Promise<Outcome> {
   const response = external
     ? await askEngine(mount, () => external.help(mount.engine, relativePath, request))
     : describeHelp(route);
-  return { kind: 'answered', response, warnings: [], mountType: mount.entry.type };
+  return { kind: 'answered', response, warnings: [], events: [], mountType: mount.entry.type };
 }

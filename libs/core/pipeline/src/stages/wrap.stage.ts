@@ -4,8 +4,10 @@ import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Answered } from '../outcome.ts';
 import { envelope } from '../render.ts';
+import { eventsOf } from '../request-events.ts';
 import type { ServingRun } from '../run.ts';
 import { writerFor } from '../writer-for.ts';
+import { auditIn } from './audit.stage.ts';
 
 export function answer(run: ServingRun, response: Response | undefined, warnings: readonly string[]): Answered {
   return {
@@ -14,6 +16,7 @@ export function answer(run: ServingRun, response: Response | undefined, warnings
     warnings,
     mountType: mountTypeOf(run, response),
     auth: response?.auth,
+    events: eventsOf(run, response),
   };
 }
 
@@ -46,7 +49,7 @@ export async function wrapIfAsked(
     wrapTtl,
     response.auth?.accessor ?? response.wrappedAccessor,
   );
-  return answer(run, { wrapInfo }, []);
+  return { ...answer(run, { wrapInfo }, []), events: eventsOf(run, { wrapInfo }, response) };
 }
 
 /**
@@ -94,6 +97,8 @@ export async function cubbyholeResponse(
 ): Promise<Response | undefined> {
   const wrapped = await run.services.wrapping.responseOf(transaction, token);
   if (!wrapped) return undefined;
+  run.unwrapped = wrapped;
+  await auditIn(run, token.namespace.path, true);
   return {
     data: { response: JSON.stringify(envelope(run.request, answer(run, wrapped, wrapped.warnings ?? []))) },
     warnings: ['cubbyhole/response is deprecated: use sys/wrapping/unwrap'],

@@ -108,7 +108,8 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
         throw badRequest(
           `max_plugin_processes: expected at least the ${String(current)} running: disable plugin mounts first`,
         );
-      const { transaction } = coreContext(context);
+      const { transaction, auditIn } = coreContext(context);
+      await auditIn?.(namespace.path, true);
       await quotas.deps
         .namespaces()
         .changeQuota(transaction, namespace, (before) => updated(before ?? NO_LIMITS, fields));
@@ -119,8 +120,9 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
     response: returns.empty,
     handler: async (quotas: TenantQuotaService, { path }, context): Promise<undefined> => {
       const namespace = await find(quotas, path);
-      if (namespace)
-        await quotas.deps.namespaces().changeQuota(coreContext(context).transaction, namespace, () => undefined);
+      if (!namespace) return;
+      await coreContext(context).auditIn?.(namespace.path);
+      await quotas.deps.namespaces().changeQuota(coreContext(context).transaction, namespace, () => undefined);
     },
   },
 });

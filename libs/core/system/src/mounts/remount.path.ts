@@ -1,6 +1,8 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
-import { isNowhere } from '@coffer/core-router';
+import { coreContext } from '@coffer/core-authorizer';
+import { withEndSlash } from '@coffer/kernel';
+import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { MoveEnd, Mounts, NamespaceTree } from '@coffer/core-api';
 import { remountResponse, remountStatusResponse } from './responses.ts';
 
@@ -40,7 +42,10 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
           if (from === '' || to === '') throw badRequest(`both 'from' and 'to' path must be specified as a string`);
           const { namespace } = context.request;
           const place = (path: string): Promise<MoveEnd> => endOf(namespaces(), namespace, path);
-          const id = await mounts().move(await place(from), await place(to));
+          const ends = [await place(from), await place(to)] as const;
+          for (const end of ends)
+            await coreContext(context).auditIn?.(end.namespace.path + withEndSlash(prefixOf(end)));
+          const id = await mounts().move(...ends);
           const warnings = [`Mount move has been queued; check its progress at sys/remount/status/${id}`];
           return { alsoAtTopLevel: true, data: { migration_id: id }, warnings };
         },

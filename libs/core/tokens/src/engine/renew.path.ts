@@ -104,7 +104,8 @@ async function renew(
   const renewed = deps.tokens().extend(transaction, internal ? { ...entry, internal } : entry, decided.ttlSeconds);
   const identityPolicies =
     entry.entityId === '' ? [] : await deps.identity().policiesOf(entry.entityId, entry.namespace, transaction);
-  return { auth: { ...authOf(renewed, text, decided.ttlSeconds, identityPolicies), issuedMs: entry.createdMs } };
+  const auth = authOf(renewed, text, decided.ttlSeconds, identityPolicies);
+  return { auth: { ...auth, issuedMs: entry.createdMs, isRenewal: true } };
 }
 
 const increment = field.duration('Requested TTL, counted from now.', { default: 0 });

@@ -65,8 +65,7 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
         if (['revoke', 'revoke-accessor'].every((path) => context.caller?.isRestricted?.(path, 'update')))
           throw new RequestError('permission-denied');
         const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps, sent, context);
-        if (sent.entity_id === '' || (await deps.identity().entity(sent.entity_id)))
-          return { afterCommit };
+        if (sent.entity_id === '' || (await deps.identity().entity(sent.entity_id))) return { afterCommit };
         rationRevocation(coreContext(context).transaction);
         const warnings = ['entity_id: no entity has this ID: unless it was deleted, no token was revoked'];
         return { afterCommit: () => afterCommit().then(() => ({ warnings })) };
