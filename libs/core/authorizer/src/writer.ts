@@ -12,8 +12,8 @@ export interface Writer {
   readonly token: TokenEntry | undefined;
   readonly request: Request;
   readonly mount: LiveMount;
-  /** Of the token that a login issues. */
-  readonly loginEntityId: string | undefined;
+  /** Of the token that a login issues, or else of the caller, after merges. */
+  readonly entityId: string | undefined;
   /** The request has committed another transaction before this one. */
   readonly isFollowUp: boolean;
 }

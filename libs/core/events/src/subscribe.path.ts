@@ -27,7 +27,7 @@ export const subscribePath = definePath('events/subscribe/:event_type+', {
     responses: { 101: { description: 'A WebSocket, on which each message is an event.' } },
     handler: async (events: EventService, fields, context): Promise<Response> => {
       const { request } = context;
-      const { token } = coreContext(context);
+      const { token, principal } = coreContext(context);
       if (!token) throw new RequestError('missing-token');
       const { event_type: type, namespaces = [], filter, json } = fields;
       const selection = new Selection(request.namespace, { types: [type], namespaces, filter });
@@ -36,6 +36,7 @@ export const subscribePath = definePath('events/subscribe/:event_type+', {
       const { remoteAddress: address } = request.connection;
       const asker = {
         token,
+        entityId: principal?.entity.id,
         address,
         namespace: request.namespace,
         selection,

@@ -16,6 +16,8 @@ import type { SubscriptionOptions } from './subscription.ts';
 /** Somebody who asks to hear of events. */
 export interface Asker {
   readonly token: TokenEntry;
+  /** After merges. */
+  readonly entityId?: string | undefined;
   readonly address: string;
   readonly namespace: NamespaceRef;
   /** Authorizes the request that opened the subscription again. @throws RequestError as `Authorizer.authorize` */
@@ -62,7 +64,7 @@ export class Subscribers {
   }
 
   /** @throws RequestError `quota-exceeded` where there are too many already */
-  refuseTooMany(asker: Pick<Asker, 'token' | 'address'>): void {
+  refuseTooMany(asker: Pick<Asker, 'token' | 'entityId' | 'address'>): void {
     const tenant = tenantOf(asker.token.namespace);
     if (
       tenant !== '' &&
@@ -180,5 +182,5 @@ export class Subscribers {
 }
 
 /** A token without an entity can make any number of others: they are told apart by where they are used. */
-const holderOf = ({ token, address }: Pick<Asker, 'token' | 'address'>): string =>
-  token.entityId || clientNetwork(address);
+const holderOf = ({ token, entityId, address }: Pick<Asker, 'token' | 'entityId' | 'address'>): string =>
+  entityId || token.entityId || clientNetwork(address);

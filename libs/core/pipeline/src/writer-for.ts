@@ -14,7 +14,7 @@ export function writerFor(run: RoutedRun): Writer {
     token,
     request,
     mount: route.mount,
-    loginEntityId: run.auth?.entityId,
+    entityId: run.auth?.entityId || run.principal?.entity.id,
     isFollowUp: isServing(run) && run.reauthorization.hasWritten,
   };
 }

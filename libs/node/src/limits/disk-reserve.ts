@@ -114,7 +114,7 @@ const isRemedy = ({ namespace, request, effect }: Writer): boolean =>
 
 function clientOf(mount: MountEntry, writer: Writer | undefined): ReserveClient {
   const { token, request } = writer ?? {};
-  const id = writer?.loginEntityId || token?.entityId || token?.saltedId || request?.connection.remoteAddress;
+  const id = writer?.entityId || token?.saltedId || request?.connection.remoteAddress;
   return { tenant: tenantOf(token?.namespace ?? mount.namespace), mount: mount.accessor, id: id ?? '' };
 }
 
