@@ -7,6 +7,8 @@ export const compatibilityPath = (state: () => CompatibilityState): PathDeclarat
   definePath('compatibility', {
     fields: {},
     help: { synopsis: 'Reports whether this node keeps the behavior of 0.3, and why.' },
+    rootNamespaceOnly: false,
+    onSecondary: 'serve',
     read: {
       summary: 'Read the compatibility setting in effect',
       runs: 'local',

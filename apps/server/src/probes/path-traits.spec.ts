@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, Response } from '@coffer/sdk';
-import type { DelegatedLogin } from '@coffer/sdk';
+import type { DelegatedLogin, ServerTraits } from '@coffer/sdk';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { Secret, systemClock } from '@coffer/kernel';
 import { PROBED_LOGIN, probedNode, probedNodeWith } from './probed-node.fixture.ts';
@@ -127,8 +127,8 @@ async function both(trait: string, ask: (path: string) => Promise<{ readonly sta
 
 const nobody = { token: '' } as const;
 
-/** Each trait is seen to do something. The compiler refuses one that has no probe. */
-const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
+/** Each trait is seen to do something. The compiler refuses one that has no probe, but for `ServerTraits`. */
+const PROBES: Readonly<Record<Exclude<keyof PathTraits, keyof ServerTraits>, () => Promise<void>>> = {
   async effect() {
     const gate = jest.spyOn(node.node, 'replicationGate').mockReturnValue({
       isSecondary: false,

@@ -22,6 +22,8 @@ export const subscribePath = definePath('events/subscribe/:event_type+', {
   },
   headers: ['upgrade'],
   neverWrapped: true,
+  rootNamespaceOnly: false,
+  checksOtherPaths: true,
   read: {
     summary: 'Subscribe to events',
     responses: { 101: { description: 'A WebSocket, on which each message is an event.' } },

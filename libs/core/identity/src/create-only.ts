@@ -1,7 +1,9 @@
 import { badRequest, field } from '@coffer/sdk';
 
 /** Of the paths that create an object, or update the one that has the name. */
-export const createOnlyField = field.bool('Fail instead of updating an object that already exists.');
+export const createOnlyField = field.bool('Fail instead of updating an object that already exists.', {
+  sinceFormat: 4,
+});
 
 /** @param what such as `an entity with this name` @throws RequestError `bad-request` */
 export function refuseExisting(createOnly: boolean | undefined, existing: object | undefined, what: string): void {

@@ -26,7 +26,7 @@ const aliasFields = {
   external_id: field.string(
     "The user's ID at an identity provider. For an issuer profile, it is matched against the token's claim.",
   ),
-  issuer: field.string('Identity provider that assigned `external_id`.'),
+  issuer: field.string('Identity provider that assigned `external_id`.', { sinceFormat: 4 }),
   mount_accessor: field.string('Accessor of the auth mount or issuer profile.'),
   canonical_id: field.string('ID of the entity that the alias belongs to. If omitted, an entity is created.', {
     aliases: ['entity_id'],

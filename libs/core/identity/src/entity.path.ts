@@ -25,6 +25,7 @@ export const entityFields = {
   disabled: field.bool("Reject all requests made with the entity's tokens."),
   external_id: field.string(
     'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.',
+    { sinceFormat: 4 },
   ),
   scim_client_id: scimClientField,
 };

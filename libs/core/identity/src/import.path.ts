@@ -163,6 +163,7 @@ async function aliasesOf(
 
 const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', {
   default: false,
+  sinceFormat: 4,
 });
 
 const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
@@ -174,7 +175,7 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         { default: [] },
       ),
       merged_entity_ids: field.strings('Entities that were merged into it.', { itemsMax: IDS_MAX, default: [] }),
-      creation_time: field.time('When the entity was created.'),
+      creation_time: field.time('When the entity was created.', { sinceFormat: 4 }),
       replace: replaceField,
     },
     help: {
@@ -243,6 +244,7 @@ const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: { id: field.name('ID of the group, without its namespace suffix.') },
     help: { synopsis: 'Reads or deletes a group by the ID with which it was imported. Requires a root token.' },
     sudo: true,
+    sinceFormat: 5,
     read: {
       summary: 'Read an imported group',
       response: importedGroupResponse,
@@ -279,8 +281,9 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       member_group_ids: field.commaStrings('IDs of its member groups.', { itemsMax: IDS_MAX }),
       alias: field.map(
         'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.',
+        { sinceFormat: 4 },
       ),
-      creation_time: field.time('When the group was created.'),
+      creation_time: field.time('When the group was created.', { sinceFormat: 4 }),
       replace: replaceField,
     },
     help: {
@@ -289,6 +292,7 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         'An existing group is changed only with "replace". In a child namespace, IDs are sent without their namespace suffix.',
     },
     sudo: true,
+    sinceFormat: { format: 5, when: ({ namespace }) => namespace.path !== '' },
     update: {
       summary: 'Import a group',
       response: returns.empty,

@@ -87,6 +87,10 @@ const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
     fields: leaseFields,
     help: { synopsis: 'Renews a lease.' },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    onFullDisk: 'renewal',
+    namespaceOf: 'lease',
+    harmless: true,
     update: {
       summary: 'Renew',
       response: returns.envelope,
@@ -99,6 +103,8 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
     fields: leaseFields,
     help: { synopsis: 'Revokes a lease.' },
     effect: 'revocation',
+    rootNamespaceOnly: false,
+    namespaceOf: 'lease',
     update: {
       summary: 'Revoke',
       response: returns.accepted,
@@ -116,6 +122,7 @@ const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseServi
     },
     sudo: true,
     effect: 'revocation',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Revoke',
       response: returns.accepted,
@@ -133,6 +140,9 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     fields: { lease_id: leaseFields.lease_id, url_lease_id: leaseFields.url_lease_id },
     help: { synopsis: 'Looks up a lease, or lists leases.' },
     sudo: ['list'],
+    rootNamespaceOnly: false,
+    namespaceOf: 'lease',
+    harmless: true,
     update: {
       summary: 'Look up a lease',
       runs: 'any',
@@ -154,6 +164,8 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     fields: { prefix: field.name('Lease ID prefix.') },
     help: { synopsis: 'Lists leases.' },
     sudo: true,
+    rootNamespaceOnly: false,
+    namespaceOf: 'lease',
     list: {
       summary: 'Leases',
       response: returns.keys,
@@ -167,6 +179,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       include_child_namespaces: field.bool('Include leases in child namespaces.', { default: false }),
     },
     help: { synopsis: 'Counts leases of a type.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'Count leases',
       response: countResponse,
@@ -187,6 +200,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     },
     help: { synopsis: 'Lists leases of a type.' },
     sudo: true,
+    rootNamespaceOnly: false,
     read: {
       summary: 'Which',
       response: irrevocableResponse,
@@ -210,6 +224,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     fields: {},
     help: { synopsis: 'Checks for expired leases immediately.' },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Tidy',
       response: returns.accepted,

@@ -7,6 +7,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
   definePath('locked-users', {
     fields: { mount_accessor: field.string('List only users of the auth mount with this accessor.') },
     help: { synopsis: 'Lists the users that are locked out.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'List locked users',
       runs: 'active',
@@ -40,6 +41,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
     },
     help: { synopsis: 'Lets a locked user log in again.' },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Unlock a user',
       response: returns.empty,

@@ -60,6 +60,7 @@ const listPath = (type: ManagedKeyType): Path =>
   definePath(`managed-keys/${type}`, {
     fields: {},
     help: { synopsis: `Lists the managed keys in ${KEY_TYPES[type].title}.` },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List managed keys',
       response: returns.keys,
@@ -72,6 +73,8 @@ const keyPath = (type: ManagedKeyType): Path =>
   definePath(`managed-keys/${type}/:name`, {
     fields: { ...KEY_TYPES[type].fields, ...((type === 'pkcs11' ? retryField : {}) as object), ...optionFields, name },
     help: { synopsis: `Configures a signing key in ${KEY_TYPES[type].title}.` },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     ...(type === 'pkcs11' && { sudo: ['create', 'update', 'delete'] as const }),
     read: {
       summary: 'Read a managed key',
@@ -110,6 +113,8 @@ const testPath = (type: ManagedKeyType): Path =>
     },
     help: { synopsis: 'Signs random data and verifies the signature. Generates the key, if that is allowed.' },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     update: {
       summary: 'Test a managed key',
       response: returns.empty,

@@ -80,6 +80,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}`, {
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
+      ...(type !== 'totp' && { sinceFormat: 4 }),
       list: {
         summary: 'Methods',
         response: methodsResponse,
@@ -94,6 +95,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}/:method_id`, {
       fields: { ...fields, method_id: idField },
       help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
+      ...(type !== 'totp' && { sinceFormat: 4 }),
       read: {
         summary: `Read ${one} method`,
         response: methodResponse,

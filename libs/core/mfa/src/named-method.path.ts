@@ -70,6 +70,8 @@ function methodPath<F extends Fields>(
       synopsis: `Reads, writes or deletes a named ${title} method for step-up MFA.`,
       description: 'A write resets the parameters that it omits. A read returns no credentials.',
     },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     read: {
       summary: `Read a named ${title} method`,
       response: methodResponse,
@@ -154,6 +156,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method', {
     fields: {},
     help: { synopsis: 'Lists the names of MFA methods.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List named MFA methods',
       response: namedMethodsResponse,
@@ -176,6 +179,8 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: "Generates a TOTP secret for the caller's entity, unless it has one." },
     secretAnswer: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     read: generateOwn,
     update: generateOwn,
   }),
@@ -184,6 +189,8 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
     secretAnswer: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     update: {
       summary: 'Generate a TOTP secret for an entity',
       response: enrollmentResponse,
@@ -194,6 +201,8 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/:name/admin-destroy', {
     fields: { name: nameField, entity_id: entityField },
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     update: {
       summary: 'Delete the TOTP secret of an entity',
       response: returns.empty,

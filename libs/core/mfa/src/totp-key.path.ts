@@ -101,6 +101,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     unauthenticated: true,
     secretAnswer: true,
     effect: 'ordinary',
+    onFullDisk: 'reserve',
     update: {
       summary: 'Generate a TOTP secret during login',
       response: enrollmentResponse,

@@ -18,6 +18,9 @@ export const validatePath: PathDeclaration<MfaService> = definePath('mfa/validat
   help: { synopsis: 'Completes a login that requires MFA and returns its token.' },
   unauthenticated: true,
   effect: 'ordinary',
+  rootNamespaceOnly: false,
+  onFullDisk: 'reserve',
+  harmless: true,
   update: {
     summary: 'Validate MFA for a login',
     response: returns.auth,

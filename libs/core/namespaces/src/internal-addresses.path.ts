@@ -17,7 +17,6 @@ export const internalAddressesPath = definePath('config/internal-addresses', {
   },
   help: { synopsis: 'Configures the private addresses that mounts in namespaces may allow for ACME validation.' },
   sudo: true,
-  rootNamespaceOnly: true,
   read: {
     summary: 'Read the allowed CIDR blocks',
     handler: async (_: unknown, _fields, { view }): Promise<Response> => ({

@@ -46,6 +46,7 @@ async function listed(
 export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
   fields: listFields,
   help: { synopsis: 'Lists child namespaces.' },
+  rootNamespaceOnly: false,
   list: {
     summary: 'List direct child namespaces',
     response: namespacesResponse,

@@ -39,6 +39,8 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     synopsis: 'Creates, reads, updates or deletes a namespace.',
     description: 'Deletion runs in the background and revokes all leases and tokens of the namespace.',
   },
+  rootNamespaceOnly: false,
+  harmless: 'reads',
   read: {
     summary: 'Read a namespace',
     response: namespaceResponse,
@@ -113,6 +115,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       help: { synopsis: 'Blocks API access to a namespace and its descendants until it is unlocked.' },
       effect: 'revocation',
       whileLocked: false,
+      rootNamespaceOnly: false,
       update: {
         summary: 'Lock a namespace',
         response: lockResponse,
@@ -133,6 +136,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       },
       help: { synopsis: 'Restores API access to a locked namespace.' },
       effect: 'ordinary',
+      rootNamespaceOnly: false,
       update: {
         summary: 'Unlock a namespace',
         response: returns.empty,

@@ -15,6 +15,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
   definePath('policies/password', {
     fields: {},
     help: { synopsis: 'Lists the password policies.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List password policies',
       response: returns.keys,
@@ -25,6 +26,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
   definePath('policies/password/:name+/generate', {
     fields: { name },
     help: { synopsis: 'Generates a password from a password policy.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'Generate a password',
       handler: async (policies: PasswordPolicyService, fields, { request: { namespace } }): Promise<Response> => {
@@ -46,6 +48,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
     },
     help: { synopsis: 'Reads, writes and deletes a password policy.' },
     auditPublicFields: ['name', 'policy', 'entropy_source'],
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read a password policy',
       handler: async (policies: PasswordPolicyService, fields, { request }): Promise<Response> => {

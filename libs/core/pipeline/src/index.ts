@@ -11,3 +11,4 @@ export * from './requests-in-flight.ts';
 export * from './state-tokens.ts';
 export { UNAUTHENTICATED_BODY_BYTES_MAX, tooLargeForUnauthenticatedPath } from './stages/unauthenticated-body.ts';
 export type { LargeBodySender } from './preauthorize.ts';
+export * from './required-format.ts';

@@ -93,6 +93,7 @@ async function deregister(
 const catalogPath = definePath('plugins/catalog', {
   fields: {},
   help: { synopsis: 'The secrets engines, auth methods and database plugins that can be used.' },
+  rootNamespaceOnly: false,
   read: {
     summary: 'List all plugins',
     response: catalogResponse,
@@ -111,6 +112,8 @@ const typePath = definePath('plugins/catalog/:type', {
   fields: { type: pluginFields.type, ...registrationFields },
   help: { synopsis: 'The plugins of one type.' },
   sudo: true,
+  rootNamespaceOnly: false,
+  sinceFormat: 4,
   read: {
     summary: 'Returns nothing: a plugin is read by type and name',
     handler: (_: PluginService, { type }): Response => {
@@ -169,10 +172,14 @@ async function describe(
   };
 }
 
+const SLASH_IN_NAME = /^sys\/plugins\/catalog\/[^/]+\/[^/]+\/./;
+
 const pluginPath = definePath('plugins/catalog/:type/:name+', {
   fields: { ...pluginFields, ...registrationFields },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,
+  rootNamespaceOnly: false,
+  sinceFormat: [4, { format: 5, when: ({ path }) => SLASH_IN_NAME.test(path) }],
   read: {
     summary: 'Read a plugin',
     response: pluginResponse,

@@ -16,6 +16,8 @@ export const importPath = definePath('plugins/import', {
     description: 'Used by `coffer operator import`. Requires a root token, and a mount that is on hold.',
   },
   sudo: true,
+  rootNamespaceOnly: false,
+  sinceFormat: 4,
   update: {
     summary: 'Import a storage entry',
     response: returns.empty,

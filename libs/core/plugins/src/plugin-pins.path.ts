@@ -18,6 +18,7 @@ function visiblePin(entry: CatalogEntry, { request }: RequestContext): string | 
 const pinsPath = definePath('plugins/pins', {
   fields: {},
   help: { synopsis: 'Lists pinned plugin versions.' },
+  rootNamespaceOnly: false,
   read: {
     summary: 'List pinned versions',
     response: pinsResponse,
@@ -42,6 +43,8 @@ const pinPath = definePath('plugins/pins/:type/:name', {
     synopsis: 'The pinned version of an external plugin. Built-in plugins cannot be pinned.',
     description: 'Every mount of the plugin runs this version from its next start or reload.',
   },
+  rootNamespaceOnly: false,
+  sinceFormat: 4,
   read: {
     summary: 'Read the pinned version',
     response: returns.data(pinShape),

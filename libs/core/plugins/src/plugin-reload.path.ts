@@ -86,6 +86,7 @@ const backendPath = definePath('plugins/reload/backend', {
   },
   help: { synopsis: 'Reloads mounts. Their stored data is kept.', description },
   effect: 'ordinary',
+  rootNamespaceOnly: false,
   update: {
     summary: 'Reload a plugin or some mounts',
     response: reloadResponse,
@@ -110,6 +111,7 @@ const pluginPath = definePath('plugins/reload/:type/:name', {
   },
   help: { synopsis: 'Reloads the mounts of one plugin.', description },
   effect: 'ordinary',
+  rootNamespaceOnly: false,
   update: {
     summary: 'Reload a plugin',
     response: reloadResponse,

@@ -27,6 +27,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       namespace: field.string("Namespace of the paths: the request's namespace or a descendant."),
     },
     help: { synopsis: 'Returns the capabilities of the calling token on the given paths.' },
+    rootNamespaceOnly: false,
+    harmless: true,
     update: {
       summary: 'Check the capabilities of the calling token',
       runs: 'any',
@@ -41,6 +43,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
   definePath('capabilities', {
     fields: { ...pathFields, token: field.string('The token to check.', { secret: true }) },
     help: { synopsis: 'Returns the capabilities of a token on the given paths.' },
+    rootNamespaceOnly: false,
+    harmless: true,
     update: {
       summary: 'Check the capabilities of a token',
       runs: 'any',
@@ -57,6 +61,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
   definePath('capabilities-accessor', {
     fields: { ...pathFields, accessor: field.string('Accessor of the token to check.') },
     help: { synopsis: 'Returns the capabilities of a token on the given paths, given its accessor.' },
+    rootNamespaceOnly: false,
+    harmless: true,
     update: {
       summary: 'Check the capabilities of a token by accessor',
       runs: 'any',

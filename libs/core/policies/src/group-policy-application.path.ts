@@ -11,8 +11,8 @@ export const groupPolicyApplicationPath = definePath('config/group-policy-applic
     group_policy_application_mode: field.string(`Must be "${MODE}". "any" is not supported.`, { default: MODE }),
   },
   help: { synopsis: "Shows where the policies of a token's groups apply: in its namespace and the descendants." },
-  rootNamespaceOnly: true,
   effect: 'ordinary',
+  sinceFormat: 5,
   read: {
     summary: 'Read the mode',
     response: modeResponse,

@@ -8,8 +8,9 @@ import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 import { policyResponse } from './responses.ts';
 
+const NEWER_RULES = /\b(?:mfa_methods|self_authorization)(?="?\s*[=:])|(?<=")recover(?=")/;
 /** Kept as it was sent, apart from base64. */
-const text = { spelling: 'policy-text', asWritten: true } as const;
+const text = { spelling: 'policy-text', asWritten: true, sinceFormat: { format: 4, value: NEWER_RULES } } as const;
 
 const policyFields = {
   name: field.name('Name of the policy.', { spelling: 'folded', asWritten: true }),
@@ -156,6 +157,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List policies',
       response: returns.keys,
@@ -167,6 +169,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/detailed/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies with their rules.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List policies with their rules',
       handler: (policies: PolicyService, _fields, context) => detailed(policies, context, ''),
@@ -175,6 +178,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/detailed/acl/:name+', {
     fields: { name: policyFields.name },
     help: { synopsis: 'Lists the ACL policies under a name prefix, with their rules.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List policies with their rules',
       handler: (policies: PolicyService, { name }, context) => detailed(policies, context, withEndSlash(name)),
@@ -184,6 +188,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: policyFields,
     help: { synopsis: 'Reads, writes and deletes an ACL policy.' },
     auditPublicFields: ['name', 'policy'],
+    rootNamespaceOnly: false,
+    harmless: 'reads',
     read: {
       summary: 'Read a policy',
       response: policyResponse,
@@ -233,6 +239,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policy', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies (legacy path).' },
+    rootNamespaceOnly: false,
+    harmless: 'reads',
     read: {
       summary: 'List policies',
       handler: async (policies: PolicyService, _fields, { request }) => older(await policies.list(request.namespace)),
@@ -246,6 +254,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: policyFields,
     help: { synopsis: 'Reads, writes and deletes an ACL policy (legacy path).' },
     auditPublicFields: ['name', 'policy', 'rules'],
+    rootNamespaceOnly: false,
+    harmless: 'reads',
     read: {
       summary: 'Read a policy',
       handler: async (policies: PolicyService, { name }, context): Promise<Response | undefined> => {

@@ -72,6 +72,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
         'Token leases count toward the quota. Root tokens can always be created. ' +
         'If inheritable is omitted, the quota of a namespace also covers the namespaces that its own tokens create.',
     },
+    onFullDisk: 'reserve',
     read: {
       summary: 'Read a quota and its current lease count',
       response: returns.data(leaseCountShape),

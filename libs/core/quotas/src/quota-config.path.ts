@@ -27,6 +27,7 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
     ),
   },
   help: { synopsis: 'Configures all rate limit quotas.' },
+  onFullDisk: 'reserve',
   read: {
     summary: 'Read the configuration',
     response: configResponse,

@@ -73,6 +73,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
       }),
     },
     help: { synopsis: 'Reads, writes or deletes a rate limit quota.' },
+    onFullDisk: 'reserve',
     read: {
       summary: 'Read a quota',
       response: returns.data(rateLimitShape),

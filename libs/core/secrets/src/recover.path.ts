@@ -99,6 +99,8 @@ export function recoverPaths(
       },
       streamedBody: true,
       effect: 'ordinary',
+      rootNamespaceOnly: false,
+      checksOtherPaths: 'folders',
       update: {
         summary: 'Recover secrets from a snapshot',
         handler: (_: unknown, { path, to, overwrite, dry_run: isPreview }, context): Response => {

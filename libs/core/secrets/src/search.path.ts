@@ -23,6 +23,8 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
   },
   unauthenticated: true,
   optionalToken: true,
+  rootNamespaceOnly: false,
+  checksOtherPaths: 'folders',
   read: {
     summary: 'Find secrets',
     response: searchResponse,

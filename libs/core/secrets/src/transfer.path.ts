@@ -27,6 +27,8 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       description: `The operation is atomic. ${RIGHTS}`,
     },
     effect: kind === 'move' ? 'withdrawal' : 'ordinary',
+    rootNamespaceOnly: false,
+    checksOtherPaths: 'folders',
     update: {
       summary,
       response: transferResponse,

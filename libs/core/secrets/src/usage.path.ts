@@ -27,6 +27,9 @@ const readersPath = definePath('internal/audit/secret-readers', {
   sudo: true,
   effect: 'ordinary',
   auditPublicFields: ['path'],
+  rootNamespaceOnly: false,
+  checksOtherPaths: true,
+  sinceFormat: 5,
   actsAs: () => [['update', 'internal/audit/search']],
   update: {
     summary: 'Report the readers of a secret',
@@ -117,6 +120,9 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
   sudo: true,
   effect: 'ordinary',
   auditPublicFields: ['path'],
+  rootNamespaceOnly: false,
+  checksOtherPaths: true,
+  sinceFormat: 5,
   actsAs: () => [['update', 'internal/audit/search']],
   update: {
     summary: 'List unread secrets',

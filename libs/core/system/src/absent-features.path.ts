@@ -9,7 +9,7 @@ const statusPath = (pattern: string, synopsis: string, traits: PathTraits, respo
     read: { summary: synopsis, runs: 'local', handler: (): Response => response },
   });
 
-const open = { unauthenticated: true } as const;
+const open = { unauthenticated: true, rootNamespaceOnly: false } as const;
 
 /**
  * The status of features that this server lacks, as Vault Community reports them while they are off. Monitoring and
@@ -24,7 +24,10 @@ export const absentFeaturePaths: readonly PathDeclaration<unknown>[] = [
     { bare: true, data: { feature_flags: null } },
   ),
   statusPath('internal/ui/authenticated-messages', 'Lists custom messages for users: none.', open, { data: {} }),
-  statusPath('internal/ui/unauthenticated-messages', 'Lists custom messages for the login page: none.', open, {
-    data: {},
-  }),
+  statusPath(
+    'internal/ui/unauthenticated-messages',
+    'Lists custom messages for the login page: none.',
+    { ...open, onSecondary: 'serve' },
+    { data: {} },
+  ),
 ];

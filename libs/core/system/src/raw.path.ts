@@ -77,7 +77,6 @@ function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore)
     inDrill: 'warn',
     help: { synopsis: 'Reads and writes storage entries directly.' },
     ...traits,
-    rootNamespaceOnly: true,
     read: {
       summary: 'Read a key',
       handler: async (_: unknown, fields, context): Promise<Response | undefined> => {

@@ -25,7 +25,8 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
       description: 'Existing tokens stay valid. Tokens that are issued with an older key afterwards are rejected.',
     },
     sudo: true,
-    rootNamespaceOnly: true,
+    onFullDisk: 'reserve',
+    sinceFormat: 5,
     read: {
       summary: 'Read the versions of the batch token key',
       response: batchKeysResponse,
@@ -47,7 +48,8 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
       description: 'This revokes their tokens in all namespaces, and the leases of those tokens.',
     },
     sudo: true,
-    rootNamespaceOnly: true,
+    onFullDisk: 'reserve',
+    sinceFormat: 5,
     // A policy for `sys/rotate/*` was not written to allow the revocation of tokens.
     actsAs: () => [['update', 'leases/revoke-prefix/auth/']],
     update: {

@@ -68,6 +68,9 @@ export const uiSessionPath: PathDeclaration<TokenService> = definePath('internal
   optionalToken: true,
   keepsUseCount: true,
   neverWrapped: true,
+  rootNamespaceOnly: false,
+  harmless: 'reads',
+  sinceFormat: 5,
   read: {
     summary: 'List the credentials that depend on the token',
     response: sessionResponse,

@@ -41,6 +41,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         'own requests.',
     },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Approve a request',
       response: approvalResponse,
@@ -87,6 +88,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     fields: accessorField,
     help: { synopsis: 'Returns a pending control group request and its approvals.' },
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Read the status of a control group request',
       response: returns.data(requestShape),
@@ -119,6 +121,8 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     help: { synopsis: 'Configures control groups.' },
     sudo: true,
+    rootNamespaceOnly: false,
+    sinceFormat: { format: 5, when: ({ namespace }) => namespace.path !== '' },
     read: {
       summary: 'Read the configuration',
       response: configResponse,

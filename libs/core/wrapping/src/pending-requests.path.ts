@@ -88,6 +88,7 @@ export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePa
     synopsis: 'Lists the pending control group requests of the namespace and its descendants, by accessor.',
     description: 'Returns the requests that the caller made or is an approver of. With sudo, returns all.',
   },
+  rootNamespaceOnly: false,
   list: {
     summary: 'List pending requests',
     response: returns.keyInfo(pendingShape),

@@ -79,6 +79,8 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
         `Requires update on ${AUTHORIZE} and membership in an approver group. ` +
         'Whoever may use sys/control-group/run for a request can cancel it here.',
     },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     ...traits,
     update: {
       summary: 'Reject a request',
@@ -100,6 +102,8 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
         'For a request that the same entity sent with the header "X-Coffer-Approval: request". ' +
         `Requires update on ${UNWRAP}.`,
     },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     ...traits,
     // The released request spends the use.
     keepsUseCount: true,

@@ -44,6 +44,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     help: { synopsis: 'Wraps the request data in a wrapping token.' },
     arbitraryFields: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Wrap data',
       response: wrappedResponse,
@@ -60,6 +61,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     unauthenticated: true,
     secretAnswer: true,
     effect: 'irreversible',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Unwrap',
       response: wrappedResponse,
@@ -81,6 +83,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     unauthenticated: true,
     neverWrapped: true,
     effect: 'irreversible',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Rewrap',
       response: returns.envelope,
@@ -100,6 +103,8 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     fields: tokenField,
     help: { synopsis: 'Returns the creation time, path and TTL of a wrapping token, without using it up.' },
     unauthenticated: true,
+    rootNamespaceOnly: false,
+    harmless: true,
     read: { summary: 'Look up the calling wrapping token', response: lookupResponse, handler: lookup },
     update: { summary: 'Look up a wrapping token', runs: 'any', response: lookupResponse, handler: lookup },
   }),

@@ -77,6 +77,7 @@ export function operationPath<const F extends Fields, D = never>(
     // The site may be a secondary by then, which stores no response.
     neverWrapped: true,
     legacySudo: { rule: 'new-paths' },
+    onSecondary: 'serve',
     ...traits,
     update: {
       summary: synopsis.replace(/\.$/, ''),

@@ -53,6 +53,7 @@ function guarded(available: Available, path: Path | undefined, synopsis?: string
   };
   return {
     ...path,
+    sinceFormat: 5,
     pattern: path.pattern.replace('/dr/', '/performance/'),
     help: synopsis === undefined ? path.help : { synopsis },
     operations: { update: { ...update, summary: synopsis?.slice(0, -1) ?? update.summary, handler } },
@@ -105,6 +106,8 @@ const settingsPath = (available: Available): Path =>
     help: { synopsis: 'Configures what a performance secondary serves, and for how long without the primary.' },
     sudo: true,
     neverWrapped: true,
+    onSecondary: 'serve',
+    sinceFormat: 5,
     read: {
       summary: 'Read the settings of a performance secondary',
       response: returns.data(schema.fields(settingsFields)),
@@ -139,6 +142,8 @@ const rejectFilter = {
 const filterPath: Path = definePath('replication/performance/primary/paths-filter/:id', {
   fields: { id: field.string('ID of the site.') },
   help: { synopsis: 'Rejects path filters: every site has all data and keys.' },
+  onSecondary: 'serve',
+  sinceFormat: 5,
   read: rejectFilter,
   update: rejectFilter,
   delete: rejectFilter,

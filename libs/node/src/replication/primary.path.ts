@@ -103,6 +103,7 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
     },
     help: { synopsis: 'Configures disaster recovery replication for all sites.' },
     neverWrapped: true,
+    onSecondary: 'serve',
     read: {
       summary: 'Read the replication settings',
       handler: (): Response => {

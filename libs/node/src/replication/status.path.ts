@@ -147,6 +147,7 @@ const statusPath = <D>(
     unauthenticated: true,
     // It says that no audit device works.
     serveDespiteAuditFailure: true,
+    onSecondary: 'serve',
     read: {
       summary: synopsis.replace(/\.$/, ''),
       runs: 'local',

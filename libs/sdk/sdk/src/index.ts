@@ -16,6 +16,8 @@ export * from './lost-writes.ts';
 export * from './mount-event.ts';
 export type * from './paths/issued-credential.ts';
 export * from './paths/path.ts';
+export type * from './paths/server-traits.ts';
+export type * from './paths/since-format.ts';
 export * from './request.ts';
 export * from './response.ts';
 export * from './responses/returns.ts';

@@ -20,6 +20,7 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
       limit_namespaces: field.int('Return only this many namespaces, those with the most clients.', { default: 0 }),
     },
     help: { synopsis: 'Returns client counts by namespace, auth method and month.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read client counts for a period',
       runs: 'active',
@@ -48,6 +49,7 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
   definePath('internal/counters/activity/monthly', {
     fields: {},
     help: { synopsis: 'Returns client counts for the current month.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read client counts for the current month',
       runs: 'active',
@@ -68,6 +70,7 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
     help: { synopsis: 'Exports the clients of a period, with the time of their first use in it.' },
     sudo: true,
     neverWrapped: true,
+    rootNamespaceOnly: false,
     read: {
       summary: 'Export clients',
       responses: { 200: { description: 'One line per client' }, 204: { description: 'No clients in the period' } },

@@ -75,6 +75,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     sudo: true,
     effect: 'ordinary',
     whileLocked: true,
+    rootNamespaceOnly: false,
     update: {
       summary: 'Report on a leaked token',
       response: reportResponse,
@@ -98,6 +99,8 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     },
     sudo: true,
     effect: 'revocation',
+    rootNamespaceOnly: false,
+    sinceFormat: 4,
     update: {
       summary: 'Respond to a leaked token',
       response: reportResponse,
@@ -124,6 +127,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     help: { synopsis: 'Lists the KV secrets of the namespace that are marked as exposed.' },
     sudo: true,
     whileLocked: true,
+    rootNamespaceOnly: false,
     list: {
       summary: 'List exposed secrets',
       response: returns.keyInfo(markShape),
@@ -146,6 +150,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     sudo: true,
     effect: 'ordinary',
     whileLocked: true,
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read the exposure mark of a secret',
       response: exposureResponse,

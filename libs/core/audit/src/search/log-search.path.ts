@@ -48,6 +48,7 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
     },
     sudo: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Search the audit log',
       response: searchResponse,

@@ -75,6 +75,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   definePath('events/webhooks', {
     fields: detailedListFields,
     help: { synopsis: 'Lists the webhooks of the namespace.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List webhooks',
       runs: 'active',
@@ -106,6 +107,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         'until the receiver responds with 2xx. Up to 10,000 are queued.',
     },
     sudo: true,
+    rootNamespaceOnly: false,
     exists: async ({ webhooks }: EventService, fields, context) =>
       (await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name)) !== undefined,
     read: {
@@ -160,6 +162,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       description: `The active node keeps the last ${String(DELIVERIES_MAX)} in memory, until it restarts or steps down.`,
     },
     sudo: true,
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read the delivery attempts of a webhook',
       runs: 'active',
@@ -175,6 +178,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     help: { synopsis: 'Sends a test message to the receiver.' },
     sudo: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
     update: {
       summary: 'Test a webhook',
       response: testResponse,
@@ -198,7 +202,6 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     },
     help: { synopsis: 'Configures the addresses that webhooks may target.' },
     sudo: true,
-    rootNamespaceOnly: true,
     read: {
       summary: 'Read the configuration',
       response: configResponse,

@@ -117,6 +117,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   definePath('config/oauth-resource-server', {
     fields: pageFields,
     help: { synopsis: 'Lists the profiles of issuers whose tokens agents can present.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List profiles',
       response: returns.keys,
@@ -127,6 +128,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   definePath('config/oauth-resource-server/id/:config_id', {
     fields: { config_id: field.name('ID of the profile.') },
     help: { synopsis: 'Reads an issuer profile by ID.' },
+    rootNamespaceOnly: false,
     read: {
       summary: 'Read a profile',
       handler: async (_: IdentityService, { config_id: id }, context) => {
@@ -139,6 +141,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   definePath('config/oauth-resource-server/:name', {
     fields,
     help: { synopsis: 'Reads, creates, updates or deletes the profile of an issuer whose tokens agents can present.' },
+    rootNamespaceOnly: false,
     exists: async (_: IdentityService, { name }, context) => (await find(name, context)) !== undefined,
     read: {
       summary: 'Read a profile',

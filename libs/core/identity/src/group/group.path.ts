@@ -1,5 +1,5 @@
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseOf, SinceFormat } from '@coffer/sdk';
 import { createOnlyField, refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -12,6 +12,17 @@ import type { StoredGroup } from './records.ts';
 import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
 import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.ts';
+
+/** A group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
+const ANCESTOR_MEMBER: SinceFormat = {
+  format: 5,
+  when: ({ namespace, data }) =>
+    namespace.path !== '' &&
+    [data.member_entity_ids, data.member_group_ids]
+      .flat()
+      .flatMap((ids) => (typeof ids === 'string' ? ids.split(',') : []))
+      .some((id) => id.trim() !== '' && !id.includes(`.${namespace.id}`)),
+};
 
 const fields = {
   id: field.string('ID of the group.'),
@@ -27,9 +38,13 @@ const fields = {
     asWritten: true,
   }),
   metadata: field.keyValues('Metadata, as key=value.'),
-  member_entity_ids: field.commaStrings('IDs of the entities in the group.', { itemsMax: IDS_MAX }),
+  member_entity_ids: field.commaStrings('IDs of the entities in the group.', {
+    itemsMax: IDS_MAX,
+    sinceFormat: ANCESTOR_MEMBER,
+  }),
   member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', {
     itemsMax: IDS_MAX,
+    sinceFormat: ANCESTOR_MEMBER,
   }),
   scim_client_id: scimClientField,
 };

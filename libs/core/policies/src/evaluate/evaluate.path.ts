@@ -46,7 +46,6 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
   definePath('import-evaluate', {
     // It reveals the policies and mounts of every namespace.
     sudo: true,
-    rootNamespaceOnly: true,
     fields: {
       requests: field.slice(
         'Up to 1,000 objects with path and operation, and optionally policies, entity_id, display_name, ' +
@@ -61,6 +60,7 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
         'Each result has a decision (allow, deny, or unknown if it depends on a hidden parameter, MFA or approval), its reason, ' +
         'and a route (served, no-mount, no-path or no-operation).',
     },
+    sinceFormat: 4,
     update: {
       summary: 'Evaluate recorded requests',
       runs: 'any',

@@ -31,6 +31,7 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
         'The request is not executed. Explaining another token requires access to sys/capabilities-accessor, ' +
         'and shows only the policies that the caller may read.',
     },
+    rootNamespaceOnly: false,
     update: {
       summary: 'Explain why a request is allowed or denied',
       runs: 'any',

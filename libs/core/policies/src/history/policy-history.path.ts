@@ -88,6 +88,8 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     sudo: ['delete'],
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'read', `policies/acl/${name}`]],
     read: {
       summary: 'Read the history of a policy',
@@ -133,6 +135,8 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
       synopsis: 'Writes an earlier revision of an ACL policy as a new one.',
       description: 'Also requires permission to read the policy, and to write that text to it.',
     },
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     actsAs: ({ name }) => [['read', `policies/acl/${name}`]],
     update: {
       summary: 'Roll back a policy',

@@ -26,6 +26,8 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
       description: 'Requires permission to write the policy. Each token is evaluated with all its policies.',
     },
     auditPublicFields: ['name', 'policy'],
+    rootNamespaceOnly: false,
+    checksOtherPaths: true,
     update: {
       summary: 'Preview a policy change',
       runs: 'any',

@@ -134,6 +134,8 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     help: { synopsis: "Reports each rule's last use, and proposes a narrower policy.", description: RIGHTS },
     sudo: true,
     effect: 'ordinary',
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     actsAs,
     update: {
       summary: 'Report the usage of a policy',
@@ -163,6 +165,8 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     sudo: true,
     effect: 'ordinary',
     auditPublicFields: ['name'],
+    rootNamespaceOnly: false,
+    sinceFormat: 5,
     actsAs,
     update: {
       summary: 'Replay recorded requests under an edited policy',

@@ -84,6 +84,8 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
     description: 'The namespace shares the limits with its descendants. Omitted fields keep their values.',
   },
   sudo: true,
+  onFullDisk: 'reserve',
+  sinceFormat: 5,
   read: {
     summary: 'Read a tenant quota and its usage',
     runs: 'active',
@@ -134,6 +136,8 @@ const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/ten
     description: 'Existing namespaces, and new ones that inherit a quota, are not affected.',
   },
   sudo: true,
+  onFullDisk: 'reserve',
+  sinceFormat: 5,
   read: {
     summary: 'Read the default tenant quota',
     response: returns.data(limitsShape),
@@ -157,6 +161,7 @@ const usagePath: PathDeclaration<TenantQuotaService> = definePath('quotas/usage'
     synopsis: 'Returns the usage of this namespace and its descendants, and the tenant quotas that apply.',
     description: 'A value is null while it is being counted.',
   },
+  rootNamespaceOnly: false,
   read: {
     summary: 'Read the usage and limits of the namespace',
     runs: 'active',

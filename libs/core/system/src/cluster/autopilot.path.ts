@@ -32,6 +32,7 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
     definePath('storage/raft/autopilot/state', {
       fields: operationTokenField,
       help: { synopsis: 'Returns the health of the Raft cluster, as seen by the active node.' },
+      onSecondary: 'serve',
       read: {
         summary: 'Read the autopilot state',
         runs: 'active',
@@ -60,6 +61,7 @@ function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> 
       disable_upgrade_migration: field.bool('Do not move voter status to servers that join with a newer version.'),
     },
     help: { synopsis: 'Configures autopilot health thresholds and dead server cleanup.' },
+    onSecondary: 'serve',
     read: {
       summary: 'Read the configuration',
       runs: 'active',

@@ -67,7 +67,7 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
       sudo: ['update'],
       streamedBody: true,
       neverWrapped: true,
-      rootNamespaceOnly: true,
+      onSecondary: 'serve-reads',
       read: {
         summary: 'Save a snapshot',
         runs: 'active',
@@ -94,7 +94,6 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
       sudo: true,
       streamedBody: true,
       neverWrapped: true,
-      rootNamespaceOnly: true,
       update: restore(true),
     }),
   ];

@@ -43,6 +43,7 @@ export function raftStatusPaths(
     definePath('storage/raft/status', {
       fields: {},
       help: { synopsis: "Returns the health and size of this node's Raft storage." },
+      onSecondary: 'serve',
       read: {
         summary: 'Read the Raft storage status',
         runs: 'local',

@@ -86,6 +86,7 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/configuration', {
     fields: operationTokenField,
     help: { synopsis: 'Lists the servers in the Raft cluster.' },
+    onSecondary: 'serve',
     read: members,
     // As in Vault, a POST reads, too.
     update: members,
@@ -178,6 +179,7 @@ function challengePath(raft: RaftOperations): PathDeclaration<unknown> {
     help: { synopsis: "Issues a join challenge that only a node with the cluster's unseal keys can decrypt." },
     unauthenticated: true,
     neverWrapped: true,
+    onSecondary: 'serve',
     update: {
       summary: 'Request a join challenge',
       runs: 'active',
@@ -198,6 +200,7 @@ function answerPath(raft: RaftOperations): PathDeclaration<unknown> {
     help: { synopsis: 'Adds a node that has answered its join challenge to the cluster.' },
     unauthenticated: true,
     neverWrapped: true,
+    onSecondary: 'serve',
     update: {
       summary: 'Answer a join challenge',
       runs: 'active',
@@ -235,6 +238,7 @@ function changePath(
     fields: { server_id: field.string('ID of the node.', { default: '' }), ...operationTokenField },
     help: { synopsis },
     sudo: true,
+    onSecondary: 'serve',
     update: {
       summary: synopsis.replace(/\.$/, ''),
       response: returns.empty,

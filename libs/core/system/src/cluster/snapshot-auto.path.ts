@@ -36,7 +36,10 @@ const SETTINGS = {
   retain: field.int('Number of snapshots to keep.'),
   path_prefix: field.string('Directory on the active node, or prefix of the object keys.'),
   file_prefix: field.string('Prefix of the snapshot file names.'),
-  storage_type: field.string('Storage type for the snapshots.', { allowedValues: STORAGE_TYPES }),
+  storage_type: field.string('Storage type for the snapshots.', {
+    allowedValues: STORAGE_TYPES,
+    sinceFormat: { format: 4, value: /^(?:azure-blob|google-gcs)$/ },
+  }),
   local_max_space: field.int('Disk space in bytes at which no more snapshots are written. 0 means unlimited.'),
   aws_s3_bucket: field.string('Bucket.'),
   aws_s3_region: field.string('Region of the bucket.'),
@@ -58,7 +61,7 @@ const schedulesPath = definePath('storage/raft/snapshot-auto/config', {
   fields: {},
   help: { synopsis: 'Lists the configurations of automatic snapshots.' },
   sudo: true,
-  rootNamespaceOnly: true,
+  onSecondary: 'forward',
   list: {
     summary: 'List',
     response: returns.keys,
@@ -98,7 +101,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       fields: { name, ...SETTINGS },
       help: { synopsis: 'Configures automated snapshots, which are taken on a schedule, verified and pruned.' },
       sudo: true,
-      rootNamespaceOnly: true,
+      onSecondary: 'forward',
       read: {
         summary: 'Read',
         response: scheduleResponse,
@@ -135,7 +138,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       fields: { name },
       help: { synopsis: 'Returns the status of an automated snapshot configuration.' },
       sudo: true,
-      rootNamespaceOnly: true,
+      onSecondary: 'forward',
       read: {
         summary: 'Read',
         runs: 'active',

@@ -71,6 +71,8 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
       optionalToken: true,
       keepsUseCount: true,
       neverWrapped: true,
+      rootNamespaceOnly: false,
+      harmless: 'reads',
       read: {
         summary: 'Read the OpenAPI document',
         response: openApiResponse,

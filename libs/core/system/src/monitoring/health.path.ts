@@ -97,6 +97,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
+      rootNamespaceOnly: false,
       read: {
         summary: 'Read the seal status',
         runs: 'local',
@@ -113,6 +114,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
+      rootNamespaceOnly: false,
       read: {
         summary: 'Read the leader status',
         runs: 'local',
@@ -127,6 +129,8 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
     definePath('ha-status', {
       fields: {},
       help: { synopsis: 'Lists the nodes of this cluster.' },
+      rootNamespaceOnly: false,
+      onSecondary: 'serve',
       read: {
         summary: 'Read the HA status',
         runs: 'active',

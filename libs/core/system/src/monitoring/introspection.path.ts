@@ -79,6 +79,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
     definePath('host-info', {
       fields: {},
       help: { synopsis: "Returns information about this node's host." },
+      onSecondary: 'serve',
       read: {
         summary: 'Read host information',
         runs: 'local',
@@ -90,6 +91,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       help: { synopsis: 'Lists the requests in flight on this node.' },
       openedToAllBy: 'unauthenticated-in-flight-requests',
       neverWrapped: true,
+      onSecondary: 'serve',
       read: {
         summary: 'List in-flight requests',
         runs: 'local',
@@ -112,7 +114,6 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
         description: 'To reload TLS certificates and the log level, and to reopen audit files, send SIGHUP.',
       },
       sudo: true,
-      rootNamespaceOnly: true,
       update: {
         summary: 'Reload',
         runs: 'local',
@@ -133,6 +134,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       openedToAllBy: 'unauthenticated-metrics',
       neverWrapped: true,
       serveDespiteAuditFailure: true,
+      onSecondary: 'serve',
       read: {
         summary: 'Read metrics',
         runs: 'local',
@@ -155,6 +157,7 @@ const failingTasksPath = (node: Introspection): PathDeclaration<unknown> =>
         `Returns their total and the first ${String(FAILING_TASKS_MAX)}. The active node logs the causes. ` +
         'Rotations that are postponed for a DR secondary are included.',
     },
+    rootNamespaceOnly: false,
     read: {
       summary: 'List failing background tasks',
       runs: 'active',
@@ -190,11 +193,13 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
       fields: {},
       help: { synopsis: 'Removed, as in Vault. Formerly returned monthly request counts.' },
       hidden: true,
+      rootNamespaceOnly: false,
       read: { summary: 'Gone', handler: removed },
     }),
     definePath('internal/counters/tokens', {
       fields: {},
       help: { synopsis: 'The number of service tokens.' },
+      rootNamespaceOnly: false,
       read: {
         summary: 'Count service tokens',
         handler: async (_: unknown, _fields, { request }): Promise<Response> => ({
@@ -205,6 +210,7 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
     definePath('internal/counters/entities', {
       fields: {},
       help: { synopsis: 'The number of entities.' },
+      rootNamespaceOnly: false,
       read: {
         summary: 'Count entities',
         handler: async (_: unknown, _fields, { request }): Promise<Response> => ({

@@ -39,6 +39,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
     definePath('loggers', {
       fields: { level },
       help: { synopsis: 'The log levels of this node.' },
+      onSecondary: 'serve',
       read: {
         summary: 'Read the levels of all loggers',
         runs: 'local',
@@ -66,6 +67,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
     definePath('loggers/:name', {
       fields: { name: field.name('The name of the logger.'), level },
       help: { synopsis: 'The level of one logger of this node.' },
+      onSecondary: 'serve',
       read: {
         summary: 'Read the level of a logger',
         runs: 'local',

@@ -22,7 +22,7 @@ export function monitorPaths(streams: LogStreams): readonly PathDeclaration<unkn
       },
       help: { synopsis: "Streams this node's log until the client disconnects." },
       neverWrapped: true,
-      rootNamespaceOnly: true,
+      onSecondary: 'serve',
       read: {
         summary: 'Stream the log',
         runs: 'local',

@@ -31,7 +31,7 @@ const SECONDS_MAX = 90;
 /** Go keeps a record of allocations, so clients that name no time expect a response at once. */
 const BRIEF_SECONDS = 0.1;
 
-const traits = { rootNamespaceOnly: true, legacySudo: { rule: 'sudo-paths' }, neverWrapped: true } as const;
+const traits = { onSecondary: 'serve', legacySudo: { rule: 'sudo-paths' }, neverWrapped: true } as const;
 
 function timedPath(
   name: string,
@@ -61,8 +61,8 @@ function figuresPath(name: string, synopsis: string, take: () => MaybePromise<Fi
     // `vault debug` sends it.
     fields: { debug: field.int("Accepted for compatibility with Go's pprof. The response is always JSON.") },
     help: { synopsis },
-    rootNamespaceOnly: true,
     legacySudo: { rule: 'sudo-paths' },
+    onSecondary: 'serve',
     read: { summary: synopsis, runs: 'local', handler: async (): Promise<Response> => ({ data: await take() }) },
   });
 }
@@ -105,8 +105,8 @@ export function profilingPaths(profiles: Profiles): readonly PathDeclaration<unk
     definePath('pprof/:name*', {
       fields: { name: field.name('Empty.') },
       help: { synopsis: 'Lists the profiles.' },
-      rootNamespaceOnly: true,
       legacySudo: { rule: 'sudo-paths' },
+      onSecondary: 'serve',
       read: {
         summary: 'List profiles',
         runs: 'local',

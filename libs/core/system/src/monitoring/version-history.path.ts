@@ -8,6 +8,7 @@ export const versionHistoryPaths: readonly PathDeclaration<unknown>[] = [
   definePath('version-history', {
     fields: {},
     help: { synopsis: 'The versions that this cluster has run, oldest first.' },
+    rootNamespaceOnly: false,
     list: {
       summary: 'List the version history',
       response: versionsResponse,

@@ -42,10 +42,13 @@ export const tuneFields = {
   token_type: field.string('Type of token that logins return.', { sameValues: sameTokenTypes }),
   user_lockout_config: field.map('User lockout settings for failed logins.'),
   plugin_version: field.string('Version of the plugin.'),
-  trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.'),
+  trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.', {
+    sinceFormat: 4,
+  }),
   allowed_managed_keys: field.commaStrings('Managed keys that the mount may use, by name or UUID.'),
   identity_token_key: field.string(
     "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'.",
+    { sinceFormat: 4 },
   ),
   force_no_cache: field.bool('Accepted for compatibility.', {
     noEffect: 'it can be set only when the mount is enabled',
@@ -108,6 +111,8 @@ export function tunePath(
   return definePath(pattern, {
     fields: tuneFields,
     help: { synopsis: `Reads or tunes the configuration of a mounted ${NOUNS[table]}.` },
+    rootNamespaceOnly: false,
+    harmless: 'reads',
     ...rights,
     read: {
       summary: 'Read the configuration',

@@ -1,6 +1,6 @@
 import { UUID, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { DataOf, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
 import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
@@ -22,7 +22,10 @@ const LOCAL_IS_COPIED = 'local has no effect: performance secondaries copy and s
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
   description: field.string('Description of the mount.'),
-  config: field.map('Configuration of the mount.', { members: tuneFields }),
+  config: field.map('Configuration of the mount.', {
+    members: tuneFields,
+    sinceFormat: ['trim_request_trailing_slashes', 'identity_token_key'].map((member) => ({ format: 4, member })),
+  }),
   local: field.bool('Stored for compatibility: local mounts are replicated, too.', { default: false }),
   seal_wrap: field.bool('Enable seal wrapping: values are also encrypted by the auto-unseal KMS.', { default: false }),
   external_entropy_access: field.bool(
@@ -34,18 +37,28 @@ const mountFields = {
   options: field.keyValues('Options of the engine.', { alsoIn: 'config' }),
   plugin_version: field.string('Version of the plugin.'),
   accessor: field.string('Accessor to keep when migrating the mount from another server. Requires a root token.'),
-  uuid: field.string('UUID to keep when migrating the mount from another server. Requires a root token.'),
-  backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold."),
+  uuid: field.string('UUID to keep when migrating the mount from another server. Requires a root token.', {
+    sinceFormat: 4,
+  }),
+  backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold.", {
+    sinceFormat: 4,
+  }),
   import_hold: field.string(
     'ID of the server that the mount is imported from. Until sys/import-cut-over, the mount revokes no leases and ' +
       'changes no external credentials. Requires a root token.',
+    { sinceFormat: 4 },
   ),
 };
 
+const NEWER_TYPES: SinceFormat = [
+  { format: 4, value: /^(?:azure|gcp|nomad)$/i },
+  { format: 5, value: /^aws-ec2$/i },
+];
+
 /** The type of a new mount, which may go by several names. */
 const typeFields = (sameValues: readonly (readonly string[])[]) => ({
-  type: field.string("Type of the engine, such as 'kv'.", { sameValues }),
-  plugin_name: field.string('Deprecated alias of type.', { newerName: 'type', sameValues }),
+  type: field.string("Type of the engine, such as 'kv'.", { sameValues, sinceFormat: NEWER_TYPES }),
+  plugin_name: field.string('Deprecated alias of type.', { newerName: 'type', sameValues, sinceFormat: NEWER_TYPES }),
 });
 
 /**
@@ -65,6 +78,8 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
     definePath(at, {
       fields: {},
       help: { synopsis: `Lists the ${noun}s that are mounted.` },
+      rootNamespaceOnly: false,
+      harmless: 'reads',
       read: {
         summary: `The ${noun}s`,
         response: mountsResponse,
@@ -95,6 +110,8 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   return definePath(pattern, {
     fields: { ...mountFields, ...typeFields(deps.plugins.list(table).flatMap(sameTypes)) },
     help: { synopsis: `Enables, reads or disables a mounted ${noun}.` },
+    rootNamespaceOnly: false,
+    harmless: 'reads',
     ...(table === 'auth' ? { sudo: ['read', 'update', 'delete'] as const } : {}),
     read: {
       summary: `One ${noun}`,

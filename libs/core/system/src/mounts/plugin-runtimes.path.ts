@@ -62,6 +62,7 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   sudo: true,
   rootNamespaceOnly: true,
+  sinceFormat: 4,
   read: {
     summary: 'Read a runtime',
     handler: async (_: unknown, { type, name }, { view }): Promise<Response | undefined> => {
@@ -102,6 +103,7 @@ export const pluginRuntimePaths: readonly PathDeclaration<unknown>[] = [
     fields: listFields,
     help: { synopsis: 'Lists the runtimes for containerized plugins.' },
     sudo: ['list'],
+    rootNamespaceOnly: false,
     read: listAll,
     list: listAll,
   }),

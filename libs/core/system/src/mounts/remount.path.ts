@@ -35,6 +35,7 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
       },
       help: { synopsis: 'Moves a mount.' },
       sudo: true,
+      rootNamespaceOnly: false,
       update: {
         summary: 'Move a mount',
         response: remountResponse,
@@ -54,6 +55,7 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
     definePath('remount/status/:migration_id', {
       fields: { migration_id: field.name('Migration ID returned by sys/remount.') },
       help: { synopsis: 'Returns the status of a remount.' },
+      rootNamespaceOnly: false,
       read: {
         summary: 'Read the remount status',
         runs: 'active',

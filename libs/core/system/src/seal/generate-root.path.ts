@@ -65,6 +65,8 @@ function attemptPath(
       nonce: field.string('Nonce of the attempt. Required to cancel it without a token.', { default: '' }),
     },
     help: { synopsis: 'Starts, reads or cancels a root token generation.' },
+    onSecondary: 'reject',
+    onFullDisk: 'reserve',
     ...traits,
     read: {
       summary: 'Read the root generation progress',
@@ -105,6 +107,8 @@ function updatePath(
       nonce: field.string('The nonce of the attempt.', { default: '' }),
     },
     help: { synopsis: 'Submits a key share for root token generation.' },
+    onSecondary: 'reject',
+    onFullDisk: 'reserve',
     ...traits,
     update: {
       summary: 'Submit a key share',
@@ -136,7 +140,11 @@ export function recoveryTokenPaths(deps: GenerateRootPathDeps): readonly PathDec
 
 /** `sys/replication/dr/secondary/generate-operation-token/…`. */
 export function operationTokenPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
-  const traits = { enabledByListener: 'unauthenticated-operation-token', neverWrapped: true } as const;
+  const traits = {
+    enabledByListener: 'unauthenticated-operation-token',
+    neverWrapped: true,
+    onSecondary: 'serve',
+  } as const;
   const below = 'replication/dr/secondary/generate-operation-token';
   return [
     {
@@ -172,6 +180,7 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
       },
       help: { synopsis: 'Decodes a generated root token with its OTP.' },
       unauthenticated: true,
+      onSecondary: 'serve',
       update: {
         summary: 'Decode a token',
         runs: 'local',

@@ -51,6 +51,7 @@ function rotatePath(pattern: string, barrier: () => Barrier, turns: JudgedTurns)
         'New data is encrypted with the new key. Previous keys stay in the keyring to decrypt existing data.',
     },
     sudo: true,
+    onFullDisk: 'reserve',
     update: {
       summary: 'Rotate the encryption key',
       response: returns.empty,
@@ -72,6 +73,7 @@ function rotateConfigPath(pattern: string): PathDeclaration<unknown> {
       enabled: field.bool('Whether automatic rotation is enabled.'),
     },
     help: { synopsis: 'Configures automatic rotation of the encryption key.' },
+    onFullDisk: 'reserve',
     read: {
       summary: 'Read the configuration',
       handler: async (_: unknown, _fields, context): Promise<Response> => {

@@ -164,6 +164,8 @@ function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shap
   return definePath(pattern, {
     fields: initFields,
     help: { synopsis: 'Starts, reads or cancels a rekey, which replaces the key shares.' },
+    onSecondary: 'serve',
+    onFullDisk: 'reserve',
     ...traits,
     ...deps.initTraits,
     auditPublicFields: ['secret_shares', 'secret_threshold', 'require_verification'],
@@ -210,6 +212,8 @@ function updatePath(pattern: string, deps: Target, traits: object, shape: Shape)
   return definePath(pattern, {
     fields: shareFields,
     help: { synopsis: 'Submits a current key share to authorize the rekey.' },
+    onSecondary: 'serve',
+    onFullDisk: 'reserve',
     ...traits,
     ...HANDS_OUT,
     update: {
@@ -244,6 +248,8 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
   return definePath(pattern, {
     fields: shareFields,
     help: { synopsis: 'Submits a new key share to verify the rekey.' },
+    onSecondary: 'serve',
+    onFullDisk: 'reserve',
     ...traits,
     read: {
       summary: 'Read the verification progress',
@@ -280,6 +286,7 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
   return definePath(pattern, {
     fields: {},
     help: { synopsis: 'Reads or deletes the backup of the PGP-encrypted shares from the last rekey.' },
+    onSecondary: 'reject',
     ...traits,
     read: {
       summary: 'Read the backup',

@@ -209,6 +209,7 @@ function sealPath(node: NodeOperations): PathDeclaration<unknown> {
     help: { synopsis: 'Seals this node, discarding its keys from memory.' },
     sudo: true,
     noopWhileSealed: true,
+    onSecondary: 'serve',
     update: {
       summary: 'Seal',
       runs: 'local',
@@ -228,6 +229,7 @@ function stepDownPath(node: NodeOperations): PathDeclaration<unknown> {
     sudo: true,
     noopWhileSealed: true,
     serveDespiteAuditFailure: true,
+    onSecondary: 'serve',
     update: {
       summary: 'Step down',
       runs: 'active',

@@ -23,6 +23,8 @@ const forAnybody = { unauthenticated: true, optionalToken: true, keepsUseCount: 
 const resultantAclPath = definePath('internal/ui/resultant-acl', {
   fields: {},
   help: { synopsis: "Returns the caller's effective ACL, merged from all its policies." },
+  rootNamespaceOnly: false,
+  harmless: 'reads',
   read: {
     summary: 'Read the resultant ACL',
     response: aclResponse,
@@ -42,6 +44,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
     definePath('internal/ui/mounts', {
       fields: {},
       help: { synopsis: 'The mounts that the caller may see.' },
+      rootNamespaceOnly: false,
+      harmless: 'reads',
       ...forAnybody,
       read: {
         summary: 'List visible mounts',
@@ -55,6 +59,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
     definePath('internal/ui/mounts/:path+', {
       fields: { path: field.name('A path in the mount.') },
       help: { synopsis: 'Returns the mount that contains a path, if the caller has access to it.' },
+      rootNamespaceOnly: false,
+      harmless: 'reads',
       ...forAnybody,
       read: {
         summary: 'Read the mount of a path',
@@ -89,6 +95,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
     definePath('internal/ui/namespaces', {
       fields: {},
       help: { synopsis: 'Lists the child namespaces that the caller may see.' },
+      rootNamespaceOnly: false,
+      harmless: 'reads',
       ...forAnybody,
       read: {
         summary: 'List visible namespaces',

@@ -308,6 +308,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: createFields,
       help: { synopsis: 'Creates a child of the calling token.' },
       effect: 'ordinary',
+      harmless: true,
       update: {
         summary: 'Create a token',
         onlyStores: true,
@@ -323,6 +324,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         description: 'Access to this path is sufficient: sudo is not required.',
       },
       effect: 'ordinary',
+      harmless: true,
       update: {
         summary: 'Create an orphan token',
         onlyStores: true,
@@ -335,6 +337,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { ...createFields, role_name: field.name('Name of the role.') },
       help: { synopsis: 'Creates a token with the settings of a token role.' },
       effect: 'ordinary',
+      harmless: true,
       update: {
         summary: 'Create a token from a role',
         onlyStores: true,

@@ -82,12 +82,16 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('lookup', {
       fields: { token: field.string('The token to look up.', { default: '', secret: true }) },
       help: { synopsis: 'Returns the properties of a token.' },
+      namespaceOf: 'token',
+      harmless: true,
       read: lookup,
       update: lookup,
     }),
     definePath('lookup-self', {
       fields: { token: field.string('Ignored: the calling token is looked up.', { secret: true }) },
       help: { synopsis: 'Returns the properties of the calling token.' },
+      namespaceOf: 'caller',
+      harmless: true,
       read: lookupSelf,
       update: lookupSelf,
     }),
@@ -95,6 +99,8 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Returns the properties of a token, given its accessor.' },
       effect: 'ordinary',
+      namespaceOf: 'accessor',
+      harmless: true,
       update: {
         summary: 'Look up a token and its last use by accessor',
         // That is known there alone.

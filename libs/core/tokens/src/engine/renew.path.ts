@@ -122,6 +122,8 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       fields: { token: field.string('The token to renew.', { default: '', secret: true }), increment },
       help: { synopsis: 'Renews a token.' },
       effect: 'ordinary',
+      onFullDisk: 'renewal',
+      namespaceOf: 'token',
       update: {
         summary: 'Renew a token',
         onlyStores: true,
@@ -133,6 +135,9 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       fields: { token: field.string('Ignored: the calling token is renewed.', { secret: true }), increment },
       help: { synopsis: 'Renews the calling token.' },
       effect: 'ordinary',
+      onFullDisk: 'renewal',
+      namespaceOf: 'caller',
+      harmless: true,
       update: {
         summary: 'Renew the calling token',
         onlyStores: true,
@@ -144,6 +149,8 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       fields: { accessor: field.string('Accessor of the token.', { default: '' }), increment },
       help: { synopsis: 'Renews a token, by its accessor.' },
       effect: 'ordinary',
+      onFullDisk: 'renewal',
+      namespaceOf: 'accessor',
       update: {
         summary: 'Renew a token',
         onlyStores: true,

@@ -57,6 +57,7 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     help: { synopsis: 'Revokes batch tokens and their leases, by ID or by entity and issue time.' },
     sudo: true,
     effect: 'revocation',
+    sinceFormat: 5,
     update: {
       summary: 'Revoke batch tokens',
       response: returns.empty,

@@ -26,7 +26,7 @@ const isForeign = (id: string, { request: { namespace } }: RequestContext): bool
   namespace.id !== ROOT_NAMESPACE.id && /^(?:hvs\.)?\w{24}(?:\.|$)/.test(id) && namespaceIdOf(id) !== namespace.id;
 
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
-const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
+const batch = field.bool('Revoke the token even if it is a batch token.', { default: false, sinceFormat: 5 });
 
 async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<ResponseWith> {
   const { namespace, saltedId, expiresMs, keyVersion, issuer } = entry;
@@ -77,6 +77,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }), batch },
       help: { synopsis: 'Revokes a token, its child tokens and their leases.' },
       effect: 'revocation',
+      namespaceOf: 'token',
       update: {
         summary: 'Revoke a token',
         response: returns.empty,
@@ -87,6 +88,8 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true }), batch },
       help: { synopsis: 'Revokes the calling token, its child tokens and their leases.' },
       effect: 'revocation',
+      namespaceOf: 'caller',
+      harmless: true,
       update: {
         summary: 'Revoke the calling token',
         response: returns.empty,
@@ -97,6 +100,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
       help: { synopsis: 'Revokes a token; its children become orphans.' },
       effect: 'revocation',
+      namespaceOf: 'token',
       update: {
         summary: 'Revoke a token and orphan its children',
         response: returns.empty,
@@ -114,6 +118,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Revokes a token, its child tokens and their leases, given its accessor.' },
       effect: 'revocation',
+      namespaceOf: 'accessor',
       update: {
         summary: 'Revoke a token',
         response: returns.empty,

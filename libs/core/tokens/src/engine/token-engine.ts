@@ -24,6 +24,7 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
   return definePath('tidy', {
     fields: {},
     help: { synopsis: 'Cleans up storage entries left by expired and revoked tokens.' },
+    onFullDisk: 'reserve',
     update: {
       summary: 'Tidy',
       response: returns.accepted,

@@ -93,6 +93,7 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
     definePath('replication/dr/secondary/lost-writes', {
       fields: operationTokenField,
       help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
+      onSecondary: 'serve',
       read,
       update: read,
     }),
@@ -103,6 +104,8 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
       },
       help: { synopsis: 'One object of the report of lost writes.' },
       sudo: ['delete'],
+      onSecondary: 'serve',
+      sinceFormat: 5,
       read: {
         summary: 'Read a lost object',
         response: returns.data(objectShape),

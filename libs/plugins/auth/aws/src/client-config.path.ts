@@ -37,7 +37,7 @@ const fields = {
   iam_server_id_header_value: field.string('Required value of the signed X-Vault-AWS-IAM-Server-ID header.'),
   allowed_sts_header_values: field.commaStrings('Additional X-Amz-… headers that signed requests may include.'),
   max_retries: field.int('Maximum number of retries of an AWS request. A negative value uses the AWS SDK default.'),
-  role_arn: field.string('Role to assume with a plugin identity token.'),
+  role_arn: field.string('Role to assume with a plugin identity token.', { sinceFormat: 4 }),
   ...identityTokenFields,
   ...rootRotationFields,
 };

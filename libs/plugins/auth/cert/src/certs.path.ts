@@ -44,7 +44,7 @@ const certFields = {
   allowed_email_sans: constraint('Allowed email SANs'),
   allowed_uri_sans: constraint('Allowed URI SANs'),
   allowed_organizational_units: constraint('Allowed organizational units (OU)'),
-  allowed_organizations: constraint('Allowed organizations (O)'),
+  allowed_organizations: { ...constraint('Allowed organizations (O)'), sinceFormat: 4 },
   required_extensions: field.commaStrings(
     'Extensions that the client certificate must all have: `oid:string`, or `hex:oid:value` for other types. `*` is a wildcard.',
     { display: { group: 'Constraints' } },

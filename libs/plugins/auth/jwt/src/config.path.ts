@@ -48,7 +48,7 @@ export const configFields = {
   skip_jwks_validation: field.bool('Stores the configuration even if the keys cannot be fetched now.'),
   keep_stored_secrets: field.bool(
     'Keeps the stored oidc_client_secret and gsuite_service_account if they are omitted.',
-    { secret: false },
+    { secret: false, sinceFormat: 4 },
   ),
 };
 

@@ -38,7 +38,10 @@ export const configFields = {
     'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
     { default: false },
   ),
-  keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', { secret: false }),
+  keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', {
+    secret: false,
+    sinceFormat: 4,
+  }),
 };
 
 /** As it would be stored. @throws RequestError */

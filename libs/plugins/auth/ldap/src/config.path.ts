@@ -23,6 +23,7 @@ const fields = {
   ...peopleFields,
   rotation_url: field.string('LDAP URLs to use for the rotation of bindpass. Defaults to url.', {
     display: { name: 'Rotation URL' },
+    sinceFormat: 4,
   }),
   ...rootRotationFields,
 };

@@ -37,8 +37,9 @@ const rootFields = {
   sts_region: field.string('Region for STS, if different from region.'),
   sts_fallback_endpoints: field.commaStrings('STS endpoints to try in order if sts_endpoint does not respond.', {
     itemsMax: 50,
+    sinceFormat: 4,
   }),
-  sts_fallback_regions: field.commaStrings('The region of each fallback endpoint.', { itemsMax: 50 }),
+  sts_fallback_regions: field.commaStrings('The region of each fallback endpoint.', { itemsMax: 50, sinceFormat: 4 }),
   max_retries: field.int("Maximum number of retries; negative for the AWS SDK's default."),
   role_arn: field.string(
     'ARN of a role that the mount assumes for all AWS calls, with its credentials or its identity token.',

@@ -77,6 +77,7 @@ export const connectionFields = {
   name: field.name('Name of the connection.', { word: true }),
   plugin_name: field.string('Name of the database plugin.', {
     allowedValues: DRIVERS.map(({ pluginName }) => pluginName),
+    sinceFormat: { format: 4, value: /^(?:mongodb|mssql)-database-plugin$/ },
   }),
   plugin_version: field.string('Version of an external plugin.'),
   verify_connection: field.bool('Test the connection before storing it. Default: true.'),

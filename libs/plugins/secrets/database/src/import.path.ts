@@ -19,6 +19,7 @@ const connectionPath = definePath('import/config/:name', {
     description: 'Used by `coffer operator import`. An existing connection is never overwritten.',
   },
   sudo: true,
+  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `config/${name}`]],
   moreFields: true,
   update: {
@@ -46,6 +47,7 @@ const staticRolePath = definePath('import/static-roles/:name', {
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
+  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',

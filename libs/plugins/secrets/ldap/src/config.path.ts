@@ -50,11 +50,13 @@ const fields = {
   }),
   credential_type: field.string('With the racf schema: whether passwords or password phrases are set.', {
     allowedValues: CREDENTIAL_TYPES,
+    sinceFormat: { format: 4, value: /^phrase$/i },
   }),
   ttl: field.duration('Default TTL of passwords.', OF_ROLES),
   max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
   self_managed: field.bool(
     'Use no bind account: the accounts of static roles rotate their own passwords. Cannot be changed later.',
+    { sinceFormat: 5 },
   ),
   ...rootRotationFields,
   length: field.int('Length of generated passwords.', { deprecated: true }),

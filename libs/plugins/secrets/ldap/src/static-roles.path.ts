@@ -17,7 +17,7 @@ const staticRoleFields = {
   name: field.lowerCaseString('Name of the static role.', { default: '' }),
   username: field.string('Name of the existing account: its value of userattr.'),
   dn: field.string('Distinguished name of the account. Default: found by searching for username.'),
-  password: field.string('Current password of the account, in a self_managed mount.', { secret: true }),
+  password: field.string('Current password of the account, in a self_managed mount.', { secret: true, sinceFormat: 5 }),
   rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
   rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),

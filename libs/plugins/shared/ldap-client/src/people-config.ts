@@ -22,7 +22,7 @@ export const peopleFields = {
   ...searchFields,
   schema: field.lowerCaseString(
     'LDAP schema, which selects the password attribute for the rotation of bindpass. Defaults to openldap.',
-    { allowedValues: SCHEMAS },
+    { allowedValues: SCHEMAS, sinceFormat: { format: 4, value: /^(?:ad|racf)$/i } },
   ),
   ...tokenFields,
 };

@@ -1,5 +1,5 @@
 import { definePath, field } from '@coffer/sdk';
-import type { EngineType, PathDeclaration, PathTraits } from '@coffer/sdk';
+import type { EngineType, PathDeclaration, PathTraits, ServerTraits } from '@coffer/sdk';
 import { checkPlugin } from './check-plugin.ts';
 import { specialPaths } from './special-paths.ts';
 
@@ -63,4 +63,18 @@ describe('what a plugin may declare', () => {
     expect(() => check([], { cleanUp: () => undefined, loginAlias: () => '' })).toThrow(/cleanUp.*; .*loginAlias/);
     expect(() => check([], {}, '1.0')).toThrow('version "1.0" is not of the form v1.2.3');
   });
+});
+
+it.each(
+  Object.entries({
+    sinceFormat: 5,
+    onSecondary: 'serve',
+    awaitsServingSites: true,
+    onFullDisk: 'renewal',
+    namespaceOf: 'caller',
+    harmless: true,
+    checksOtherPaths: true,
+  } satisfies Required<ServerTraits>),
+)("rejects the server's trait %s", (name, value) => {
+  expect(() => check([path('a', { [name]: value })])).toThrow(`declares ${name}, which an external plugin cannot have`);
 });

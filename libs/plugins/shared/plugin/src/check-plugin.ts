@@ -41,6 +41,13 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> 
   issues: REMOVE,
   secretAnswer: REMOVE,
   rootNamespaceOnly: REMOVE,
+  sinceFormat: REMOVE,
+  onSecondary: REMOVE,
+  awaitsServingSites: REMOVE,
+  onFullDisk: REMOVE,
+  namespaceOf: REMOVE,
+  harmless: REMOVE,
+  checksOtherPaths: REMOVE,
 };
 
 /** Members that no server would use, and why. */

@@ -22,13 +22,17 @@ export interface RootSchedule {
 
 /** Fields of a configuration whose credential can be rotated on a schedule. */
 export const rootRotationFields = {
-  rotation_period: field.duration('Interval between automatic rotations of the root credential; 0 for none.'),
-  rotation_schedule: field.string('Cron schedule, in UTC, for automatic rotation of the root credential.'),
-  rotation_window: field.duration('Time after a scheduled rotation within which it may still run.'),
+  rotation_period: field.duration('Interval between automatic rotations of the root credential; 0 for none.', {
+    sinceFormat: 4,
+  }),
+  rotation_schedule: field.string('Cron schedule, in UTC, for automatic rotation of the root credential.', {
+    sinceFormat: 4,
+  }),
+  rotation_window: field.duration('Time after a scheduled rotation within which it may still run.', { sinceFormat: 4 }),
   rotation_policy: field.string('Name of the retry policy for automatic rotation.', {
     rejected: 'a failed rotation is retried until it succeeds or rotation_window ends',
   }),
-  disable_automated_rotation: field.bool('Suspends automatic rotation, and keeps its schedule.'),
+  disable_automated_rotation: field.bool('Suspends automatic rotation, and keeps its schedule.', { sinceFormat: 4 }),
 };
 
 /** The former schedule, with the fields that were sent in place of it. @throws RequestError `bad-request` */

@@ -1,3 +1,5 @@
+import type { SinceFormat } from '../paths/since-format.ts';
+
 /** How a value is coerced, as Vault's field types do it (see `coerce.ts`). */
 export type FieldKind =
   | 'string'
@@ -51,6 +53,11 @@ export interface FieldOptions<D> {
   readonly noEffect?: string;
   /** As `noEffect`, but the request fails with 400: nobody must count on what the field promises. */
   readonly rejected?: string;
+  /**
+   * The data format that added it. The zero value and the default need none, since clients send them for what the user
+   * left out. Ignored in an external plugin.
+   */
+  readonly sinceFormat?: SinceFormat;
   /**
    * Never shown: masked in forms, HMACed in the audit log whatever the mount is tuned to. `false`: its name sounds like
    * a secret's, but it is none.

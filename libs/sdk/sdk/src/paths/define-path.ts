@@ -110,6 +110,13 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   issues: true,
   hidden: true,
   rootNamespaceOnly: true,
+  sinceFormat: true,
+  onSecondary: true,
+  awaitsServingSites: true,
+  onFullDisk: true,
+  namespaceOf: true,
+  harmless: true,
+  checksOtherPaths: true,
 };
 
 function pickTraits(spec: PathTraits): PathTraits {

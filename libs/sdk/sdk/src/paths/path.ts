@@ -9,6 +9,7 @@ import type { Response } from '../response.ts';
 import type { AnyData, ResponseDeclaration, ResponseWith } from '../responses/returns.ts';
 import type { ReadableView } from '../storage-view.ts';
 import type { CompatibilityRule } from '../compatibility.ts';
+import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
 
 export type Handler<E, F extends Fields> = (
@@ -59,7 +60,7 @@ export interface TypedOperation<E, F extends Fields, D = AnyData> extends Omit<
 }
 
 /** What is special about a path is said here and nowhere else. */
-export interface PathTraits {
+export interface PathTraits extends ServerTraits {
   /** The effect of its writes. The server treats all writes of an external plugin as the default. */
   readonly effect?: WriteEffect;
   /**
@@ -173,7 +174,7 @@ export interface PathTraits {
   readonly issues?: IssuedCredential | 'lease';
   /** Served, but left out of OpenAPI and of the paths that the help of a mount lists. */
   readonly hidden?: boolean;
-  /** Served in the root namespace only. */
+  /** Served in the root namespace only. Below `sys/` that is the default, and `false` opens a path to tenants. */
   readonly rootNamespaceOnly?: boolean;
 }
 

@@ -70,6 +70,7 @@ const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
     status: field.string('Account status: valid or revoked.', { default: '', allowedValues: ['valid', 'revoked'] }),
   },
   help: { synopsis: 'Reads, revokes or reinstates an ACME account.' },
+  sinceFormat: 4,
   read: {
     summary: 'An ACME account with its orders',
     response: accountResponse,

@@ -35,7 +35,7 @@ const requestFields = {
     'it is not part of a CSR: send it to the CA that signs',
   ),
   ...keyFields,
-  key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [] }),
+  key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [], sinceFormat: 4 }),
   add_basic_constraints: field.bool('Add a Basic Constraints extension with CA set to true to the CSR.', {
     default: false,
   }),
@@ -74,6 +74,7 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
     fields: requestFields,
     help: { synopsis: 'Generates a key and a CSR for an intermediate CA.' },
     effect: 'ordinary',
+    sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
       summary: 'The CSR',
       response: csrResponse,

@@ -61,6 +61,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
     },
     help: { synopsis: 'Generates a self-signed root CA.' },
     effect: 'ordinary',
+    sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
       summary: 'The new root CA',
       response: rootResponse,

@@ -217,7 +217,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     fields: {
       ...csrField,
       ...withoutEffect(subjectFields, 'the subject and the SANs come from the CSR'),
-      other_sans: subjectFields.other_sans,
+      other_sans: { ...subjectFields.other_sans, sinceFormat: 4 },
       ...timeFields,
       ...answerFields,
       ...usageFields,

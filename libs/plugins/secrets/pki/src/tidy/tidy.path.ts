@@ -15,6 +15,7 @@ const accepted = (warning: string): ResponseWith => ({ status: 202, mountType: '
 const tidyPath = definePath('tidy', {
   fields: wishFields,
   help: { synopsis: 'Removes expired certificates and related records in the background.' },
+  onFullDisk: 'reserve',
   update: {
     summary: 'Start a tidy operation',
     response: returns.accepted,

@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
 import { encrypt } from './cipher.ts';
 import { usableKey } from '../keys/key.ts';
-import { paddingField, encryptionPadding } from './padding-scheme.ts';
+import { encryptionPaddingField, encryptionPadding } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { dataKeyResponse } from '../responses.ts';
 
@@ -20,7 +20,7 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
     context,
     associated_data,
     nonce,
-    padding_scheme: paddingField,
+    padding_scheme: encryptionPaddingField,
   },
   help: { synopsis: 'Generates a data key for envelope encryption, encrypted with the named key.' },
   secretAnswer: true,

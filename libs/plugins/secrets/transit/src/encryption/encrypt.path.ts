@@ -9,7 +9,7 @@ import type { Key } from '../keys/key.ts';
 import { keysConfig } from '../keys/keys-config.path.ts';
 import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
-import { decryptionPadding, encryptionPadding, paddingField } from './padding-scheme.ts';
+import { decryptionPadding, encryptionPadding, encryptionPaddingField, paddingField } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { decryptResponse, encryptResponse } from '../responses.ts';
 
@@ -23,7 +23,7 @@ const encryptFields = {
   convergent_encryption: field.bool('Enable convergent encryption, if this request creates the key.', {
     default: false,
   }),
-  padding_scheme: paddingField,
+  padding_scheme: encryptionPaddingField,
   iv: field.string('Initialization vector of an AES-CBC key.', { noEffect: 'AES-CBC keys are not supported' }),
   ...bindingFields,
 };
@@ -161,7 +161,7 @@ export const rewrapPath = definePath('rewrap/:name', {
     ciphertext: field.string('Ciphertext to rewrap, as returned by encrypt.'),
     key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
     decrypt_padding_scheme: paddingField,
-    encrypt_padding_scheme: paddingField,
+    encrypt_padding_scheme: encryptionPaddingField,
     ...bindingFields,
   },
   help: { synopsis: 'Re-encrypts ciphertext with the latest key version, without returning the plaintext.' },

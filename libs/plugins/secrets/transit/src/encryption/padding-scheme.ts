@@ -10,6 +10,11 @@ export type PaddingScheme = 'oaep' | 'pkcs1v15';
 
 export const paddingField = field.string('Padding for RSA keys: oaep (the default) or pkcs1v15.');
 
+export const encryptionPaddingField: typeof paddingField = {
+  ...paddingField,
+  sinceFormat: { format: 4, value: /^pkcs1v15$/i, when: (_, isLegacy) => !isLegacy('transit-padding') },
+};
+
 /**
  * The scheme that a request or a batch item names.
  *

@@ -13,6 +13,7 @@ export const importWrappingKeyPath = definePath('import/wrapping-key', {
     description: 'Used by `coffer operator import`. An existing wrapping key is never replaced.',
   },
   sudo: true,
+  sinceFormat: 4,
   actsAs: () => [['update', 'wrapping_key']],
   update: {
     summary: 'Import the wrapping key',
