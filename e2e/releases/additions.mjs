@@ -1,24 +1,37 @@
-/** Compares what the API has gained since a release with the table of what mixed clusters reject. */
-import { FORMAT_FEATURES } from '../../apps/server/src/format-features.ts';
+/** Compares what the API has gained since a release with the `sinceFormat` declarations in the route table. */
+import { readFileSync } from 'node:fs';
 
-/** The surface names a mount by its default path. */
-const TYPE_AT = { sys: 'system', secret: 'kv' };
+const TABLE = readFileSync(new URL('../../apps/server/src/access/route-table.txt', import.meta.url), 'utf8');
 const MOUNT_PATHS = { secret: 'sys/mounts/*', auth: 'sys/auth/*', audit: 'sys/audit/*' };
 
-const isWrite = (entries) => entries.includes('POST') || entries.includes('PATCH');
+const hasBody = (entries) => entries.includes('POST') || entries.includes('PATCH');
+const isWrite = (entries) => hasBody(entries) || entries.includes('DELETE');
 
-function featuresAt(route, releasedFormat) {
-  const [, mount, below] = /^((?:auth\/)?[^/]+)\/?(.*)$/.exec(route);
-  return FORMAT_FEATURES.filter(
-    ({ format, types, path }) =>
-      format > releasedFormat && (types?.includes(TYPE_AT[mount] ?? mount) ?? true) && path.test(below),
-  );
+/** The surface names a mount by its default path, and has a route with and without an optional parameter. */
+function routesOf(pattern) {
+  const mounted = pattern.replace(/^kv-v2\//, 'secret/').replace(/^kv-v1\//, 'kv/');
+  return [mounted, mounted.replace(/\/:\w+[?*]$/, '')].map((route) => route.replace(/:\w+[?*+]?/g, '*'));
 }
 
-/** @returns {string[]} the new writes, body fields, field values and mount types that no row of a newer format covers */
+const FEATURES = TABLE.split('\n').flatMap((line) =>
+  [...line.matchAll(/ \+format(\d+)(\?)?(?::([\w.]+))?(?:=\/(\S+)\/(\w*))?/g)].map(
+    ([, format, when, field, source, flags]) => ({
+      routes: routesOf(line.split(' ')[0]),
+      format: Number(format),
+      when,
+      field,
+      values: source && new RegExp(source, flags),
+    }),
+  ),
+);
+
+const featuresAt = (route, releasedFormat) =>
+  FEATURES.filter(({ format, routes }) => format > releasedFormat && routes.includes(route));
+
+/** @returns {string[]} the new writes, body fields, field values and mount types that declare no newer format */
 export function ungatedAdditions(released, current, releasedFormat) {
   const isGatedType = (kind, type) =>
-    featuresAt(MOUNT_PATHS[kind], releasedFormat).some(({ values }) => values?.type?.test(type));
+    featuresAt(MOUNT_PATHS[kind], releasedFormat).some(({ field, values }) => field === 'type' && values?.test(type));
   return [...current].flatMap(([subject, entries]) => {
     const [kind, name] = subject.split(' ');
     const before = released.get(subject) ?? [];
@@ -28,11 +41,11 @@ export function ungatedAdditions(released, current, releasedFormat) {
     const [first, second] = name.split('/');
     if (first === 'auth' ? isGatedType('auth', second) : isGatedType('secret', first)) return [];
     const features = featuresAt(name, releasedFormat);
-    if (features.some(({ fields, values, when }) => !fields && !values && !when)) return [];
-    if (!isWrite(before)) return [subject];
+    if (features.some(({ field, when }) => !field && !when)) return [];
+    if (!isWrite(before) || (hasBody(entries) && !hasBody(before))) return [subject];
     return added.flatMap((entry) => {
       const [, field, value] = /^(\w+)(?::|=(.*))/.exec(entry) ?? [];
-      const isGated = features.some(({ fields, values }) => fields?.includes(field) || values?.[field]?.test(value));
+      const isGated = features.some((one) => one.field === field && (one.values?.test(value) ?? true));
       return field === undefined || isGated ? [] : [`${subject}: ${field}`];
     });
   });

@@ -24,6 +24,8 @@ const REQUESTS = {
     ['sys/mounts/pki/tune', { trim_request_trailing_slashes: true }],
     ['sys/policies/acl/p', { policy: 'path "a" { capabilities = ["read"] mfa_methods = ["phone"] }' }],
     ['sys/policy/p', { rules: 'path "a" { capabilities = ["recover"] }' }],
+    ['sys/policy/p', { policy: btoa('path "a" { capabilities = ["recover"] }') }],
+    ['pki/import/cert/01', undefined, 'DELETE'],
     ['sys/incidents/respond'],
     ['identity/entity', { external_id: 'x' }],
     ['identity/mfa/method/duo'],
@@ -40,6 +42,10 @@ const REQUESTS = {
     ['sys/config/group-policy-application'],
     ['sys/replication/performance/primary/enable'],
     ['sys/policies/rollback/acl/p'],
+    [`${DR}/secondary/lost-writes/all`, undefined, 'DELETE'],
+    ['sys/policies/history/acl/p', undefined, 'DELETE'],
+    ['identity/group/import/g', undefined, 'DELETE'],
+    ['sys/audit/listed', { type: 'file', options: ['file_path=discard', 'fallback=true'] }],
     ['sys/auth/ec2', { type: 'aws-ec2' }],
     ['sys/audit/file', { type: 'file', options: { file_path: '/dev/stderr' } }],
     ['sys/audit/file', { type: 'file', options: { file_path: 'discard', filter: 'path == "a"' } }],
@@ -85,12 +91,13 @@ for (const [format, requests] of Object.entries(REQUESTS))
     await site.must('POST', 'sys/namespaces/team');
     await addOlderMember(t, site, format - 1);
     const accepted = [];
-    for (const [path, body = {}] of requests) {
-      const response = await site.request('POST', path, body);
+    for (const [path, body, method = 'POST'] of requests) {
+      const response = await site.request(method, path, body);
       if (!OLDER_MEMBER.test(response.body?.errors)) accepted.push([path, response.body]);
     }
     assert.deepEqual(accepted, []);
     await site.must('POST', 'sys/config/control-group', { max_ttl: '1h' });
+    await site.must('DELETE', 'team/sys/config/control-group');
     await site.must('POST', 'auth/cert/config', { enable_metadata_on_failures: false });
   });
 

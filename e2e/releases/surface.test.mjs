@@ -27,13 +27,13 @@ describe('the public surface', () => {
     assertCorrections(breaksOf(promised, current), SURFACE_CORRECTIONS[latestRelease.id]);
   });
 
-  it('has no new write, field or type that apps/server/src/format-features.ts lacks', () => {
+  it('has no new write, field or type without sinceFormat', () => {
     assert.deepEqual(ungatedAdditions(parseSurface(text), current, latestRelease.format), []);
   });
 });
 
 describe('the comparison', () => {
-  it('with the table of features finds what a mixed cluster would not reject', () => {
+  it('with the declared formats finds what a mixed cluster would not reject', () => {
     const released = parseSurface('route auth/cert/certs/*\tPOST\ntypes secret\tkv');
     const current = parseSurface(
       'route auth/cert/certs/*\tPOST allowed_organizations:array x:string\nroute pki/y\tPOST\ntypes secret\tkv nomad z',

@@ -57,7 +57,7 @@ export const tidy = [
   },
   {
     files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
-    ignores: [...tests, 'apps/server/src/{plugins,format-features,dev/*}.ts'],
+    ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts'],
     rules: { 'tidy/engine-name': 'error' },
   },
   {

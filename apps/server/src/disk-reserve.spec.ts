@@ -31,6 +31,7 @@ it.each([
   ['sys/mounts/new', { type: 'kv' }],
   ['sys/namespaces/tenant', {}],
   ['sys/policy/new', policy('read')],
+  ['sys/policy/tidy', policy('read')],
   ['auth/token/create', {}],
   ['identity/entity', {}],
   ['transit/keys/new', {}],

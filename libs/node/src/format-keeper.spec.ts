@@ -24,6 +24,7 @@ class World {
   assumedFormat = 1;
   readonly reported = new Map<string, number>();
   olderSites: readonly string[] = [];
+  isSecondary = false;
   beforeRaise = () => Promise.resolve();
   #stored: Uint8Array | undefined;
   readonly keeper = new FormatKeeper({
@@ -43,6 +44,7 @@ class World {
     },
     assumedFormat: () => this.assumedFormat,
     olderSites: () => this.olderSites,
+    isSecondary: () => this.isSecondary,
     beforeRaise: () => this.beforeRaise(),
     clock: this.clock,
     log: silentLog,
@@ -142,6 +144,12 @@ describe('the data format of a cluster', () => {
     world.reported.set('away', 4);
     expect(world.keeper.supported).toBe(4);
     await world.keeper.require('x', 4);
+  });
+
+  it('is not raised by a feature that a secondary uses', async () => {
+    world.isSecondary = true;
+    await world.keeper.require('x', 5);
+    expect(world.writes).toBe(0);
   });
 
   it('keeps the features of the previous release while a member is down', async () => {

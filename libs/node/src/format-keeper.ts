@@ -24,6 +24,8 @@ export interface FormatKeeperDeps {
   readonly beforeRaise: () => Promise<void>;
   /** Replication secondaries that may not read a format. */
   readonly olderSites?: (format: number) => readonly string[];
+  /** A replication secondary has its primary's format, and cannot raise it. */
+  readonly isSecondary?: () => boolean;
 }
 
 const LOOK_EVERY_MS = 1000;
@@ -139,7 +141,7 @@ export class FormatKeeper {
         `some nodes are down or may not support ${feature}, which requires data format ${String(format)}: ` +
           `start, upgrade or remove ${lacking.join(', ')}`,
       );
-    if (ha.state().role === 'active') await this.#raiseTo(format);
+    if (ha.state().role === 'active' && !this.#deps.isSecondary?.()) await this.#raiseTo(format);
   }
 
   /** The members and sites that are not known to support a format. */

@@ -46,7 +46,6 @@ import { primaryPaths } from './replication/primary.path.ts';
 import { secondaryPaths } from './replication/secondary.path.ts';
 import { replicationStatusPaths } from './replication/status.path.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
-import { forNamespaces } from './namespaced-paths.ts';
 import type { NodeServices } from './services.ts';
 import { compatibilityPath } from './compatibility.path.ts';
 
@@ -69,7 +68,8 @@ export interface SystemParts extends Pick<
 }
 
 /**
- * All of `sys/`: what parts of the core declare, and what speaks for the node itself.
+ * All of `sys/`: what parts of the core declare, and what speaks for the node itself. A path is closed to child
+ * namespaces unless it declares otherwise.
  *
  * @param services throws while sealed; paths that are served then do not ask for it
  */
@@ -88,7 +88,7 @@ export function systemPaths(
     namespaces: () => services().namespaces,
     version: node.version,
   };
-  return forNamespaces([
+  return [
     ...healthPaths(node),
     ...withEffect('site', sealPaths(node)),
     ...sealBackendPaths(node),
@@ -134,7 +134,7 @@ export function systemPaths(
     ...routingPaths({ ...readers, wellKnownLabels: () => wellKnownLabels(services().router, services().barrier) }),
     ...partPaths(node, parts),
     ...pathsOfParts(services),
-  ]);
+  ].map((path) => ({ ...path, rootNamespaceOnly: path.rootNamespaceOnly ?? true }));
 }
 
 function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDeclaration<unknown>[] {

@@ -2,9 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { Express } from 'express';
 import { effectOf, isServedWhileLocked } from '@coffer/core-authorizer';
 import type { LiveMount } from '@coffer/core-api';
+import { formatRulesOf } from '@coffer/core-pipeline';
 import { WELL_KNOWN } from '@coffer/gateway';
 import { assert, silentLog } from '@coffer/kernel';
-import type { NamespaceRef, Operation, PathDeclaration } from '@coffer/sdk';
+import type { NamespaceRef, Operation, PathDeclaration, ServerTraits, SinceFormat } from '@coffer/sdk';
 import { builtInterface } from '../interface/built-interface.ts';
 import { SESSION_API } from '../interface/session-front.ts';
 import { pageApplication } from '../pages/page-application.ts';
@@ -36,9 +37,49 @@ export function declaredEffectOf({ declared, operation }: Route): string | undef
   return isWrite || !['none', 'ordinary', 'site'].includes(effect) ? effect : undefined;
 }
 
-function parseRouteTable(): Record<'table' | 'effects', ReadonlyMap<string, string>> {
+/** The words that begin with `+` in route-table.txt, by the name of the route. */
+export const readRouteProperties = (): ReadonlyMap<string, string> => parseRouteTable().properties;
+
+const WORDS: Readonly<Record<Exclude<keyof ServerTraits, 'sinceFormat'>, string>> = {
+  onSecondary: '+secondary',
+  awaitsServingSites: '+awaits-serving-sites',
+  onFullDisk: '+full-disk',
+  namespaceOf: '+namespace-of',
+  harmless: '+harmless',
+  checksOtherPaths: '+other-paths',
+};
+
+const formatWords = (since: SinceFormat | undefined, field?: string): readonly string[] =>
+  formatRulesOf(since).map(({ format, when, member, value }) =>
+    [
+      `+format${String(format)}`,
+      when && '?',
+      field && `:${field}`,
+      member && `.${member}`,
+      value && `=${String(value)}`,
+    ].join(''),
+  );
+
+/** What those words must be, by the route's declarations. */
+export function declaredPropertiesOf({ declared, path }: Route): string {
+  const isSystem = path.startsWith('sys/');
+  return [
+    ...(isSystem && !declared.rootNamespaceOnly ? ['+namespaces'] : []),
+    ...(!isSystem && declared.rootNamespaceOnly ? ['+root-only'] : []),
+    ...Object.entries(WORDS).flatMap(([trait, word]) => {
+      const value = declared[trait as keyof typeof WORDS];
+      if (!value) return [];
+      return value === true ? word : `${word}=${value}`;
+    }),
+    ...formatWords(declared.sinceFormat),
+    ...Object.entries(declared.fields).flatMap(([name, { sinceFormat }]) => formatWords(sinceFormat, name)),
+  ].join(' ');
+}
+
+function parseRouteTable(): Record<'table' | 'effects' | 'properties', ReadonlyMap<string, string>> {
   const table = new Map<string, string>();
   const effects = new Map<string, string>();
+  const properties = new Map<string, string>();
   let routeClass = '';
   for (const line of readFileSync(new URL('route-table.txt', import.meta.url), 'utf8').split('\n')) {
     if (line === '' || line.startsWith('#')) continue;
@@ -48,14 +89,16 @@ function parseRouteTable(): Record<'table' | 'effects', ReadonlyMap<string, stri
       routeClass = name;
       continue;
     }
-    const [pattern = '', ...operations] = line.split(' ');
+    const [pattern = '', ...words] = line.split(' ');
+    const operations = words.filter((word) => !word.startsWith('+'));
     for (const [operation = '', effect] of operations.map((text) => text.split('='))) {
       if (effect !== undefined) effects.set(`${pattern} ${operation}`, effect);
       assert(!table.has(`${pattern} ${operation}`), `"${line}" is listed once`);
       table.set(`${pattern} ${operation}`, routeClass);
+      properties.set(`${pattern} ${operation}`, words.slice(operations.length).join(' '));
     }
   }
-  return { table, effects };
+  return { table, effects, properties };
 }
 
 /** Mounts every type of this program at its name. @param namespace '' or a path with a slash at its end */

@@ -2,7 +2,7 @@ import { buffer } from 'node:stream/consumers';
 import { jest } from '@jest/globals';
 import { Secret, assert } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
-import { isLong } from '@coffer/testing';
+import { eventually, isLong } from '@coffer/testing';
 import { WatchedImports } from '../importing/watched-imports.ts';
 import { ENDINGS, NAMESPACES, POLICY, createToken, grantAll } from './endings.fixture.ts';
 import type { Ending, Grant, Setup } from './endings.fixture.ts';
@@ -11,8 +11,10 @@ import type { Client } from './probes.fixture.ts';
 import {
   callOf,
   declaredEffectOf,
+  declaredPropertiesOf,
   mountAllTypes,
   readRouteEffects,
+  readRouteProperties,
   readRouteTable,
   routesOf,
   routesOutsideApi,
@@ -160,11 +162,43 @@ describe('route-table.txt', () => {
     expect(wrong.map((route) => `${route.name}=${declaredEffectOf(route) ?? ''}`)).toEqual([]);
   });
 
+  it('states the declared properties of every route and field', () => {
+    const stated = readRouteProperties();
+    const wrong = routesOf(server, ROOT_NAMESPACE).filter(
+      (route) => stated.get(route.name) !== declaredPropertiesOf(route),
+    );
+    expect(wrong.map((route) => `${route.name} ${declaredPropertiesOf(route)}`)).toEqual([]);
+  });
+
+  it('has no indirect route that policy usage reports overlook', () => {
+    const undeclared = routesOf(server, ROOT_NAMESPACE).filter(
+      ({ name, declared }) => TABLE.get(name) === 'indirect' && !declared.checksOtherPaths,
+    );
+    // These only show the caller's own rights or session.
+    expect(
+      undeclared.map(({ name }) => name).filter((name) => !/^sys\/internal\/(explain|specs|ui)\b/.test(name)),
+    ).toEqual([]);
+  });
+
   it('has a probe for each route that is neither plain nor public', () => {
     const special = [...TABLE].filter(([, routeClass]) => routeClass !== 'plain' && routeClass !== 'public');
     expect(special.filter(([, routeClass]) => !PROBED_CLASSES.includes(routeClass))).toEqual([]);
     expect(special.map(([name]) => name).sort()).toEqual(Object.keys(PROBES).sort());
   });
+});
+
+it("an incident report reads the declarations of a deleted namespace's core routes", async () => {
+  await server.write('sys/namespaces/deleted');
+  await server.write('sys/policies/acl/leaked', { policy: grantAll('deleted/*') });
+  const { client_token: token, accessor } = (await server.write('auth/token/create', { policies: ['leaked'] })).auth;
+  await server.must({ path: 'deleted/sys/mounts', token });
+  await server.write('deleted/sys/capabilities-self', { paths: ['a'] }, token);
+  await server.write('deleted/sys/policy/a', { policy: grantAll('a') }, token);
+  const path = 'sys/namespaces/deleted';
+  await server.must({ method: 'DELETE', path });
+  await eventually('it is deleted', async () => (await server.call({ path })).status === 404);
+  const { data } = await server.write('sys/incidents/report', { accessor });
+  expect(JSON.stringify(data.still_exposed).match(/(?<="path":")sys\/[^"]+/g)).toEqual(['sys/policy/a']);
 });
 
 describe('an indirect route', () => {

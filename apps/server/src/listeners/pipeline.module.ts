@@ -4,7 +4,6 @@ import { ForwardSlots, Pipeline, RequestsInFlight } from '@coffer/core-pipeline'
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded, siteRequestHandler } from '@coffer/node';
-import { FORMAT_FEATURES } from '../format-features.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { NodeModule } from '../node/node.module.ts';
 import { RUNTIME } from '../settings/runtime.ts';
@@ -46,7 +45,6 @@ function makePipeline(
   const pipeline = new Pipeline({
     node,
     forwarder,
-    features: FORMAT_FEATURES,
     slots: forward && new ForwardSlots(ha.self.nodeId, clock, random),
     inFlight,
     observer,

@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { generateKeyPairSync } from 'node:crypto';
 import { definePath, field } from '@coffer/sdk';
 import type { EngineType, FieldOptions, Response } from '@coffer/sdk';
@@ -6,6 +7,7 @@ import { probedNode } from './probed-node.fixture.ts';
 /** A field for each option, and what handlers get of them. */
 const fields = {
   plain: field.string('Has no options.'),
+  newer: field.string('Newer.', { sinceFormat: 5 }),
   defaulted: field.string('Has a default.', { default: 'the default' }),
   required: field.string('Is shown as required.', { required: true }),
   page: field.int('Is of reads.', { inQuery: true }),
@@ -78,9 +80,17 @@ const document = async (): Promise<ApiDocument> =>
 const schema = async (): Promise<Schema> => (await document()).components.schemas.ProbeWriteFieldsRequest as Schema;
 
 /** Each option is seen to do something. The compiler refuses one that has no probe. */
-const PROBES: Readonly<Record<Exclude<keyof FieldOptions<unknown>, 'sinceFormat'>, () => Promise<void>>> = {
+const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>> = {
   async default() {
     expect(await write({})).toEqual({ defaulted: 'the default' });
+  },
+  async sinceFormat() {
+    const { formats } = node.node;
+    const upgrading = jest.spyOn(formats, 'isUpgrading', 'get').mockReturnValue(true);
+    const required = jest.spyOn(formats, 'require');
+    for (const newer of ['', 'x']) await write({ newer });
+    upgrading.mockRestore();
+    expect(required.mock.calls).toEqual([['the field "newer"', 5]]);
   },
   async required() {
     expect((await schema()).required).toEqual(['required']);

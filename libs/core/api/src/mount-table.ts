@@ -242,6 +242,8 @@ export interface Mounts {
   notePlugin(uuid: string, external: ExternalPlugin): Promise<void>;
   /** Whether this node's tables lack a change that its storage has. */
   readonly isReloading: boolean;
+  /** Resolves when each such change has been tried. */
+  reloaded(): Promise<void>;
   /**
    * Has the mounts of a namespace serve: they do not before somebody asks for it. Called before anything is done there.
    */

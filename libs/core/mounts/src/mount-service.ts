@@ -127,7 +127,7 @@ export class MountService implements Mounts {
   /** On becoming active: the mounts that are there by themselves; the others start meanwhile, each by itself. */
   async activate(): Promise<void> {
     // The active node cannot forward requests for the mounts that it lacks.
-    if (this.isReloading) await this.#turns.drain();
+    await this.reloaded();
     await this.#createBuiltIn();
     await this.hold.report();
     if (!this.#deps.effects?.pause()) this.#rounds.start();
@@ -140,6 +140,10 @@ export class MountService implements Mounts {
 
   get isReloading(): boolean {
     return this.#stored.isReloading;
+  }
+
+  async reloaded(): Promise<void> {
+    if (this.isReloading) await this.#turns.drain();
   }
 
   /** Begins what `activate` left out during a pause. */

@@ -1,5 +1,4 @@
 export * from './classify-error.ts';
-export * from './format-features.ts';
 export * from './forward-failure.ts';
 export * from './forward-slots.ts';
 export * from './node-status.ts';

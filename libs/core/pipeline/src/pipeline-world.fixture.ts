@@ -192,7 +192,7 @@ export function world() {
     receipts: new ReceiptService({ backend: store, transactor, clock, random: systemRandom, log: silentLog }),
     router,
     namespaces: { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) },
-    mounts: { awaken: () => undefined },
+    mounts: { awaken: () => undefined, reloaded: () => Promise.resolve() },
     tokens: {
       lookup: (raw: Secret<string>) => {
         order.push('identified');
@@ -311,7 +311,6 @@ export function world() {
     slots: new ForwardSlots('n1', clock, systemRandom),
     clock,
     log: silentLog,
-    features: [{ format: 5, path: /^item\//, fields: ['new_field'] }],
   });
   const request = (more: Partial<Request> = {}): Request => ({
     id: 'r1',

@@ -5,7 +5,7 @@ import { world } from './pipeline-world.fixture.ts';
 
 const EFFECTS: readonly WriteEffect[] = ['ordinary', 'withdrawal', 'revocation', 'irreversible', 'site'];
 
-/** `world` on a replicated site. A write to `effect/NAME` declares that effect. */
+/** `world` on a replicated site. A write to `effect/NAME` declares that effect, and `secondary/NAME` that rule. */
 export function replicatedWorld(overrides: Partial<ReplicationGate> = {}) {
   const base = world();
   const admitted: (WriteEffect | undefined)[] = [];
@@ -27,6 +27,17 @@ export function replicatedWorld(overrides: Partial<ReplicationGate> = {}) {
     definePath(effect, { fields: {}, help: { synopsis: 'Writes.' }, effect, update: write, delete: write }),
   );
   base.router.add(base.mountOf('effect/', 'effect', paths));
+  const rules = (['serve', 'serve-reads', 'reject', 'forward'] as const).map((onSecondary) =>
+    definePath(onSecondary, {
+      fields: {},
+      help: { synopsis: 'About the site.' },
+      effect: onSecondary === 'reject' ? 'ordinary' : 'site',
+      onSecondary,
+      read: write,
+      update: write,
+    }),
+  );
+  base.router.add(base.mountOf('secondary/', 'secondary', rules));
   return {
     ...base,
     admitted,

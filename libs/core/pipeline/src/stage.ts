@@ -1,6 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/core-api';
-import type { FormatFeature } from './format-features.ts';
 import type { NodeStatus, PerformanceSecondary } from './node-status.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -10,8 +9,6 @@ export interface StageContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter?: Meter;
-  /** What a cluster with older members rejects. */
-  readonly features?: readonly FormatFeature[];
 }
 
 /** The active node has to serve the request. */

@@ -81,6 +81,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     rootNamespaceOnly: false,
     sinceFormat: 5,
+    checksOtherPaths: true,
     ...traits,
     update: {
       summary: 'Reject a request',
@@ -104,6 +105,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     rootNamespaceOnly: false,
     sinceFormat: 5,
+    checksOtherPaths: true,
     ...traits,
     // The released request spends the use.
     keepsUseCount: true,

@@ -18,9 +18,6 @@ const SLACK_BYTES = 8;
 const BOOKKEEPING = /^core\/(?:receipts|events)\//;
 /** The only bookkeeping that a client can accumulate. */
 const IDEMPOTENCY_KEYS = 'core/receipts/keys/';
-/** How an operator regains access, stops a writer, or moves the audit log to another volume. */
-const REMEDIES = /^sys\/(?:audit|quotas|generate-root|generate-root-token|rotate|rekey)(?:\/|$)/;
-const RENEWALS = /^(?:auth\/token|sys|sys\/leases)\/renew/;
 
 export interface DiskReserveDeps {
   readonly backend: Pick<Backend, 'spaceShortage'>;
@@ -79,7 +76,7 @@ function isAlwaysServed(writer: Writer): boolean {
   const { effect, isFollowUp, request } = writer;
   const isWrapped = request.wrapTtlSeconds !== undefined;
   // A request that has begun to take effect is finished: a rotated password must be stored.
-  if (isFollowUp) return !(isWrapped && RENEWALS.test(request.path));
+  if (isFollowUp) return !(isWrapped && isRenewal(writer));
   return effect === 'site' || (isCleanup(writer) && !isWrapped && !('idempotency-key' in request.headers));
 }
 
@@ -89,28 +86,26 @@ const freesSpace = ({ writtenBytes, addedBytes, receiptBytes }: Change): boolean
 
 /** A fleet's renewals and soft deletions would exceed any allowance, and repeating them adds nothing. */
 function isUnrationed(writer: Writer, change: Change): boolean {
-  const { request, effect } = writer;
+  const { effect } = writer;
   if (change.addsToken) return false;
   if (isCleanup(writer)) return effect === 'revocation' || change.writtenBytes > 0;
   if (change.receiptBytes > 0) return false;
   const isMark = change.addedRecords <= 0 && change.addedBytes <= MARK_BYTES && change.writtenBytes <= SMALL_BYTES;
-  return RENEWALS.test(request.path) || (effect === 'withdrawal' && isMark);
+  return isRenewal(writer) || (effect === 'withdrawal' && isMark);
 }
 
 /** @param writer undefined for an external plugin, whose storage calls may belong to a login or a revocation */
 function mayUseReserve(writer: Writer | undefined, { addedBytes, addedRecords }: Change): boolean {
   if (writer && isCleanup(writer)) return true;
   if (addedBytes > SMALL_BYTES) return false;
-  if (!writer || isLoginStep(writer) || isRemedy(writer) || RENEWALS.test(writer.request.path)) return true;
+  if (!writer || isLoginStep(writer) || writer.path.onFullDisk) return true;
   return addedRecords <= 0 && (addedBytes <= SLACK_BYTES || writer.effect === 'withdrawal');
 }
 
-const isLoginStep = ({ path, mount, request }: Writer): boolean =>
-  path.login === true ||
-  (path.unauthenticated === true && (mount.entry.table === 'auth' || /^(?:sys|identity)\/mfa\//.test(request.path)));
+const isLoginStep = ({ path, mount }: Writer): boolean =>
+  path.login === true || (path.unauthenticated === true && mount.entry.table === 'auth');
 
-const isRemedy = ({ namespace, request, effect }: Writer): boolean =>
-  (namespace.path === '' && REMEDIES.test(request.path)) || (effect === 'withdrawal' && request.path.endsWith('/tidy'));
+const isRenewal = ({ path }: Writer): boolean => path.onFullDisk === 'renewal';
 
 function clientOf(mount: MountEntry, writer: Writer | undefined): ReserveClient {
   const { token, request } = writer ?? {};

@@ -71,7 +71,7 @@ export async function targetsOf({ accesses, mounts, credentials }: Investigation
       if (!mount?.entry.external) continue;
     }
     const isHandled = (keepsSecrets && !isChange(access)) || credentials.accountsFor(access);
-    const remedy = isHandled ? undefined : reviewOf(access, route);
+    const remedy = isHandled ? undefined : reviewOf(access, route ?? mounts.builtInRouteOf(access));
     if (remedy !== undefined) unhandled.push({ namespace, path, access, remedy });
   }
   return { secrets: [...secrets.values()].filter(({ readMs }) => readMs > 0), roles, unhandled };

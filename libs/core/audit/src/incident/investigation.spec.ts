@@ -67,6 +67,7 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
         fields: { idFields: [], loginFields: [] },
         certificateLogins: [],
         routeOf: () => Promise.resolve(undefined),
+        builtInRouteOf: () => undefined,
         serves: () => false,
         keepsSecrets: () => Promise.resolve(false),
       },

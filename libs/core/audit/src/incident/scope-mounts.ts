@@ -19,6 +19,8 @@ export interface ScopeMounts {
   readonly certificateLogins: readonly string[];
   /** Where a logged path is now, also after a move. Undefined if its mount is disabled or out of scope. */
   routeOf(access: PathAccess): Promise<Route | undefined>;
+  /** For a deleted namespace: the same path in a mount that every namespace has. */
+  builtInRouteOf(access: PathAccess): Route | undefined;
   /** Whether a mount has such a path. */
   serves(mount: LiveMount, path: string): boolean;
   /** Whether a built-in type keeps secrets by path. */
@@ -56,6 +58,10 @@ export async function scopeMounts(deps: ScopeMountsDeps, within: NamespaceRef): 
       if (home) await mounts.awaken(home);
       const mount = router.byAccessor(mountAccessor);
       return mount && isWithin(mount.entry.namespace, within) ? routeIn(mount, path) : undefined;
+    },
+    builtInRouteOf({ mountPoint, path }) {
+      const route = router.route(within, mountPoint + path);
+      return route?.mount.builtIn ? route : undefined;
     },
     serves: (mount, path) => routeIn(mount, path)?.path !== undefined,
     keepsSecrets: async (type) => (await plugins.engine('secret', type))?.secrets !== undefined,

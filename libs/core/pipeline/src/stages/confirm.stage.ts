@@ -15,10 +15,6 @@ const isOrdinary = (effect: WriteEffect | undefined): boolean => effect === unde
 
 const isAccessChange = (effect: WriteEffect | undefined): boolean => !isOrdinary(effect) && effect !== 'site';
 
-/** A serving site that lacks the device would not record requests. It need not wait for a DR secondary. */
-const enablesAudit = ({ request }: LocatedRun): boolean =>
-  request.operation === 'update' && request.path.startsWith('sys/audit/');
-
 /**
  * Serves a request, and holds its response back until a secondary has what must not be lost.
  *
@@ -33,7 +29,8 @@ export async function serveReplicated(
   const spendsUse = isOrdinary(declared) && payingToken(run) !== undefined;
   admit(run, gate, spendsUse ? 'irreversible' : declared);
   let isWithdrawal = spendsUse;
-  let changesAccess = isAccessChange(declared) || enablesAudit(run);
+  let changesAccess =
+    isAccessChange(declared) || (run.path?.awaitsServingSites === true && run.request.operation === 'update');
   run.declareEffect = (effect) => {
     gate.admit(effect);
     isWithdrawal = true;

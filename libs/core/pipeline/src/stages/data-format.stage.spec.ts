@@ -24,7 +24,17 @@ describe('beside an older member', () => {
   });
 
   it('a standby rejects it for a mount that it has not loaded', async () => {
-    expect((await besideOlderMember('standby').ask({ ...NEWER, path: 'x/y/item/a' })).status).toBe(400);
+    const { ask, services, router, mountOf, order, sentOn } = besideOlderMember('standby');
+    const mount = mountOf('x/y/', 'late', router.byAccessor('kv_1')?.type.paths ?? []);
+    Object.assign(services.mounts, { reloaded: () => order.includes('barrier') && router.add(mount) });
+    expect([(await ask({ ...NEWER, path: 'x/y/item/a' })).status, sentOn]).toEqual([400, []]);
+  });
+
+  it('a standby forwards a write to an unknown path only once its mounts are loaded', async () => {
+    const { ask, services } = besideOlderMember('standby');
+    expect((await ask({ ...NEWER, path: 'x/item/a' })).text).toBe('forwarded');
+    Object.assign(services.mounts, { isReloading: true });
+    expect((await ask({ ...NEWER, path: 'x/item/a' })).status).toBe(503);
   });
 
   it('a standby names that member only to a client that may write', async () => {

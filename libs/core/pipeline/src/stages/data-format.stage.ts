@@ -1,11 +1,13 @@
 import { RequestError } from '@coffer/sdk';
-import { newestFeatureOf } from '../format-features.ts';
-import type { UsedFeature } from '../format-features.ts';
+import { requiredFormat } from '../required-format.ts';
+import type { RequiredFormat } from '../required-format.ts';
+import { isUnsealed, newRun } from '../run.ts';
 import type { UnsealedRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
 import { preauthorize } from '../preauthorize.ts';
+import { locate } from './locate.stage.ts';
 
-const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
+const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 /**
  * For an authorized request: rejects a write that an older member would drop or misread.
@@ -13,7 +15,7 @@ const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
  * @throws RequestError `bad-request`
  */
 export async function requireDataFormat(run: UnsealedRun, context: StageContext): Promise<void> {
-  const feature = run.path && featureOf(run, context);
+  const feature = isChecked(run, context) && featureOf(run);
   if (feature) await context.node.formats?.require(feature.name, feature.format);
 }
 
@@ -25,7 +27,9 @@ export async function requireDataFormat(run: UnsealedRun, context: StageContext)
  */
 export async function requireDataFormatToForward(run: UnsealedRun, context: StageContext): Promise<void> {
   const { node } = context;
-  const feature = featureOf(run, context);
+  // Only new routes restrict a delete, and an older leader rejects those itself.
+  if (!isChecked(run, context) || run.request.operation === 'delete') return;
+  const feature = featureOf(run.path ? run : await locateOnNewestState(run, context));
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;
   if (!token) throw new RequestError('permission-denied');
@@ -33,11 +37,21 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   await node.formats?.require(feature.name, feature.format);
 }
 
-function featureOf(
-  { request, route, services }: UnsealedRun,
-  { node, features = [] }: StageContext,
-): UsedFeature | undefined {
-  return node.formats?.isUpgrading && WRITES.has(request.operation)
-    ? newestFeatureOf(features, request, route, services.isLegacy)
-    : undefined;
+const isChecked = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
+  node.formats?.isUpgrading === true && WRITES.has(request.operation);
+
+const featureOf = ({ path, request, services }: UnsealedRun): RequiredFormat | undefined =>
+  path && requiredFormat(path, request, services.isLegacy);
+
+/** A standby may not have loaded a mount that the leader has just created. @throws RequestError `unavailable` */
+async function locateOnNewestState(
+  { request, nowMs, services }: UnsealedRun,
+  context: StageContext,
+): Promise<UnsealedRun> {
+  await services.barrier.readBarrier(request.signal);
+  await services.mounts.reloaded();
+  const run = await locate(newRun(request, nowMs), context);
+  const mayBeMissing = services.mounts.isReloading || run.route?.mount.unavailable !== undefined;
+  if (isUnsealed(run) && (run.path || !mayBeMissing)) return run;
+  throw new RequestError('unavailable', 'this node is loading its mounts; try again', { retryAfterSeconds: 1 });
 }

@@ -11,7 +11,7 @@ import type { StageContext } from '../stage.ts';
 import { ExternalEffects } from '../serve/external-effects.ts';
 import { Reauthorization } from '../serve/reauthorization.ts';
 import { limitUnauthenticatedBody } from './unauthenticated-body.ts';
-import { homeOfNamed } from './home.ts';
+import { homeOfNamed, namedId } from './home.ts';
 import { isOpened } from './opened-path.stage.ts';
 
 /**
@@ -27,7 +27,14 @@ export async function locate(run: Run, { node }: StageContext): Promise<LocatedR
   const services = node.services();
   if (services) await enterNamespace(run, services);
   const router = services?.router ?? node.sealedRouter;
-  const located = findPath(run, services, router);
+  let located = findPath(run, services, router);
+  const named = namedId(located);
+  if (services && named !== undefined) {
+    const namespace = await homeOfNamed(named, run.request.namespace, services);
+    await services.mounts.awaken(namespace);
+    run.request = { ...run.request, namespace };
+    located = findPath(run, services, router);
+  }
   checkPath(located, router);
   return located;
 }
@@ -42,9 +49,7 @@ async function enterNamespace(run: Run, services: CoreServices): Promise<void> {
   const isKnown = router.mount(request.namespace, request.path) !== undefined;
   const { namespace, path } = isKnown ? request : await namespaces.resolve(request.namespace.path, request.path);
   if (namespace.id !== request.namespace.id) run.request = { ...request, namespace, path };
-  const home = await homeOfNamed(run.request, services);
-  if (home.id !== namespace.id) run.request = { ...run.request, namespace: home };
-  if (!isNowhere(home) && home.id !== ROOT_NAMESPACE.id) await mounts.awaken(home);
+  if (!isNowhere(namespace) && namespace.id !== ROOT_NAMESPACE.id) await mounts.awaken(namespace);
 }
 
 /** `trim_request_trailing_slashes`: policies and the audit log see the path without the slash, too. */

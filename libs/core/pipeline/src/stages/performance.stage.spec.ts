@@ -36,8 +36,9 @@ describe('a performance secondary', () => {
   });
 
   it("forwards nothing that would act on the primary's seal or disks", async () => {
-    for (const path of ['generate-root/attempt', 'rekey/backup', 'sealwrap/rewrap', 'storage/raft/snapshot-force'])
-      expect((await secondary().ask({ operation: 'update', path: `sys/${path}` })).text).toContain('does not forward');
+    for (const path of ['secondary/reject', 'secondary/serve-reads', 'effect/site'])
+      expect((await secondary().ask({ operation: 'update', path })).text).toContain('does not forward');
+    expect((await secondary().ask({ operation: 'update', path: 'secondary/forward' })).text).toBe('primary');
   });
 
   it('leaves an unknown token to the primary, and responds 503 without it', async () => {

@@ -10,8 +10,8 @@ import type { Forward, Passage, StageContext } from '../stage.ts';
 import { reasonToForward } from './forward.stage.ts';
 
 /** Forwarded, these would act on the primary's seal or disks, although the operator has addressed this site. */
-const NOT_FORWARDED =
-  /^sys\/(?:generate-root|rekey|rotate\/(?:root|recovery)|sealwrap\/|storage\/raft\/(?!snapshot-auto))/;
+const staysOnSite = ({ path }: UnsealedRun): boolean =>
+  path?.onSecondary === 'reject' || (path?.effect === 'site' && path.onSecondary !== 'forward');
 
 const unavailable = (text: string): RequestError => new RequestError('unavailable', text, { retryAfterSeconds: 1 });
 
@@ -26,7 +26,7 @@ const askPrimary = (cause?: unknown): StorageError =>
 export function routeOnSecondary(run: UnsealedRun, { node }: StageContext): Forward | undefined {
   const { performance, request, services } = run;
   if (!performance) return undefined;
-  if (request.bodyStream || NOT_FORWARDED.test(request.path))
+  if (request.bodyStream || staysOnSite(run))
     throw badRequest('a performance secondary does not forward this request: send it to the primary');
   if (run.declared?.runs === 'local') {
     requireServing(run, node);

@@ -3,8 +3,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { replicatedWorld } from '../replicated-world.fixture.ts';
 
-// This world has no handler there: a request that passes all checks gets 404.
-const OWN = { path: 'sys/storage/raft/configuration' };
+const OWN = { path: 'secondary/serve' };
 const DISABLED = { status: 400, text: expect.stringContaining('path disabled in replication DR secondary mode') };
 
 const secondary = () => replicatedWorld({ isSecondary: true });
@@ -12,22 +11,21 @@ const secondary = () => replicatedWorld({ isSecondary: true });
 describe('a DR secondary', () => {
   it.each<Partial<Request>>([
     { path: 'kv/item/a' },
-    { path: 'kv/sys/metrics' },
-    { path: 'sys/raw/core/keyring' },
-    { path: 'sys/sealwrap/rewrap' },
-    { path: 'sys/generate-root/attempt' },
-    { path: 'sys/rotate', operation: 'update' },
-    { path: 'sys/storage/raft/snapshot', operation: 'update' },
-    { path: 'sys/storage/raft/snapshot-force', operation: 'update' },
+    { path: 'sys/unknown' },
+    { path: 'secondary/reject' },
+    { path: 'secondary/forward' },
+    { path: 'secondary/serve-reads', operation: 'update' },
+    { path: 'effect/site', operation: 'update' },
   ])('rejects $path', async (request) => {
     expect(await secondary().ask(request)).toMatchObject(DISABLED);
   });
 
   it('serves its own paths only in the root namespace', async () => {
-    const { ask, services } = secondary();
-    expect((await ask(OWN)).status).toBe(404);
+    const { ask, router } = secondary();
+    expect((await ask(OWN)).status).toBe(200);
+    expect((await ask({ path: 'secondary/serve-reads' })).status).toBe(200);
     const namespace = { ...ROOT_NAMESPACE, id: 'n1', path: 'team/' };
-    Object.assign(services.namespaces, { resolve: (_: string, path: string) => ({ namespace, path }) });
+    for (const mount of router.all(ROOT_NAMESPACE)) router.add({ ...mount, entry: { ...mount.entry, namespace } });
     expect(await ask({ ...OWN, namespace })).toMatchObject(DISABLED);
   });
 
@@ -40,7 +38,7 @@ describe('a DR secondary', () => {
   it('authenticates dr_operation_token in place of the header, and applies its policies', async () => {
     const { ask, state } = secondary();
     const request = { ...OWN, token: new Secret('unknown'), data: { dr_operation_token: 'good' } };
-    expect((await ask(request)).status).toBe(404);
+    expect((await ask(request)).status).toBe(200);
     expect((await ask({ ...OWN, data: { dr_operation_token: 'unknown' } })).status).toBe(403);
     state.allowed = false;
     expect((await ask(request)).status).toBe(403);

@@ -6,19 +6,6 @@ import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 
-/** What a secondary serves below `sys/`, beside the paths of a sealed node: all of it is about the site itself. */
-const ON_SECONDARY = new RegExp(
-  `^sys/(?:${[
-    'replication/.+',
-    'storage/raft/(?:configuration|status|remove-peer|promote|demote|autopilot/.+|bootstrap/.+)',
-    '(?:rekey|rekey-recovery-key|rotate/root|rotate/recovery)/(?:init|update|verify)',
-    'seal|step-down|ha-status|seal-backend-status|decode-token|compatibility',
-    'metrics|monitor|loggers(?:/.+)?|host-info|in-flight-req|pprof(?:/.*)?',
-    'internal/ui/unauthenticated-messages',
-  ].join('|')})$`,
-);
-const SNAPSHOT = 'sys/storage/raft/snapshot';
-
 /**
  * On a secondary: rejects all but its own paths, and takes `dr_operation_token` for the request's token. It follows
  * the read barrier, so no node serves a read once its site has been demoted.
@@ -30,8 +17,8 @@ export function restrictSecondary(run: UnsealedRun, { node }: StageContext): voi
   const gate = node.replicationGate?.();
   if (!gate?.isSecondary) return;
   const { request } = run;
-  const { path, operation, namespace } = request;
-  const isServed = ON_SECONDARY.test(path) || (path === SNAPSHOT && isRead(operation));
+  const { operation, namespace } = request;
+  const isServed = run.path?.onSecondary === 'serve' || (run.path?.onSecondary === 'serve-reads' && isRead(operation));
   if (!run.aboutNode && !(isServed && namespace.id === ROOT_NAMESPACE.id)) {
     if (!gate.performance) throw badRequest('path disabled in replication DR secondary mode');
     run.performance = gate.performance;

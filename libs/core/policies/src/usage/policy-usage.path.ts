@@ -12,9 +12,6 @@ import type { PolicyUsageDeps } from './policy-usage.ts';
 import type { RuleUse } from './rule-use.ts';
 
 const ROWS_MAX = 1000;
-/** Their handlers check capabilities on paths that the log does not name. */
-const CHECKS_OTHER_PATHS =
-  /^sys\/(?:secrets\/|events\/subscribe|internal\/audit\/(?:secret-readers|unread-secrets)|policies\/trial\/)/;
 
 const RULE = {
   path: schema.string('Path of the rule.'),
@@ -88,7 +85,7 @@ async function report<Edit extends { readonly text: string }>(
     const usage = await PolicyUsage.of(deps, request, policy, groups);
     const edited = await edit(usage);
     const found = await usage.regressions(edited.text);
-    const indirect = groups.find(({ path }) => CHECKS_OTHER_PATHS.test(path));
+    const { indirect } = usage;
     const gaps = [
       ...coverage.gaps,
       usage.unattributed > 0 &&

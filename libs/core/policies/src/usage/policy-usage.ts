@@ -26,6 +26,8 @@ const NO_RULES = '# No rule was used.\n';
 export class PolicyUsage {
   /** Requests that the policy granted at the time, and that none of its rules grants today. */
   unattributed = 0;
+  /** The most recent requests to a path that `checksOtherPaths`. */
+  indirect: UsageGroup | undefined;
   readonly #deps: PolicyUsageDeps;
   readonly #request: Request;
   readonly #groups: readonly UsageGroup[];
@@ -58,11 +60,16 @@ export class PolicyUsage {
       const namespace = id === ROOT_NAMESPACE.id ? undefined : await namespaces.byId(id);
       if (namespace) await mounts.awaken(namespace);
     }
+    let listsFolders = false;
     for (const group of groups) {
       const isAttributed = usage.#uses.add(await usage.#aclOf(group, usage.#uses.policy), group);
       if (!isAttributed && group.wasGranted) usage.unattributed += group.count;
+      // The group's own namespace may be deleted. All have the same `sys/`.
+      const checks = deps.router.route(request.namespace, group.path)?.path?.checksOtherPaths;
+      if (checks) usage.indirect ??= group;
+      listsFolders ||= checks === 'folders';
     }
-    if (groups.some(({ path }) => path.startsWith('sys/secrets/'))) usage.#keepSecretLists();
+    if (listsFolders) usage.#keepSecretLists();
     return usage;
   }
 

@@ -11,11 +11,11 @@ export interface ServerTraits {
    * What a replication secondary does with a request.
    *
    * - `serve`, `serve-reads`: serves it in the root namespace, also to a DR operation token: it is about the site.
-   * - `reject`: never forwards it, since it would act on the primary's seal or disks. The default with `effect: 'site'`.
+   * - `reject`: never forwards it, as it would act on the primary's seal or disks. The default with `effect: 'site'`.
    * - `forward`: a DR secondary rejects it, and a performance secondary forwards what it cannot serve. The default.
    */
   readonly onSecondary?: 'serve' | 'serve-reads' | 'reject' | 'forward';
-  /** Its writes wait for performance secondaries even if they are `ordinary`, as enabling an audit device must. */
+  /** Its updates wait for performance secondaries even if they are `ordinary`, as enabling an audit device must. */
   readonly awaitsServingSites?: boolean;
   /**
    * Its writes may add a little to a nearly full disk. `reserve`: within the client's allowance, for a step of a login
