@@ -121,6 +121,17 @@ export class PolicyUsage {
     return found;
   }
 
+  /** Whether another text has a new rule with a condition that created tokens keep. */
+  addsConditions(text: string): boolean {
+    const conditional = ({ parsed }: LoadedPolicy): readonly string[] =>
+      parsed.rules
+        .filter((rule) => rule.mfaMethods ?? rule.controlGroup ?? rule.clientCidrs)
+        .map((rule) => writeRule({ ...rule, expiresMs: 0 }));
+    const { policy } = this.#uses;
+    const known = new Set(conditional(policy));
+    return conditional(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));
+  }
+
   /** The caller's rules, with one version of the policy. */
   async #aclOf({ client }: UsageGroup, version: LoadedPolicy): Promise<CompiledAcl> {
     const { namespace, signal } = this.#request;

@@ -1,8 +1,9 @@
-import type { Decision, Denial, Router, UsageGroup } from '@coffer/core-api';
+import type { Access, Decision, Denial, Router, UsageGroup } from '@coffer/core-api';
 import { isGrant, needsSudo } from '@coffer/core-authorizer';
 import { permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl } from '../compiled-acl.ts';
 import { restrictsParameters } from '../parameters.ts';
+import { describeDecision } from '../predict.ts';
 import type { Permission } from '../rule.ts';
 import { mayNeedSudo, withImplied } from './rule-use.ts';
 
@@ -38,6 +39,14 @@ const parameterRules = (rules: readonly Permission[]): string =>
 const restrictsValues = ({ allowedParameters, deniedParameters }: Permission): boolean =>
   [...(allowedParameters ?? []), ...(deniedParameters ?? [])].some(([, values]) => values.length > 0);
 
+function underRestrictions(before: CompiledAcl, after: CompiledAcl, access: Access): Regression | undefined {
+  const then = before.decide({ ...access, only: 'restrictions' });
+  const now = after.decide({ ...access, only: 'restrictions' });
+  if (!isGrant(then) || (isGrant(now) && conditionsOf(now).every((one) => conditionsOf(then).includes(one))))
+    return undefined;
+  return { decision: isGrant(now) || isByParameter(now) ? 'unknown' : 'deny', reason: describeDecision(now) };
+}
+
 function compare(
   before: CompiledAcl,
   after: CompiledAcl,
@@ -51,6 +60,8 @@ function compare(
   const data = Object.fromEntries((parameters ?? []).map((name) => [name, 'hidden']));
   const access = { namespace, path, operation, data, wrapTtlSeconds, sudo: declared && needsSudo(declared, operation) };
   const [then, now] = [before.decide(access), after.decide(access)];
+  // A descendant namespace has granted it.
+  if (then.effect === 'not-applicable' && !request.wasGranted) return underRestrictions(before, after, access);
   if (!isGrant(then) && !isByParameter(then)) return undefined;
   if (!isGrant(now) && !isByParameter(now))
     return { decision: 'deny', reason: now.cause === 'no-rule' ? `no rule matches "${path}"` : now.reason };
