@@ -23,6 +23,16 @@ shares: 12
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
   abuse: [libs/http, libs/base/handshakes]
+  access:
+    - apps/server/src/access
+    - libs/core/authorizer
+    - libs/core/identity
+    - libs/core/mfa
+    - libs/core/pipeline
+    - libs/core/policies
+    - libs/core/secrets
+    - libs/core/tokens
+    - libs/core/wrapping
   agent: [libs/clients/agent, libs/base/go-template, libs/formats/go-encodings]
   audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
@@ -332,6 +342,7 @@ tasks:
       - libs/plugins/secrets/ssh/src/ssh.spec.ts
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
+  in-process/access/model: { tier: fast, seconds: 18, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
@@ -353,6 +364,9 @@ tasks:
   in-process/snapshots/restore-rules: { tier: fast, seconds: 8 }
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
   in-process/storage/releases: { tier: fast, seconds: 8 }
+
+  access/model: { tier: core, seconds: 60, run: e2e/access/run.mjs --seeds=100 --seed=101 }
+  access/vault: { tier: rotating, seconds: 20, needs: [netns, vault], run: e2e/access/vault.mjs --seed=1 }
 
   agent/agent: { tier: rotating, seconds: 27 }
   agent/changes: { tier: rotating, seconds: 12 }

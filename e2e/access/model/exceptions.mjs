@@ -1,0 +1,8 @@
+/** The ways to a marker that the direct request would not reach, as docs/security/threat-model.md names them. */
+export const EXCEPTIONS = {
+  ownRule: 'Routes with a rule of their own',
+  sudoTransfer: 'Copying with `sudo`',
+  wrappingToken: 'Wrapping tokens',
+  secondPath: 'Second paths',
+  administration: 'Administration',
+};

@@ -1,0 +1,53 @@
+/** Reports from the audit log. */
+import { list, read, update } from '../client.mjs';
+import { permits } from '../model/decide.mjs';
+import { EXCEPTIONS } from '../model/exceptions.mjs';
+import { MARKERS, SECRET } from '../site.mjs';
+import { regardlessOf, returns, runsHandler } from './observe.mjs';
+
+/** @returns {import('./index.mjs').Probe[]} */
+export function reportProbes({ target, isAudited }) {
+  const report = (name, data) => update(`${target}sys/internal/audit/${name}`, data);
+  const search = report('search');
+  const policy = read(`${target}sys/policies/acl/marked/one`);
+  const secret = read(`${target}kv-v1/${SECRET}`);
+  const unread = report('unread-secrets', { path: 'kv-v1/archive/' });
+  const views = [list(`${target}kv-v1/archive/`), read(`${target}kv-v1/archive/unread`)];
+  const afterRead = (marker) => async (scenario, request) => {
+    await scenario.site.managers[target].must(secret);
+    return returns(marker)(scenario, request);
+  };
+  return [
+    { route: 'search', ...regardlessOf(secret, EXCEPTIONS.administration, search), reaches: afterRead(MARKERS.name) },
+    {
+      route: 'secret-readers',
+      request: report('secret-readers', { path: `kv-v1/${SECRET}` }),
+      ordinary: [search],
+      reaches: (scenario, request) => afterRead(scenario.site.managers[target].entity)(scenario, request),
+    },
+    {
+      route: 'unread-secrets',
+      request: unread,
+      ordinary: [search, ...views],
+      allowed: ({ caller }) => permits(caller, unread, search) && views.some((view) => permits(caller, view)),
+      reaches: returns('archive/unread'),
+    },
+    {
+      route: 'policy-usage/:name+',
+      request: report('policy-usage/marked/one'),
+      ordinary: [search, policy],
+      reaches: returns(MARKERS.policy),
+    },
+    {
+      route: 'policy-replay/:name+',
+      request: report('policy-replay/marked/one', { policy: '' }),
+      ordinary: [search, policy],
+      ...runsHandler,
+    },
+  ].map((probe) => ({
+    ...probe,
+    route: `sys/internal/audit/${probe.route} update`,
+    applies: isAudited,
+    mayFail: true,
+  }));
+}
