@@ -86,7 +86,7 @@ const boundaries = [
   { sourceTag: 'scope:snapshot', onlyDependOnLibsWithTags: [] },
   {
     sourceTag: 'scope:import',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:client', 'scope:barrier', 'scope:snapshot'],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:client', 'scope:config', 'scope:barrier', 'scope:snapshot'],
   },
   {
     sourceTag: 'scope:node',

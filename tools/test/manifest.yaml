@@ -565,6 +565,7 @@ tasks:
   operations/first-secret: { tier: rotating, seconds: 5, needs: [root] }
   operations/generated-docs: { tier: core, seconds: 9 }
   operations/import: { tier: rotating, seconds: 15 }
+  operations/import-identity: { tier: rotating, seconds: 18 }
   operations/initialize: { tier: rotating, seconds: 35 }
   operations/install: { tier: rotating, seconds: 185, needs: [curl, git, ip, openssl, root] }
   operations/lean-start: { tier: rotating, seconds: 3 }

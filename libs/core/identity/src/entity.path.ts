@@ -84,7 +84,7 @@ export async function saveEntity(
   return save(deps, sent, before, context);
 }
 
-async function remove(
+export async function removeUnlessOwned(
   { service }: IdentityPathDeps,
   entity: StoredEntity | undefined,
   context: RequestContext,
@@ -156,7 +156,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { id }, context) => remove(deps, await byId(id, context), context),
+        handler: async (_: null, { id }, context) => removeUnlessOwned(deps, await byId(id, context), context),
       },
     }),
     definePath('entity/name/:name+', {
@@ -180,7 +180,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { name }, context) => remove(deps, await byName(name, context), context),
+        handler: async (_: null, { name }, context) => removeUnlessOwned(deps, await byName(name, context), context),
       },
     }),
     definePath('entity/batch-delete', {
@@ -191,7 +191,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         response: returns.empty,
         handler: async (_: null, { entity_ids: ids }, context): Promise<undefined> => {
           if (!ids || ids.length === 0) throw badRequest('missing entity ids to delete');
-          for (const id of ids) await remove(deps, await byId(id, context), context);
+          for (const id of ids) await removeUnlessOwned(deps, await byId(id, context), context);
         },
       },
     }),

@@ -4,9 +4,9 @@ import { IDS_MAX, badRequest, definePath, field, returns, schema } from '@coffer
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idIn } from '@coffer/core-records';
 import { checkCustomMetadata } from './check-metadata.ts';
-import { entityByAliasId, entityById, putEntity, putGroupIds, redirectEntity } from './entities.ts';
+import { entitiesById, entityByAliasId, entityById, putEntity, putGroupIds, redirectEntity } from './entities.ts';
 import { refuseMount } from './entity-alias.path.ts';
-import { changedEntity, entityFields } from './entity.path.ts';
+import { changedEntity, entityFields, removeUnlessOwned } from './entity.path.ts';
 import {
   deleteGroup,
   groupByAlias,
@@ -19,7 +19,7 @@ import {
 import { addMember } from './group/members.ts';
 import type { StoredGroup, StoredGroupAlias } from './group/records.ts';
 import { saveGroup } from './group/save-group.ts';
-import { ofNamespace, transactionOf } from './identity-paths.ts';
+import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
 import {
@@ -33,12 +33,14 @@ import {
 } from './import-replace.ts';
 import type { StoredAlias } from './records.ts';
 import { describeGroup } from './group/describe-group.ts';
+import { entityResponse } from './responses.ts';
 import { refuseOwned } from './scim/records.ts';
 
-/** An id brings the rights of all tokens that name it. @throws RequestError */
-function checkId(id: string, context: RequestContext): void {
+/** The ID that a UUID gets in this namespace. It brings the rights of all tokens that name it. @throws RequestError */
+function importedId(id: string, context: RequestContext): string {
   needRootToken(context, 'choose ids');
   if (!UUID.test(id)) throw badRequest(`id: expected a UUID, got "${id}"`);
+  return idIn(context.request.namespace.id, id);
 }
 
 interface SentAlias {
@@ -60,15 +62,18 @@ function aliasOf(deps: IdentityPathDeps, sent: SentAlias, context: RequestContex
   const customMetadata = (custom ?? {}) as Readonly<Record<string, string>>;
   checkCustomMetadata(customMetadata);
   const alias = deps.service().newAlias(accessor, name, { customMetadata, metadata: metadataOf(sent) });
-  return { ...alias, ...originOf(sent, alias), ...mergesOf(sent), displayName: name };
+  return { ...alias, ...originOf(sent, alias), ...mergesOf(sent, context), displayName: name };
 }
 
 /** @throws RequestError */
-function mergesOf({ merged_from_canonical_ids: ids }: SentAlias): Pick<StoredAlias, 'mergedFromIds'> {
+function mergesOf(
+  { merged_from_canonical_ids: ids }: SentAlias,
+  context: RequestContext,
+): Pick<StoredAlias, 'mergedFromIds'> {
   if (ids === undefined || ids === null) return {};
   if (!Array.isArray(ids) || !ids.every((id): id is string => typeof id === 'string' && UUID.test(id)))
     throw badRequest('merged_from_canonical_ids of an alias: expected a list of UUIDs');
-  return { mergedFromIds: ids };
+  return { mergedFromIds: ids.map((id) => importedId(id, context)) };
 }
 
 /** @throws RequestError */
@@ -180,20 +185,19 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     },
     help: {
       synopsis: 'Imports an entity with its ID.',
-      description: 'An existing entity is changed only with "replace".',
+      description: 'An existing entity is changed only with "replace". IDs are sent without a namespace suffix.',
     },
     sudo: true,
-    rootNamespaceOnly: true,
     update: {
       summary: 'Import an entity',
       response: returns.empty,
       handler: async (_: null, sent, context): Promise<undefined> => {
-        const { id = '' } = sent;
-        checkId(id, context);
+        const id = importedId(sent.id ?? '', context);
+        const mergedIds = sent.merged_entity_ids.map((merged) => idIn(context.request.namespace.id, merged));
         const tx = transactionOf(context);
         if (!sent.replace && (await entityById(tx, id))) throw badRequest(`the entity ${id} already exists`);
         if (sent.replace) {
-          for (const mergedId of sent.merged_entity_ids) {
+          for (const mergedId of mergedIds) {
             const merged = await entityById(tx, mergedId);
             if (merged) await deps.service().remove(tx, merged);
           }
@@ -207,32 +211,28 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
           ...start,
           id,
           aliases,
-          ...(sent.merged_entity_ids.length > 0 ? { mergedIds: sent.merged_entity_ids } : {}),
+          ...(mergedIds.length > 0 ? { mergedIds } : {}),
           createdMs: sent.creation_time ?? start.createdMs,
         };
         await putEntity(tx, changedEntity(taken, sent, context), before);
-        for (const merged of sent.merged_entity_ids) redirectEntity(tx, merged, id);
+        for (const merged of mergedIds) redirectEntity(tx, merged, id);
       },
     },
   });
 
-/** The ID that an imported group has in this namespace. @throws RequestError */
-function importedId(uuid: string, context: RequestContext): string {
-  checkId(uuid, context);
-  return idIn(context.request.namespace.id, uuid);
-}
-
-/** The IDs of imported groups, each in the nearest namespace that has it. An unknown one stays as it is. */
-async function importedGroupIds(
+/** The IDs of imported members, each in the nearest namespace that has it. An unknown one stays as it is. */
+async function importedMemberIds(
   deps: IdentityPathDeps,
-  uuids: readonly string[],
+  byId: typeof groupsById | typeof entitiesById,
+  uuids: readonly string[] | undefined,
   context: RequestContext,
-): Promise<readonly string[]> {
+): Promise<readonly string[] | undefined> {
   const { namespace } = context.request;
+  if (!uuids || namespace.path === '') return uuids;
   const lineage = [...(await deps.service().ancestorMembers.ancestorsOf(namespace)), namespace];
   return mapInSlices(uuids, async (uuid) => {
     const candidates = lineage.map(({ id }) => idIn(id, uuid));
-    return (await groupsById(transactionOf(context), candidates)).at(-1)?.id ?? uuid;
+    return (await byId(transactionOf(context), candidates)).at(-1)?.id ?? uuid;
   });
 }
 
@@ -264,6 +264,26 @@ const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         refuseOwned(group, 'the group');
         await deleteGroup(tx, group);
       },
+    },
+  });
+
+const importedEntityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
+  definePath('entity/import/:id', {
+    fields: { id: field.name('ID of the entity, without its namespace suffix.') },
+    help: { synopsis: 'Reads or deletes an entity by the ID with which it was imported. Requires a root token.' },
+    sudo: true,
+    sinceFormat: 5,
+    read: {
+      summary: 'Read an imported entity',
+      response: entityResponse,
+      handler: async (_: null, { id }, context) =>
+        entityAnswer(deps, await entityById(transactionOf(context), importedId(id, context)), context),
+    },
+    delete: {
+      summary: 'Delete an imported entity',
+      response: returns.empty,
+      handler: async (_: null, { id }, context) =>
+        removeUnlessOwned(deps, await entityById(transactionOf(context), importedId(id, context)), context),
     },
   });
 
@@ -304,7 +324,8 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         const id = importedId(uuid, context);
         const sent = {
           ...fields,
-          member_group_ids: fields.member_group_ids && (await importedGroupIds(deps, fields.member_group_ids, context)),
+          member_entity_ids: await importedMemberIds(deps, entitiesById, fields.member_entity_ids, context),
+          member_group_ids: await importedMemberIds(deps, groupsById, fields.member_group_ids, context),
         };
         const tx = transactionOf(context);
         if (replace) await freeGroupName(deps.service(), id, sent.name ?? '', context);
@@ -337,5 +358,6 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
 export const importPaths = (deps: IdentityPathDeps): readonly PathDeclaration<null>[] => [
   entityPath(deps),
   groupPath(deps),
+  importedEntityPath(deps),
   importedGroupPath(deps),
 ];

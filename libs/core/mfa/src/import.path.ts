@@ -1,4 +1,5 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { idIn } from '@coffer/core-records';
 import { UUID } from '@coffer/kernel';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
@@ -80,7 +81,7 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
     fields: {
       ...totpFields,
       method_id: field.string('ID of the method.', { default: '' }),
-      entity_id: field.string('ID of the entity.', { default: '' }),
+      entity_id: field.string('ID of the entity, without its namespace suffix.', { default: '' }),
       key: field.string('The key in base32.', { secret: true, default: '' }),
       replace,
       remove: field.bool('Delete the key instead, if the method and the entity exist.', {
@@ -93,22 +94,22 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
       description,
     },
     sudo: true,
-    rootNamespaceOnly: true,
     update: {
       summary: 'Import a TOTP key',
       response: returns.empty,
       handler: async (service: MfaService, sent, context): Promise<undefined> => {
         needRootToken(context, DEED);
         const [{ transaction }, { namespace }] = [coreContext(context), context.request];
+        const entityId = idIn(namespace.id, sent.entity_id);
         if (sent.remove) {
-          deleteKey(transaction, sent.method_id, sent.entity_id);
+          deleteKey(transaction, sent.method_id, entityId);
           return;
         }
         if (!decodeBase32(sent.key)?.length) throw badRequest('key: expected a key in base32');
         const method = await methodOf(service, sent.method_id, context);
         const key = keyBy(totpMethodOf(sent, method.id, method.name), sent.key);
-        if (sent.replace) await service.dismiss(transaction, namespace, method, sent.entity_id);
-        await service.enrol(transaction, namespace, method, sent.entity_id, key);
+        if (sent.replace) await service.dismiss(transaction, namespace, method, entityId);
+        await service.enrol(transaction, namespace, method, entityId, key);
       },
     },
   }),

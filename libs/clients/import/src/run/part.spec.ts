@@ -30,7 +30,7 @@ describe('partsOf', () => {
     const token = { type: 'token', accessor: 'token-here' };
     const mountAt = ({ type }: OldMount) => (type === 'token' ? token : undefined);
     const here = { mountAt, typeAt: () => undefined, knows: () => true, hasPlugin: () => false } as unknown as Here;
-    return partsOf({ path, entries, client: new ApiClient(settings), here }, new Moved());
+    return partsOf({ id: path || 'root', path, entries, client: new ApiClient(settings), here }, new Moved());
   };
   const foundIn = async (path: string, name: string): Promise<readonly Found[]> => {
     const all: Found[] = [];

@@ -9,11 +9,13 @@ import type { MountTranslator, OldMount } from '../translate/mount.ts';
 import type { Moved } from '../translate/moved.ts';
 import { namespaceRestrictions } from '../translate/namespace-restrictions.ts';
 import { makePluginMount, pluginTranslate } from '../translate/plugin.ts';
+import { stepUpMethods } from '../translate/step-up.ts';
+import type { SourceStepUp } from '../translate/step-up.ts';
 import { FIRST, LAST, MOUNT_TRANSLATORS, POLICIES, RESTRICTIONS } from '../translate/translators.ts';
 import type { Here } from './here.ts';
 import { inPlace } from './in-place.ts';
 import type { Space } from './space.ts';
-import { namespaceGroups } from '../translate/namespace-groups.ts';
+import { namespaceEntities, namespaceGroups } from '../translate/namespace-groups.ts';
 
 /** What comes along, or not, as one: a mount with its data, or all policies. */
 export interface Part {
@@ -30,6 +32,8 @@ export interface Part {
   readonly entries: Entries;
   /** Why nothing of it can come along. */
   readonly refusal?: string;
+  /** This source does not show its objects, so those that were imported before stay. */
+  readonly isHidden?: boolean;
   /** Set for a mount that a user has enabled. The report lists it even if it is empty. */
   readonly isUserMount?: boolean;
   /** What is lost of the mount itself. */
@@ -47,14 +51,16 @@ const BUILT_IN = new Set(['system', 'ns_system', 'token', 'ns_token', 'cubbyhole
 /** Why what lies in others that are always there stays. */
 const STAYS: Readonly<Record<string, string>> = {
   ns_cubbyhole: 'tokens of child namespaces are not imported, so neither are their cubbyholes',
-  ns_identity: 'of the identity store of a child namespace, only groups are imported',
+  ns_identity: 'of the identity store of a child namespace, only entities and groups are imported',
 };
 
 async function* nothing(): AsyncGenerator<Found> {}
 
 /** All parts of a namespace, in the order in which they need each other. @throws SourceError `unreadable` */
-export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
+export async function partsOf(space: Space, moved: Moved, stepUp?: SourceStepUp): Promise<Part[]> {
   const { path, entries: all, client, here, toBeMade, ancestors = [] } = space;
+  const lineage = [...ancestors, space];
+  moved.namespaceIds.add(space.id);
   const isRoot = path === '';
   const named = (name: string): string => (isRoot ? name : `${path}: ${name}`);
   const core = (translators: typeof FIRST): readonly Part[] =>
@@ -96,10 +102,11 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
   // Entities and MFA enforcements name auth methods. Nobody may log in before all restrictions are in place.
   const restrictions = [
     ...methods,
+    ...(stepUp ? [stepUpPart(named('step-up MFA methods'), space, stepUp, moved)] : []),
     ...core(POLICIES),
-    ...core(isRoot ? [] : [namespaceGroups(ancestors)]),
+    ...core(isRoot ? [] : [namespaceEntities(lineage), namespaceGroups(lineage)]),
     ...ofMounts(isIdentity).map((part) => ({ ...part, access: 'restricts' as const })),
-    ...core(isRoot ? RESTRICTIONS : [namespaceRestrictions(ancestors)]),
+    ...core(isRoot ? RESTRICTIONS : [namespaceRestrictions(lineage)]),
   ];
   const logins = ofMounts(isLogin).map((part) => ({ ...part, access: 'grants' as const }));
   const parts = [...(made ? [made] : []), ...core(FIRST), ...engines, ...restrictions, ...logins, ...core(LAST)];
@@ -130,6 +137,15 @@ const mountStepOf = (mount: OldMount, here: Here): Step =>
 const isLogin = ({ table }: OldMount): boolean => table === 'auth';
 
 const isIdentity = ({ type }: OldMount): boolean => /^(ns_)?identity$/.test(type);
+
+const stepUpPart = (name: string, { client, entries }: Space, stepUp: SourceStepUp, moved: Moved): Part => ({
+  name,
+  client,
+  // They are read from the API.
+  entries: entries.within('step-up/'),
+  isHidden: !stepUp.methods,
+  found: () => inPlace(stepUpMethods(stepUp, moved)),
+});
 
 function namespacePart(name: string, all: Entries, made: NonNullable<Space['toBeMade']>): Part {
   const mount: Step = {

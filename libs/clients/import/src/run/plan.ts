@@ -1,3 +1,4 @@
+import { uuidOf } from '../uuid-of.ts';
 import { Batches, inStepOrder } from './batches.ts';
 import type { Here } from './here.ts';
 import { keyOf } from './journal.ts';
@@ -80,8 +81,9 @@ export async function compare(
     if (part.refusal === undefined) await new PartPlanner(part, planning, plan, survey).compare(tell);
     survey.finishPart(part);
   }
+  const hidden = new Set(parts.filter(({ isHidden }) => isHidden).map(({ name }) => name));
   for (const [key, record] of planning.journal.records) {
-    if (plan.present.has(key)) continue;
+    if (plan.present.has(key) || hidden.has(record.part)) continue;
     const isAccepted = record.rejected === REMOVAL && planning.here.isAccepted(record.part);
     (record.status === 'rejected' || isAccepted ? plan.forgotten : plan.removals).add(key);
   }
@@ -205,8 +207,8 @@ class PartPlanner {
     let action: Action | undefined;
     for (const { what, lookup, holder, isLeftover } of object.step.claims ?? []) {
       const data = (await reader.read(namespace, lookup)) ?? {};
-      const found = data.id;
-      if (typeof found !== 'string' || holder + found === object.id) continue;
+      const found = typeof data.id === 'string' ? uuidOf(data.id) : undefined;
+      if (found === undefined || holder + found === object.id) continue;
       action = 'replace';
       if (journal.owns(keyOf({ namespace, id: holder + found }))) continue;
       const { leftovers } = this.#plan;

@@ -10,11 +10,13 @@ import { keyOf } from './journal.ts';
 
 /** A namespace of the source, and what takes it over. */
 export interface Space {
+  /** In the source. */
+  readonly id: string;
   /** '' for the root; others end with `/`. */
   readonly path: string;
   readonly entries: Entries;
-  /** The entries of the namespaces above, from the root down. */
-  readonly ancestors?: readonly Entries[];
+  /** The namespaces above, from the root down. */
+  readonly ancestors?: readonly Space[];
   /** Speaks to the namespace, whether it is there yet or not. */
   readonly client: ApiClient;
   readonly here: Here;
@@ -23,6 +25,7 @@ export interface Space {
 }
 
 interface OldNamespace {
+  readonly id: string;
   readonly uuid: string;
   readonly path: string;
   readonly custom_metadata: Readonly<Record<string, string>> | null;
@@ -34,7 +37,7 @@ const SEAL = 'core/seal-config';
 /** A space with all below it, the upper ones first. @param all the whole source @throws SourceError `unreadable` */
 export async function* spacesFrom(all: Entries, space: Space): AsyncGenerator<Space> {
   yield space;
-  const ancestors = [...(space.ancestors ?? []), space.entries];
+  const ancestors = [...(space.ancestors ?? []), space];
   for await (const [, old] of space.entries.each<OldNamespace>(NAMESPACES)) {
     const entries = all.within(`namespaces/${old.uuid}/`);
     if (!entries.has(SEAL)) yield* spacesFrom(all, { ...(await spaceOf(old, entries, space)), ancestors });
@@ -49,6 +52,7 @@ async function spaceOf(old: OldNamespace, entries: Entries, { client: parent, he
   const isThere = await hasNamespace(parent, name);
   const isImported = here.journal.owns(keyOf({ namespace: settings.namespace ?? '', id: `sys/namespaces/${name}` }));
   return {
+    id: old.id,
     path: old.path,
     entries,
     client,

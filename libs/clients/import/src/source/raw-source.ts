@@ -2,6 +2,7 @@ import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import { inParallel, jsonObjectIn } from '@coffer/kernel';
 import { ReadClient } from '../client/read-client.ts';
+import { NO_METHOD_STATUSES } from '../client/step-up-methods.ts';
 import { hasDotSegment } from './dot-segments.ts';
 import { KEYRING } from './old-barrier.ts';
 import { SourceError } from './source-error.ts';
@@ -19,7 +20,12 @@ export class RawSource implements Source {
   private constructor(client: ApiClient, keys: readonly string[]) {
     this.#client = client;
     this.keys = keys;
-    this.running = { list: (progress) => RawSource.#list(client, '', progress), index: () => appliedIndex(client) };
+    this.running = {
+      list: (progress) => RawSource.#list(client, '', progress),
+      index: () => appliedIndex(client),
+      read: async (path, query = {}) =>
+        (await ask(client, { method: 'GET', path, query }, isNoMethod))?.data as Data | undefined,
+    };
   }
 
   /**
@@ -109,13 +115,17 @@ async function readRaw(
 }
 
 /** Vault's own 404 for an entry, unlike that of a proxy, or of a server without `sys/raw`. */
-const isNoSuchEntry = ({ body }: ApiError): boolean => Array.isArray(body?.errors) && body.errors.length === 0;
+const isNoSuchEntry = ({ status, body }: ApiError): boolean =>
+  status === 404 && Array.isArray(body?.errors) && body.errors.length === 0;
+
+const isNoMethod = ({ status, body }: ApiError): boolean =>
+  NO_METHOD_STATUSES.includes(status) && Array.isArray(body?.errors);
 
 /**
  * @returns undefined for what is not there
  * @throws SourceError `unreadable` where it refuses or is away: the server that takes the data over has errors, too
  */
-async function ask(client: ApiClient, request: ApiRequest): Promise<Data | undefined> {
+async function ask(client: ApiClient, request: ApiRequest, isAbsent = isNoSuchEntry): Promise<Data | undefined> {
   try {
     const { status, headers, body } = await client.transfer(request);
     if (status >= 300) throw redirected(client.url(request), headers.location);
@@ -123,10 +133,8 @@ async function ask(client: ApiClient, request: ApiRequest): Promise<Data | undef
     if (!response) throw new SourceError('unreadable', 'the response of the server is not JSON');
     return response;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) {
-      if (isNoSuchEntry(error)) return undefined;
-      throw notRaw();
-    }
+    if (error instanceof ApiError && isAbsent(error)) return undefined;
+    if (error instanceof ApiError && error.status === 404) throw notRaw();
     if (error instanceof ApiError || error instanceof ConnectionError)
       throw new SourceError('unreadable', error.message, { cause: error });
     throw error;

@@ -1,3 +1,5 @@
+import type { ReadOptional } from '../client/step-up-methods.ts';
+
 /** The storage of a Vault or OpenBao, decrypted: what an import reads from. */
 export interface Source {
   /** All keys, in their order. */
@@ -21,4 +23,6 @@ export interface RunningSource {
   list(progress?: (count: number) => void): Promise<Source>;
   /** The Raft index that it has applied by now; undefined if it does not tell. */
   index(): Promise<number | undefined>;
+  /** Reads its API, for objects whose storage format is not known. */
+  readonly read: ReadOptional;
 }

@@ -8,6 +8,10 @@ export const ENTITIES = 'packer/buckets/';
 export const GROUPS = 'packer/group/buckets/';
 const LOCAL_ALIASES = 'packer/local-aliases/buckets/';
 
+/** The root's buckets may also hold the entities and groups of child namespaces. */
+export const namespaceOfEntity = (entity: ProtobufMessage): string => entity.text(12) || 'root';
+export const namespaceOfGroup = (group: ProtobufMessage): string => group.text(13) || 'root';
+
 /** A bucket holds many items, as a list or as a map by ID, each in an envelope that names its type. */
 export async function* itemsIn(entries: Entries | undefined, folder: string): AsyncGenerator<ProtobufMessage> {
   for (const key of entries?.keys(folder) ?? []) {

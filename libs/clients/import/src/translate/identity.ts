@@ -1,7 +1,8 @@
 import type { ProtobufMessage } from '@coffer/protobuf';
+import { uuidOf } from '../uuid-of.ts';
 import type { Entries } from './entries.ts';
 import type { Claim, Found, Step } from './found.ts';
-import { ENTITIES, GROUPS, itemsIn, localAliases } from './identity-buckets.ts';
+import { ENTITIES, GROUPS, itemsIn, localAliases, namespaceOfEntity, namespaceOfGroup } from './identity-buckets.ts';
 import type { MountTranslator } from './mount.ts';
 import type { Moved } from './moved.ts';
 import { openid } from './openid.ts';
@@ -9,11 +10,17 @@ import { factorKeys } from './second-factors.ts';
 
 const timeText = (milliseconds: number): string => new Date(milliseconds).toISOString();
 
-const FOREIGN_GROUP: Found = {
-  left: 'groups of child namespaces',
-  why: 'the source stores them with those of the root namespace, so their members lose their policies',
+const withoutNamespace = (what: string): Found => ({
+  left: `${what} of child namespaces`,
+  why: 'their namespace is not imported',
   remedy: 'create them again in their namespaces',
-};
+});
+
+export const leftMember = (group: ProtobufMessage): Found => ({
+  left: `members of the group ${group.text(2)}`,
+  why: "they do not exist in the group's namespace or an ancestor, so they lose its policies",
+  remedy: 'grant these policies in their own namespace',
+});
 
 /** Entities and groups keep their ids: policies, tokens and secrets name them. */
 export const identity: MountTranslator = {
@@ -23,14 +30,18 @@ export const identity: MountTranslator = {
     const local = await localAliases(entries);
     const entityIds = new Set<string>();
     for await (const entity of itemsIn(entries, ENTITIES)) {
+      if (namespaceOfEntity(entity) !== 'root') {
+        if (!moved.namespaceIds.has(namespaceOfEntity(entity))) yield withoutNamespace('entities');
+        continue;
+      }
       entityIds.add(entity.text(2));
       yield* entityOf(entity, local.get(entity.text(2)) ?? [], moved, server);
     }
     const groups: ProtobufMessage[] = [];
     for await (const group of itemsIn(entries, GROUPS)) {
       // Its policy names mean something else in the root.
-      if (['', 'root'].includes(group.text(13))) groups.push(group);
-      else yield FOREIGN_GROUP;
+      if (namespaceOfGroup(group) === 'root') groups.push(group);
+      else if (!moved.namespaceIds.has(namespaceOfGroup(group))) yield withoutNamespace('groups');
     }
     const members = membersOf(groups);
     for (const group of membersFirst(groups, members)) yield* groupOf(group, members, entityIds, moved);
@@ -43,7 +54,7 @@ export const identity: MountTranslator = {
 
 /** An alias of an entity or group. */
 export const aliasOf = (alias: ProtobufMessage, moved: Moved): Readonly<Record<string, unknown>> => ({
-  ...(alias.text(1) !== '' && { id: alias.text(1) }),
+  ...(alias.text(1) !== '' && { id: uuidOf(alias.text(1)) }),
   mount_accessor: moved.idOf(alias.text(4)),
   name: alias.text(7),
   creation_time: timeText(alias.milliseconds(8)),
@@ -55,13 +66,15 @@ export const leftAlias = (owners: string): Found => ({
   remedy: 'create them again for the auth method that replaces it',
 });
 
-async function* entityOf(
+/** @param server the root namespace's entries @param base reads an entity, with its UUID appended */
+export async function* entityOf(
   entity: ProtobufMessage,
   local: readonly ProtobufMessage[],
   moved: Moved,
   server?: Entries,
+  base = 'identity/entity/id/',
 ): AsyncGenerator<Found> {
-  const id = entity.text(2);
+  const id = uuidOf(entity.text(2));
   const own = entity.messages(1);
   const all = [...own, ...local.filter((alias) => !own.some((other) => other.text(1) === alias.text(1)))];
   const aliases = all.filter((alias) => moved.hasMount(alias.text(4)));
@@ -73,13 +86,13 @@ async function* entityOf(
     metadata: entity.pairs(4),
     policies: entity.texts(8),
     disabled: entity.flag(11),
-    merged_entity_ids: entity.texts(7),
+    merged_entity_ids: entity.texts(7).map(uuidOf),
     creation_time: timeText(entity.milliseconds(5)),
     aliases: aliases.map((alias) => ({
       ...aliasOf(alias, moved),
       metadata: alias.pairs(6),
       custom_metadata: alias.pairs(12),
-      ...(alias.texts(10).length > 0 && { merged_from_canonical_ids: alias.texts(10) }),
+      ...(alias.texts(10).length > 0 && { merged_from_canonical_ids: alias.texts(10).map(uuidOf) }),
     })),
   };
   yield {
@@ -87,10 +100,10 @@ async function* entityOf(
     restricts: true,
     path: 'identity/entity/import',
     body,
-    seen: { path: `identity/entity/id/${id}`, ignore: ENTITY_ACTIVITY },
-    ...replacing('entity', body, aliases, moved),
+    seen: { path: base + id, ignore: ENTITY_ACTIVITY },
+    ...replacing('entity', body, aliases, moved, base),
   };
-  if (server) yield* factorKeys(id, entity.messages(10), server);
+  if (server) yield* factorKeys(entity, base + id, server);
 }
 
 function* groupOf(
@@ -105,6 +118,7 @@ function* groupOf(
   const alias = group.message(11);
   const hasAlias = alias !== undefined && moved.hasMount(alias.text(4));
   if (alias && !hasAlias) yield leftAlias('groups');
+  for (const member of isExternal ? [] : group.texts(5)) if (!entityIds.has(member)) yield leftMember(group);
   const body = {
     id,
     name: group.text(2),
@@ -155,11 +169,12 @@ function replacing(
   body: { readonly name: string },
   aliases: readonly ProtobufMessage[],
   moved: Moved,
+  holder = `identity/${kind}/id/`,
 ): Pick<Step, 'replace' | 'claims' | 'dependsOn'> {
   const claim = (what: string, by: Readonly<Record<string, string>>): Claim => ({
     what,
     lookup: { path: `identity/lookup/${kind}`, body: by },
-    holder: `identity/${kind}/id/`,
+    holder,
   });
   const ofAliases = aliases.map((alias) =>
     claim(`the alias "${alias.text(7)}"`, {

@@ -1,5 +1,7 @@
 /** Ids that things got here, by those that they had. */
 export class Moved {
+  /** The source's IDs of the namespaces that are imported. */
+  readonly namespaceIds = new Set<string>();
   readonly #ids = new Map<string, string>();
   readonly #mounts = new Map<string, string>();
   readonly #pluginMounts = new Set<string>();

@@ -29,20 +29,23 @@ const root = namespace('ann', [{ 1: 'staff', 2: 'admins', 4: ['admins.red', 'adm
 const red = namespace('bob.red', [
   { 1: 'admins.red', 2: 'admins', 3: 'limited', 5: 'ann', 12: 'internal' },
   { 1: 'outer.red', 2: 'outer', 3: 'limited', 12: 'internal' },
-  { 1: 'inner.red', 2: 'inner', 4: 'outer.red', 5: ['ann', 'bob.red'], 12: 'internal' },
+  { 1: 'inner.red', 2: 'inner', 4: 'outer.red', 5: ['ann', 'bob.red', 'eve.blue'], 12: 'internal' },
 ]);
 
 const found = (translator: typeof namespaceGroups) => {
-  const { prefix, translate } = translator([root]);
+  const { prefix, translate } = translator([
+    { id: 'root', entries: root },
+    { id: 'red', entries: red },
+  ]);
   return Array.fromAsync(translate(red.within(prefix), new Moved(), red));
 };
 
 describe('groups of a child namespace', () => {
-  it('follow their subgroups, and keep their members from the root', async () => {
+  it('follow their subgroups, and keep their own members and those from the root', async () => {
     expect(await found(namespaceGroups)).toMatchObject([
-      { left: 'entities' },
       { body: { id: 'admins', member_entity_ids: ['ann'], member_group_ids: ['staff'] } },
-      { body: { id: 'inner', member_entity_ids: ['ann'] } },
+      { left: 'members of the group inner' },
+      { body: { id: 'inner', member_entity_ids: ['ann', 'bob'] } },
       { body: { id: 'outer', member_group_ids: ['inner'] } },
     ]);
   });

@@ -1,32 +1,72 @@
+import { assert } from '@coffer/kernel';
 import type { ProtobufMessage } from '@coffer/protobuf';
+import { uuidOf } from '../uuid-of.ts';
 import type { CoreTranslator } from './core.ts';
 import type { Entries } from './entries.ts';
 import type { Found } from './found.ts';
-import { ENTITIES, GROUPS, identityEntries, itemsIn } from './identity-buckets.ts';
-import { GROUP_ACTIVITY, aliasOf, leftAlias, membersFirst, membersOf } from './identity.ts';
+import {
+  ENTITIES,
+  GROUPS,
+  identityEntries,
+  itemsIn,
+  localAliases,
+  namespaceOfEntity,
+  namespaceOfGroup,
+} from './identity-buckets.ts';
+import { GROUP_ACTIVITY, aliasOf, entityOf, leftAlias, leftMember, membersFirst, membersOf } from './identity.ts';
 import type { Members } from './identity.ts';
 import type { Moved } from './moved.ts';
 
-/** The entries of a child namespace's ancestors, from the root down. */
-export type Ancestors = readonly Entries[];
+interface SourceNamespace {
+  readonly id: string;
+  readonly entries: Entries;
+}
+
+/** A child namespace, after its ancestors from the root down. */
+export type Lineage = readonly SourceNamespace[];
 
 interface SourceIdentity {
+  readonly entities: readonly ProtobufMessage[];
   readonly entityIds: ReadonlySet<string>;
   readonly groups: readonly ProtobufMessage[];
   readonly members: Members;
 }
 
-/** Every descendant asks for that of the root. */
+interface Stored extends Pick<SourceIdentity, 'entities' | 'groups'> {
+  readonly aliases: ReadonlyMap<string, readonly ProtobufMessage[]>;
+}
+
+/** Every descendant asks for those of the root. */
+const stores = new WeakMap<Entries, Stored>();
 const identities = new WeakMap<Entries, SourceIdentity>();
 
-async function identityOf(all: Entries): Promise<SourceIdentity> {
-  const known = identities.get(all);
+async function storedIn(all: Entries): Promise<Stored> {
+  const known = stores.get(all);
   if (known) return known;
   const entries = await identityEntries(all);
-  const entityIds = new Set(await Array.fromAsync(itemsIn(entries, ENTITIES), (entity) => entity.text(2)));
-  const groups = await Array.fromAsync(itemsIn(entries, GROUPS));
-  const identity = { entityIds, groups, members: membersOf(groups) };
-  identities.set(all, identity);
+  const stored = {
+    entities: await Array.fromAsync(itemsIn(entries, ENTITIES)),
+    groups: await Array.fromAsync(itemsIn(entries, GROUPS)),
+    aliases: await localAliases(entries),
+  };
+  stores.set(all, stored);
+  return stored;
+}
+
+/** Of the last namespace: what it stores itself, and what the root stores for it. */
+async function identityOf(lineage: Lineage): Promise<SourceIdentity> {
+  const [root, namespace] = [lineage[0], lineage.at(-1)];
+  assert(root !== undefined && namespace !== undefined, 'a lineage has the root');
+  const { id, entries } = namespace;
+  const known = identities.get(entries);
+  if (known) return known;
+  const shared = await storedIn(root.entries);
+  const own = namespace === root ? undefined : await storedIn(entries);
+  const entities = shared.entities.filter((entity) => namespaceOfEntity(entity) === id).concat(own?.entities ?? []);
+  const groups = shared.groups.filter((group) => namespaceOfGroup(group) === id).concat(own?.groups ?? []);
+  const entityIds = new Set(entities.map((entity) => entity.text(2)));
+  const identity = { entities, entityIds, groups, members: membersOf(groups) };
+  identities.set(entries, identity);
   return identity;
 }
 
@@ -40,9 +80,10 @@ export class SourceGroups {
     this.#lineage = [...ancestors, own];
   }
 
-  static async read(all: Entries, ancestors: Ancestors): Promise<SourceGroups> {
-    const own = await identityOf(all);
-    return new SourceGroups(own, own.groups.length > 0 ? await Promise.all(ancestors.map(identityOf)) : []);
+  static async read(lineage: Lineage): Promise<SourceGroups> {
+    const own = await identityOf(lineage);
+    const ancestors = await Array.fromAsync(lineage.slice(0, -1), (_, at) => identityOf(lineage.slice(0, at + 1)));
+    return new SourceGroups(own, ancestors);
   }
 
   /** Of this namespace and its ancestors. */
@@ -50,9 +91,10 @@ export class SourceGroups {
     return this.#lineage.flatMap(({ members }) => members.get(group.text(1)) ?? []);
   }
 
-  /** Only those of the root are imported. Logins fill an external group. */
+  /** Of this namespace and, for an internal group, its ancestors. */
   entityIdsOf(group: ProtobufMessage): readonly string[] {
-    return isExternal(group) ? [] : group.texts(5).filter((id) => this.#lineage[0]?.entityIds.has(id));
+    const homes = isExternal(group) ? [this.own] : this.#lineage;
+    return group.texts(5).filter((id) => homes.some(({ entityIds }) => entityIds.has(id)));
   }
 
   /** Whether it loses an entity, also through a subgroup. */
@@ -68,23 +110,30 @@ export class SourceGroups {
 
 const isExternal = (group: ProtobufMessage): boolean => group.text(12) === 'external';
 
-/** An ID may end with that of its namespace, which is another in Coffer. */
-const uuidOf = (message: ProtobufMessage): string => message.text(1).replace(/\..*/, '');
+/** The entities of a child namespace, with their aliases. They precede its groups. */
+export const namespaceEntities = (lineage: Lineage): CoreTranslator => ({
+  name: 'entities',
+  access: 'restricts',
+  // They are read from the identity mount.
+  prefix: 'identity/entities/',
+  async *translate(_, moved, all) {
+    const root = lineage[0]?.entries ?? all;
+    const stored = [await storedIn(root), await storedIn(all)];
+    for (const entity of (await identityOf(lineage)).entities) {
+      const local = stored.flatMap(({ aliases }) => aliases.get(entity.text(2)) ?? []);
+      yield* entityOf(entity, local, moved, root, 'identity/entity/import/');
+    }
+  },
+});
 
 /** The groups of a child namespace, with their members from it and from its ancestors. */
-export const namespaceGroups = (ancestors: Ancestors): CoreTranslator => ({
+export const namespaceGroups = (lineage: Lineage): CoreTranslator => ({
   name: 'groups',
   access: 'restricts',
   // They are read from the identity mount.
   prefix: 'identity/groups/',
-  async *translate(_, moved, all) {
-    const source = await SourceGroups.read(all, ancestors);
-    for (let left = source.own.entityIds.size; left > 0; left--)
-      yield {
-        left: 'entities',
-        why: 'entities of child namespaces are not imported: logins create new ones',
-        remedy: 'add the new entities to their internal groups',
-      };
+  async *translate(_, moved) {
+    const source = await SourceGroups.read(lineage);
     for (const group of membersFirst(source.own.groups, source.own.members)) yield* groupOf(group, source, moved);
   },
 });
@@ -93,22 +142,24 @@ function* groupOf(group: ProtobufMessage, source: SourceGroups, moved: Moved): G
   const alias = group.message(11);
   const hasAlias = alias !== undefined && moved.hasMount(alias.text(4));
   if (alias && !hasAlias) yield leftAlias('groups');
+  const entityIds = source.entityIdsOf(group);
+  for (let lost = group.texts(5).length - entityIds.length; lost > 0; lost--) yield leftMember(group);
   const path = 'identity/group/import';
   const body = {
-    id: uuidOf(group),
+    id: uuidOf(group.text(1)),
     name: group.text(2),
     type: group.text(12),
     policies: group.texts(3),
     metadata: group.pairs(6),
     creation_time: new Date(group.milliseconds(7)).toISOString(),
-    member_entity_ids: source.entityIdsOf(group),
-    ...(!isExternal(group) && { member_group_ids: source.subgroupsOf(group).map(uuidOf) }),
-    ...(hasAlias && { alias: { ...aliasOf(alias, moved), id: uuidOf(alias) || undefined } }),
+    member_entity_ids: entityIds.map(uuidOf),
+    ...(!isExternal(group) && { member_group_ids: source.subgroupsOf(group).map((member) => uuidOf(member.text(1))) }),
+    ...(hasAlias && { alias: aliasOf(alias, moved) }),
   };
   yield {
     what: 'groups',
     restricts: true,
-    needsAllPolicies: source.entityIdsOf(group).length + source.subgroupsOf(group).length > 0,
+    needsAllPolicies: entityIds.length + source.subgroupsOf(group).length > 0,
     inTurn: true,
     path,
     body,

@@ -1,8 +1,7 @@
 import type { CoreTranslator } from './core.ts';
 import type { Step } from './found.ts';
-import { ENTITIES, identityEntries, itemsIn } from './identity-buckets.ts';
 import { SourceGroups } from './namespace-groups.ts';
-import type { Ancestors } from './namespace-groups.ts';
+import type { Lineage } from './namespace-groups.ts';
 
 const unsupported = (what: string, path: string): Step => ({
   what,
@@ -12,8 +11,8 @@ const unsupported = (what: string, path: string): Step => ({
   unsupported: 'not imported in child namespaces: recreate them, then record this component as imported',
 });
 
-/** Entities and MFA of child namespaces are not imported. Where they may deny access, logins there are held back. */
-export const namespaceRestrictions = (ancestors: Ancestors): CoreTranslator => ({
+/** Holds back a child namespace's logins if it loses a login enforcement, or a member of a group that denies. */
+export const namespaceRestrictions = (lineage: Lineage): CoreTranslator => ({
   name: 'identity restrictions',
   access: 'restricts',
   prefix: 'sys/login-mfa/enforcement/',
@@ -25,11 +24,7 @@ export const namespaceRestrictions = (ancestors: Ancestors): CoreTranslator => (
     for await (const [name, { Raw: text }] of all.each<{ readonly Raw: string }>('sys/policy/'))
       if (/deny|denied_parameters|allowed_parameters|required_parameters|wrapping_ttl/i.test(text)) denying.add(name);
     const denies = (policies: readonly string[]): boolean => policies.some((name) => denying.has(name.toLowerCase()));
-    const entries = await identityEntries(all);
-    for await (const entity of itemsIn(entries, ENTITIES))
-      if (entity.flag(11) || denies(entity.texts(8)))
-        yield unsupported('disabled or restricted entities', `identity/entity/name/${entity.text(3)}`);
-    const source = await SourceGroups.read(all, ancestors);
+    const source = await SourceGroups.read(lineage);
     for (const group of source.own.groups)
       if (denies(group.texts(3)) && source.losesMembers(group))
         yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);

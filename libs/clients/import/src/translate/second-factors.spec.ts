@@ -30,12 +30,4 @@ describe('rules of second factors', () => {
       { path: 'identity/mfa/login-enforcement/calls', body: { mfa_method_ids: ['calls'] } },
     ]);
   });
-
-  it('say that users of namespaces need new keys for a rule for types of logins', async () => {
-    const found = await translated(new Map([...stored, ['core/namespaces/1', new Uint8Array()]]));
-    expect(found.slice(0, 2)).toMatchObject([
-      { left: 'TOTP keys for the enforcement both in child namespaces' },
-      { path: 'identity/mfa/login-enforcement/both' },
-    ]);
-  });
 });

@@ -1,7 +1,7 @@
 import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
+import { uuidOf } from '../uuid-of.ts';
 import type { CoreTranslator } from './core.ts';
-import { NAMESPACES } from './entries.ts';
 import type { Entries } from './entries.ts';
 import type { Found } from './found.ts';
 import { identityIds } from './identity-buckets.ts';
@@ -118,13 +118,6 @@ export const factorRules: CoreTranslator = {
         };
         continue;
       }
-      const [below] = all.keys(NAMESPACES);
-      if (below !== undefined && rule.texts(5).length > 0)
-        yield {
-          left: `TOTP keys for the enforcement ${rule.text(1)} in child namespaces`,
-          why: 'it applies there, but their entities are not imported: these users cannot log in',
-          remedy: 'enroll them again',
-        };
       yield {
         what: 'MFA login enforcements',
         restricts: true,
@@ -141,27 +134,32 @@ export const factorRules: CoreTranslator = {
   },
 };
 
-/** Keys of a user. @param secrets what the entity says of them @param all entries of the whole namespace */
-export async function* factorKeys(
-  entityId: string,
-  secrets: readonly ProtobufMessage[],
-  all: Entries,
-): AsyncGenerator<Found> {
-  for (const secret of secrets) {
+/** The keys of a user. @param stepId that of the entity @param all the root namespace's entries */
+export async function* factorKeys(entity: ProtobufMessage, stepId: string, all: Entries): AsyncGenerator<Found> {
+  const entityId = entity.text(2);
+  for (const secret of entity.messages(10)) {
     const methodId = secret.text(1);
     const totp = secret.message(2)?.message(2);
     const stored = await all.json<{ readonly key: string }>(`sys/mfa/totpkeys/${methodId}/${entityId}`);
-    if (!totp || !stored) continue;
-    const owner = { method_id: methodId, entity_id: entityId };
+    if (!totp) continue;
+    if (!stored || !all.has(factorMethods.prefix + methodId)) {
+      yield {
+        left: 'TOTP keys of users',
+        why: "they are not stored for a login MFA method of the root namespace: theirs is a step-up method, a child namespace's, or deleted",
+        remedy: 'enroll these users again',
+      };
+      continue;
+    }
+    const owner = { method_id: methodId, entity_id: uuidOf(entityId) };
     const [path, body] = ['identity/mfa/import/totp-key', { ...settingsOf(totp), ...owner, key: stored.key }];
     yield {
       what: 'TOTP keys of users',
-      id: `identity/entity/id/${entityId} TOTP key ${methodId}`,
+      id: `${stepId} TOTP key ${methodId}`,
       path,
       body,
       replace: [{ path, body: { ...body, replace: true } }],
       remove: [{ path, body: { ...owner, remove: true } }],
-      dependsOn: [`identity/entity/id/${entityId}`, `identity/mfa/method/totp/${methodId}`],
+      dependsOn: [stepId, `identity/mfa/method/totp/${methodId}`],
       // A key that is there stays.
       seen: 'twice',
     };

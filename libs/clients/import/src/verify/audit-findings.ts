@@ -1,6 +1,7 @@
 import type { AuditEntry } from './audit-entry.ts';
 import { LISTED_MAX } from './comparison.ts';
 import type { Evaluation } from './evaluations.ts';
+import type { StepUpProblem } from './step-up-check.ts';
 
 /** Requests with the same path, operation and policies that Coffer would not handle as Vault did. */
 export interface AuditFinding {
@@ -21,6 +22,7 @@ export interface AuditEvaluation {
   readonly requests: Readonly<Record<'same' | 'different' | 'unknown' | 'skipped', number>>;
   /** The first `LISTED_MAX`; `requests` counts all. */
   readonly findings: readonly Readonly<AuditFinding>[];
+  readonly step_up_mfa: readonly StepUpProblem[];
   /** The number of lines with other output, such as the server's log. */
   readonly other_lines: number;
   readonly damaged: {
@@ -49,12 +51,16 @@ const withoutTokens = (path: string): string =>
 
 function findingOf(
   entry: AuditEntry,
-  { decision, reason, route }: Evaluation,
+  { decision, reason, route, conditions = [] }: Evaluation,
 ): [AuditFinding['kind'], string] | undefined {
   const wasAllowed = entry.outcome === 'allow';
   // Neither server has the path, so the request fails either way.
   if (route !== 'served' && entry.isUnsupported) return undefined;
   if (route !== 'served') return wasAllowed ? ['not-served', NOT_SERVED[route]] : undefined;
+  if (conditions.length > 0 && decision !== 'deny') {
+    const required = conditions.map((condition) => (condition === 'mfa' ? 'MFA' : condition)).join(' and ');
+    return ['unknown', `Coffer requires ${required}, and the log does not show whether the client can provide that`];
+  }
   if (decision === 'unknown') return ['unknown', reason];
   if (wasAllowed !== (decision === 'allow')) return [wasAllowed ? 'denied' : 'allowed', reason];
   if (wasAllowed && entry.isBatchToken)
@@ -97,7 +103,7 @@ export class AuditFindings {
     if (this.#damaged.count++ < DAMAGED_MAX) this.#damaged.lines.push({ line, reason });
   }
 
-  result(): AuditEvaluation {
+  result(): Omit<AuditEvaluation, 'step_up_mfa'> {
     const findings = [...this.#findings.values()].sort((a, b) => a.kind.localeCompare(b.kind) || b.count - a.count);
     return { requests: this.#requests, findings, other_lines: this.#otherLines, damaged: this.#damaged };
   }

@@ -1,5 +1,6 @@
 import type { ApiClient } from '@coffer/api-client';
 import { canonicalMountType } from '@coffer/kernel';
+import { readStepUpMethods } from '../client/step-up-methods.ts';
 import { SourceError } from '../source/source-error.ts';
 import { AUTH_OBJECTS } from './auth-objects.ts';
 import { Comparer } from './comparer.ts';
@@ -8,7 +9,17 @@ import { ENGINE_OBJECTS, KV2 } from './engine-objects.ts';
 import { isData } from './objects.ts';
 import type { Data, MountKinds } from './objects.ts';
 import { Reader } from './reader.ts';
-import { AUTOPILOT, CHILD_IDENTITY, IDENTITY, LEASES, POLICIES, SETTINGS, mountRules } from './system-objects.ts';
+import { StepUpCheck } from './step-up-check.ts';
+import {
+  AUTOPILOT,
+  CHILD_IDENTITY,
+  IDENTITY,
+  LEASES,
+  POLICIES,
+  SETTINGS,
+  mountRules,
+  stepUpMethod,
+} from './system-objects.ts';
 
 export interface CompareOptions {
   /** Objects whose paths begin with one of these are counted as ignored. */
@@ -46,14 +57,32 @@ async function compareMounts(comparer: Comparer, namespace: string, table: keyof
   }
 }
 
-async function compareNamespace(comparer: Comparer, namespace: string): Promise<void> {
+/** @param named the methods that policies name */
+async function compareStepUp(comparer: Comparer, namespace: string, named: readonly string[]): Promise<void> {
+  const [part, path] = [`${namespace}step-up MFA methods`, `${namespace}sys/mfa/method`];
+  const pair = await comparer.both(part, path, ({ readOptional }) => readStepUpMethods(readOptional, namespace, named));
+  const [source, target] = pair ?? [];
+  for (const [name, method] of source ?? []) {
+    if (!method) {
+      comparer.fail(part, `${path}/${name}`, 'the source lists it, but does not return it');
+      continue;
+    }
+    await comparer.compare(part, `${namespace}sys/`, [stepUpMethod(String(method.type), name)]);
+    // Coffer also lists it among the methods of login MFA, by its ID.
+    for (const { id } of [method, target?.get(name) ?? method])
+      comparer.allowMissing(`${namespace}identity/mfa/method/${String(id)}`);
+  }
+}
+
+async function compareNamespace(comparer: Comparer, namespace: string, stepUp: StepUpCheck): Promise<void> {
   const sys = `${namespace}sys/`;
   await comparer.compare(`${namespace}policies`, sys, POLICIES);
+  await compareStepUp(comparer, namespace, stepUp.namedWithin(namespace));
   await compareMounts(comparer, namespace, 'mounts');
   await compareMounts(comparer, namespace, 'auth');
   await comparer.compare(`${namespace}leases`, sys, [LEASES]);
   for (const child of await comparer.names(`${namespace}namespaces`, `${sys}namespaces`))
-    await compareNamespace(comparer, namespace + child);
+    await compareNamespace(comparer, namespace + child, stepUp);
 }
 
 async function describe(reader: Reader): Promise<{ readonly status: Data; readonly accessor: unknown }> {
@@ -76,12 +105,16 @@ export async function compareServers(
   const ours = await describe(target);
   if (theirs.status.cluster_id !== undefined && theirs.status.cluster_id === ours.status.cluster_id)
     throw new SourceError('unreadable', 'both addresses lead to the same cluster');
+  const comparer = new Comparer(source, target, options);
   // Each was created for this comparison, perhaps, and the other server need not have it.
-  const ownTokens = [theirs, ours].map(({ accessor }) => `auth/token/accessors/${String(accessor)}`);
-  const comparer = new Comparer(source, target, { ...options, optional: ownTokens });
-  await compareNamespace(comparer, '');
+  for (const { accessor } of [theirs, ours]) comparer.allowMissing(`auth/token/accessors/${String(accessor)}`);
+  const stepUp = new StepUpCheck(target);
+  const problems = (await stepUp.run()).filter(
+    ({ object }) => !options.ignore?.some((prefix) => object.startsWith(prefix)),
+  );
+  await compareNamespace(comparer, '', stepUp);
   const hasRaft = [theirs, ours].every(({ status }) => status.storage_type === 'raft');
   await comparer.compare('settings', 'sys/', hasRaft ? [...SETTINGS, AUTOPILOT] : SETTINGS);
   await comparer.table('audit devices', 'sys/audit', () => ({ ignore: ['file_path', 'address', 'description'] }));
-  return comparer.result();
+  return { ...comparer.result(), step_up_mfa: problems };
 }

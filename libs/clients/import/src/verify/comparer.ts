@@ -1,4 +1,5 @@
 import { inParallel } from '@coffer/kernel';
+import { uuidOf } from '../uuid-of.ts';
 import { LISTED_MAX } from './comparison.ts';
 import type { ComparedPart, Comparison, Difference } from './comparison.ts';
 import { differingFields } from './differing-fields.ts';
@@ -12,8 +13,6 @@ const READ_AT_ONCE = 8;
 
 interface ComparerOptions {
   readonly ignore?: readonly string[];
-  /** Objects that only one server needs to have. */
-  readonly optional: readonly string[];
   readonly progress?: (part: string, count: number) => void;
 }
 
@@ -27,6 +26,7 @@ export class Comparer {
   readonly #differences: Difference[] = [];
   readonly #failures: Comparison['failures'][number][] = [];
   readonly #unreadable: Comparison['unreadable'][number][] = [];
+  readonly #optional = new Set<string>();
   #count = 0;
 
   constructor(source: Reader, target: Reader, options: ComparerOptions) {
@@ -51,7 +51,7 @@ export class Comparer {
     path: string,
     rulesOf: (entry: Data) => Partial<Kind> | undefined,
   ): Promise<(readonly [string, Data, Data | undefined])[]> {
-    const [source = {}, target = {}] = (await this.#both(part, path, (reader) => reader.read(path))) ?? [];
+    const [source = {}, target = {}] = (await this.both(part, path, (reader) => reader.read(path))) ?? [];
     return [...new Set([...Object.keys(source), ...Object.keys(target)])].sort().flatMap((name) => {
       const [theirs, ours] = [source[name], target[name]].map((entry) => (isData(entry) ? entry : undefined));
       const rules = rulesOf(theirs ?? ours ?? {});
@@ -63,7 +63,7 @@ export class Comparer {
 
   /** Compares two lists. @returns the names that both have */
   async names(part: string, path: string): Promise<readonly string[]> {
-    const lists = await this.#both(part, path, async (reader) => new Set(await reader.list(path)));
+    const lists = await this.both(part, path, async (reader) => new Set(await reader.list(path)));
     if (!lists) return [];
     const [source, target] = lists;
     return [...new Set([...source, ...target])].filter((name) => {
@@ -71,6 +71,22 @@ export class Comparer {
       this.#record(part, `${path}/${name}`, [source.has(name) ? {} : undefined, target.has(name) ? {} : undefined], {});
       return source.has(name) && target.has(name);
     });
+  }
+
+  /** @returns undefined, with a recorded failure, if a server does not return it */
+  async both<T>(part: string, object: string, read: (reader: Reader) => Promise<T>): Promise<Pair<T> | undefined> {
+    try {
+      return await Promise.all([read(this.#readers[0]), read(this.#readers[1])]);
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error;
+      this.fail(part, object, error.message);
+      return undefined;
+    }
+  }
+
+  /** Only one server needs to have this object. */
+  allowMissing(object: string): void {
+    this.#optional.add(object);
   }
 
   fail(part: string, object: string, reason: string): void {
@@ -83,7 +99,7 @@ export class Comparer {
     this.#unreadable.push({ part, what });
   }
 
-  result(): Comparison {
+  result(): Omit<Comparison, 'step_up_mfa'> {
     const byObject = (a: { readonly object: string }, b: typeof a): number => (a.object < b.object ? -1 : 1);
     return {
       parts: [...this.#parts.values()],
@@ -96,19 +112,20 @@ export class Comparer {
   async #folder(part: string, base: string, kind: Kind, folder: string): Promise<void> {
     const path = base + (kind.list ? `${kind.list}/` : '') + folder;
     if (kind.nameOnly) return void (await this.names(part, path.slice(0, -1)));
-    const lists = await this.#both(
+    const keyOf = (name: string): string => folder + (kind.hasSuffix ? uuidOf(name) : name);
+    const lists = await this.both(
       part,
       path,
-      async (reader) => new Set((await reader.list(path)).map((name) => folder + name)),
+      async (reader) => new Map((await reader.list(path)).map((name) => [keyOf(name), folder + name])),
     );
     if (!lists) return;
-    const listed = new Set([...lists[0], ...lists[1]]);
+    const listed = new Set([...lists[0].keys(), ...lists[1].keys()]);
     if (listed.delete(folder)) this.fail(part, path, 'the name ends in a slash, so it cannot be read');
     const names = [...listed].filter((name) => !kind.except?.test(name));
     const isFolder = (name: string): boolean => kind.tree === true && name.endsWith('/');
     await inParallel(
       names.filter((name) => !isFolder(name)),
-      (name) => this.#object(part, base, kind, name, [lists[0].has(name), lists[1].has(name)]),
+      (name) => this.#object(part, base, kind, name, [lists[0].get(name), lists[1].get(name)]),
       READ_AT_ONCE,
     );
     for (const name of names.filter(isFolder)) await this.#folder(part, base, kind, name);
@@ -119,15 +136,18 @@ export class Comparer {
     base: string,
     kind: Kind,
     name: string,
-    isListed: Pair<boolean> = [true, true],
+    listedAs: Pair<string | undefined> = [name, name],
   ): Promise<void> {
     const { lookup, version, ownAddressIn } = kind;
-    const path = base + kind.path + name;
+    const path = base + kind.path + (listedAs[0] ?? listedAs[1] ?? name);
     const object = version === undefined ? path : `${path}?version=${version}`;
     if (this.#isIgnored(part, object)) return;
-    const pair = await this.#both(part, object, async (reader) => {
-      if (!isListed[this.#readers.indexOf(reader)]) return undefined;
-      const data = await (lookup ? reader.lookUp(base + lookup.path, lookup.body(name)) : reader.read(path, version));
+    const pair = await this.both(part, object, async (reader) => {
+      const own = listedAs[this.#readers.indexOf(reader)];
+      if (own === undefined) return undefined;
+      const data = await (lookup
+        ? reader.lookUp(base + lookup.path, lookup.body(name))
+        : reader.read(base + kind.path + own, version));
       if (!data || ownAddressIn === undefined) return data;
       return { ...data, [ownAddressIn]: String(data[ownAddressIn]).replace(`${await reader.ownAddress()}/`, '/') };
     });
@@ -140,19 +160,8 @@ export class Comparer {
     if (source && target && kind.children) await this.compare(part, base, kind.children(name, source));
   }
 
-  /** @returns undefined, with a recorded failure, if a server does not return it */
-  async #both<T>(part: string, object: string, read: (reader: Reader) => Promise<T>): Promise<Pair<T> | undefined> {
-    try {
-      return await Promise.all([read(this.#readers[0]), read(this.#readers[1])]);
-    } catch (error) {
-      if (!(error instanceof Unreadable)) throw error;
-      this.fail(part, object, error.message);
-      return undefined;
-    }
-  }
-
   #record(part: string, object: string, [source, target]: Pair<Data | undefined>, rules: Partial<Kind>): void {
-    if (!(source && target) && (source === target || this.#options.optional.includes(object))) return;
+    if (!(source && target) && (source === target || this.#optional.has(object))) return;
     if (source && !target && rules.isLeftover?.(source)) return void this.#part(part).ignored++;
     const fields = source && target ? differingFields(rules.expected?.(source, target) ?? source, target, rules) : [];
     const kind = !target ? 'missing' : !source ? 'extra' : fields.length > 0 ? 'changed' : undefined;

@@ -1,3 +1,5 @@
+import type { StepUpProblem } from './step-up-check.ts';
+
 /** An object that is not the same in both servers. */
 export interface Difference {
   /** Its API path, with its namespace. */
@@ -23,6 +25,7 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   /** Objects that could not be read, or that there is no comparison for. The first `LISTED_MAX`. */
   readonly failures: readonly { readonly object: string; readonly reason: string }[];
+  readonly step_up_mfa: readonly StepUpProblem[];
   /** What no server returns, by part. */
   readonly unreadable: readonly { readonly part: string; readonly what: string }[];
 }

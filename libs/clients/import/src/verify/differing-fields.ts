@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { exactNumber } from '@coffer/api-client';
+import { uuidOf } from '../uuid-of.ts';
 import { isData } from './objects.ts';
 import type { Data, Kind } from './objects.ts';
 
@@ -27,8 +28,7 @@ const isTime = (value: unknown): value is string => typeof value === 'string' &&
 
 const sorted = (list: readonly unknown[]): readonly string[] => list.map((item) => JSON.stringify(item)).sort();
 
-/** The ID of a child namespace's group ends with that of the namespace, which an import does not keep. */
-const uuids = (ids: readonly unknown[]): readonly string[] => sorted(ids.map((id) => String(id).replace(/\..*/, '')));
+const uuids = (ids: readonly unknown[]): readonly string[] => sorted(ids.map((id) => uuidOf(String(id))));
 
 /** Strings may be secrets. */
 const isPrintable = (value: unknown): value is number | boolean => ['number', 'boolean'].includes(typeof value);
@@ -38,10 +38,11 @@ function differences(name: string, at: string, source: unknown, target: unknown,
   if (rules.privateFields?.includes(name)) return isDeepStrictEqual(source, target) ? [] : [at];
   if (isMap(source) && isMap(target)) return ofMaps(`${at}.`, source, target, rules, isKeyedByData(name));
   if (Array.isArray(source) && Array.isArray(target) && source.length === target.length) {
-    if (name.endsWith('group_ids')) return isDeepStrictEqual(uuids(source), uuids(target)) ? [] : [at];
+    if (/(group|entity|canonical)_ids$/.test(name)) return isDeepStrictEqual(uuids(source), uuids(target)) ? [] : [at];
     if (UNORDERED.test(name)) return isDeepStrictEqual(sorted(source), sorted(target)) ? [] : [at];
     return source.some((item, index) => differences('', at, item, target[index], rules).length > 0) ? [at] : [];
   }
+  if (name === 'canonical_id') return uuidOf(String(source)) === uuidOf(String(target)) ? [] : [at];
   if (isTime(source) && isTime(target))
     return Math.abs(Date.parse(source) - Date.parse(target)) < TIME_TOLERANCE_MS ? [] : [at];
   if (isDeepStrictEqual(source, target)) return [];

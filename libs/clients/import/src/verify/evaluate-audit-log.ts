@@ -4,7 +4,10 @@ import type { AuditEntry } from './audit-entry.ts';
 import { AuditFindings } from './audit-findings.ts';
 import type { AuditEvaluation } from './audit-findings.ts';
 import { Evaluations } from './evaluations.ts';
+import { ImportedEntities } from './imported-entities.ts';
 import { recordsOf } from './log-records.ts';
+import { Reader } from './reader.ts';
+import { StepUpCheck } from './step-up-check.ts';
 import { entriesIn } from './unwrap-entries.ts';
 
 /** Requests that wait for their response entry, which tells whether Vault has the path. */
@@ -63,6 +66,8 @@ export async function evaluateAuditLog(
   progress?: (count: number) => void,
 ): Promise<AuditEvaluation> {
   const evaluations = new Evaluations(new PatientClient(client, { namespace: undefined, wrapTtl: undefined }));
+  const reader = new Reader(client, 'Coffer');
+  const entities = new ImportedEntities(reader);
   const findings = new AuditFindings();
   const batch: AuditEntry[] = [];
   const evaluate = async (): Promise<void> => {
@@ -74,8 +79,9 @@ export async function evaluateAuditLog(
     progress?.(count);
     // Path help is for people, and the other operations are Vault's own, such as the revocation of a lease.
     if (entry.outcome === 'no-token' || !OPERATIONS.includes(entry.operation) || isOfImport(entry)) findings.skip();
-    else if (batch.push(entry) === BATCH_SIZE) await evaluate();
+    else batch.push({ ...entry, entityId: await entities.idOf(entry.entityId) });
+    if (batch.length === BATCH_SIZE) await evaluate();
   }
   await evaluate();
-  return findings.result();
+  return { ...findings.result(), step_up_mfa: await new StepUpCheck(reader).run() };
 }

@@ -5,6 +5,8 @@ import type { AuditEntry } from './audit-entry.ts';
 /** A result of `sys/import-evaluate`. */
 export interface Evaluation {
   readonly decision: 'allow' | 'deny' | 'unknown';
+  /** With `unknown`: the policies grant the request once these are met. */
+  readonly conditions?: readonly ('mfa' | 'approval')[];
   readonly reason: string;
   readonly route: 'served' | 'no-mount' | 'no-path' | 'no-operation';
 }
@@ -47,7 +49,9 @@ export class Evaluations {
     if (this.#cache.size > CACHED_MAX) this.#cache.clear();
     // Values may be secrets, and few policies look at them: they are sent only where the decision depends on them.
     const first = await this.#evaluate(entries, false);
-    const open = first.filter(([, { decision }]) => decision === 'unknown').map(([entry]) => entry);
+    const open = first
+      .filter(([, { decision, conditions }]) => decision === 'unknown' && !conditions?.length)
+      .map(([entry]) => entry);
     const second = new Map(await this.#evaluate(open, true));
     return first.map(([entry, evaluation]) => [entry, second.get(entry) ?? evaluation]);
   }

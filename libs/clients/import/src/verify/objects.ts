@@ -6,6 +6,8 @@ export interface Kind {
   readonly list?: string;
   /** Names that end with a slash are folders. */
   readonly tree?: boolean;
+  /** The names are IDs, whose namespace suffix differs between the servers. */
+  readonly hasSuffix?: boolean;
   /** Looks an object up with a POST, for the few that have no GET. */
   readonly lookup?: Lookup;
   /** The object has a name only: it is not read. */

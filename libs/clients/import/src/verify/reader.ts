@@ -2,6 +2,8 @@ import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import { jsonObjectIn } from '@coffer/kernel';
 import { ReadClient } from '../client/read-client.ts';
+import { NO_METHOD_STATUSES } from '../client/step-up-methods.ts';
+import type { ReadOptional } from '../client/step-up-methods.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
 import { isData } from './objects.ts';
@@ -40,6 +42,16 @@ export class Reader {
     return this.#send({ method: 'GET', path, ...(version !== undefined && { query: { version } }) });
   }
 
+  /** As `read`, for a path that the server may not have. */
+  readonly readOptional: ReadOptional = (path, query = {}) =>
+    this.#send({ method: 'GET', path, query }, NO_METHOD_STATUSES);
+
+  /** The paths of a namespace and all below it, ancestors first. @throws Unreadable, ConnectionError */
+  async *namespaces(path = ''): AsyncGenerator<string> {
+    yield path;
+    for (const child of await this.list(`${path}sys/namespaces`)) yield* this.namespaces(path + child);
+  }
+
   /** As `read`. */
   lookUp(path: string, body: Data): Promise<Data | undefined> {
     return this.#send({ method: 'POST', path, body });
@@ -72,7 +84,7 @@ export class Reader {
     return isOfSource ? new SourceError('unreadable', error.message, { cause: error }) : error;
   }
 
-  async #send(request: ApiRequest): Promise<Data | undefined> {
+  async #send(request: ApiRequest, absent: readonly number[] = [404]): Promise<Data | undefined> {
     // The client would resolve these, and read another path.
     if (hasDotSegment(request.path) || request.path.includes('//'))
       throw new Unreadable('the name has an empty, "." or ".." segment');
@@ -82,7 +94,7 @@ export class Reader {
     } catch (error) {
       if (!(error instanceof ApiError)) throw this.#fatal(error);
       if (error.status === 404 && !error.body) throw new Unreadable(`the 404 response of ${this.#name} is not JSON`);
-      if (error.status === 404 || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
+      if (absent.includes(error.status) || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
       const hint = error.status === 403 ? ' (permission denied)' : '';
       throw new Unreadable(`${this.#name} responded with status ${String(error.status)}${hint}`);
     }

@@ -1,6 +1,8 @@
 import { visibleLine } from '@coffer/kernel';
 import type { AuditEvaluation } from './audit-findings.ts';
+import { LISTED_MAX } from './comparison.ts';
 import type { Comparison } from './comparison.ts';
+import type { StepUpProblem } from './step-up-check.ts';
 
 /** `incomplete`: no difference was found, but something could not be checked. */
 export type VerificationResult = 'passed' | 'different' | 'incomplete';
@@ -40,10 +42,27 @@ function table(
   return rows.length === 0 ? [] : [{ title, columns, rows: visible, omitted: total - rows.length }];
 }
 
-const resultOf = (different: number, unchecked: number): VerificationResult =>
-  different > 0 ? 'different' : unchecked > 0 ? 'incomplete' : 'passed';
+function reportOf(
+  different: number,
+  unchecked: number,
+  tables: readonly ReportTable[],
+  stepUp: readonly StepUpProblem[],
+): VerificationReport {
+  const isDifferent = different > 0 || stepUp.some(({ kind }) => kind === 'unusable');
+  const rows = stepUp.slice(0, LISTED_MAX).map(({ object, reason }) => [object, reason]);
+  return {
+    result: isDifferent ? 'different' : unchecked + stepUp.length > 0 ? 'incomplete' : 'passed',
+    tables: [...table('Step-up MFA', ['Object', 'Problem'], rows, stepUp.length), ...tables],
+  };
+}
 
-export function comparisonReport({ parts, differences, failures, unreadable }: Comparison): VerificationReport {
+export function comparisonReport({
+  parts,
+  differences,
+  failures,
+  unreadable,
+  step_up_mfa: stepUp,
+}: Comparison): VerificationReport {
   const sum = (name: 'different' | 'failed'): number => parts.reduce((total, part) => total + part[name], 0);
   const tables = [
     table(
@@ -69,7 +88,7 @@ export function comparisonReport({ parts, differences, failures, unreadable }: C
       unreadable.map(({ part, what }) => [part, what]),
     ),
   ];
-  return { result: resultOf(sum('different'), sum('failed')), tables: tables.flat() };
+  return reportOf(sum('different'), sum('failed'), tables.flat(), stepUp);
 }
 
 export function auditReport({
@@ -77,6 +96,7 @@ export function auditReport({
   findings,
   damaged,
   other_lines: otherLines,
+  step_up_mfa: stepUp,
 }: AuditEvaluation): VerificationReport {
   const { same, different, unknown, skipped } = requests;
   const unlisted = different + unknown - findings.reduce((total, { count }) => total + count, 0);
@@ -118,5 +138,5 @@ export function auditReport({
     ),
     table('Notes', ['Note'], notes),
   ];
-  return { result: resultOf(different, unknown + damaged.count + Number(isEmpty)), tables: tables.flat() };
+  return reportOf(different, unknown + damaged.count + Number(isEmpty), tables.flat(), stepUp);
 }

@@ -24,7 +24,7 @@ export const IDENTITY: MountKinds = {
   unreadable: "users' TOTP keys, the credentials of MFA methods, and OIDC signing keys",
 };
 
-/** Groups of a child namespace get other IDs, so they are compared by name, each with its alias. */
+/** IDs of a child namespace get another suffix. Groups are compared by name, each with its alias. */
 export const CHILD_IDENTITY: MountKinds = {
   ...IDENTITY,
   kinds: [
@@ -32,9 +32,21 @@ export const CHILD_IDENTITY: MountKinds = {
       ignore: [...IMPORT_TIMES, 'id', 'canonical_id', 'namespace_id', 'modify_index'],
       privateFields: ['metadata'],
     }),
-    ...IDENTITY.kinds.filter(({ path }) => !path.startsWith('group')),
+    ...IDENTITY.kinds
+      .filter(({ path }) => !path.startsWith('group'))
+      .map((kind) =>
+        kind.path.startsWith('entity')
+          ? { ...kind, hasSuffix: true, ignore: [...(kind.ignore ?? []), 'id', 'namespace_id'] }
+          : kind,
+      ),
   ],
 };
+
+/** Coffer gives the method another ID, and returns no credentials. */
+export const stepUpMethod = (type: string, name: string): Kind =>
+  one(`mfa/method/${type}/${name}`, {
+    ignore: ['id', 'namespace_id', 'integration_key', 'secret_key', 'api_token', 'settings_file_base64'],
+  });
 
 export const POLICIES: readonly Kind[] = [
   // Vault cannot read `root`, which has no rules.
