@@ -86,7 +86,6 @@ export async function call(method: Method, path: string, options: CallOptions): 
     subject,
     isRead: method === 'GET',
     hasBody: content !== undefined || options.headers !== undefined,
-    overwrites: method === 'POST' && template === '{kv1}/{path}',
     isBackground,
     isReusable: options.isReusable ?? isBackground,
     send: (headers) =>

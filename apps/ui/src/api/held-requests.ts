@@ -12,8 +12,6 @@ const APPROVAL = 'x-coffer-approval';
 /** How long a page may reuse a response that took an approval or an MFA code. */
 const REUSE_MS = 5 * 60_000;
 const BLOCKED_MAX = 3;
-const OVERWRITES =
-  'When it runs, it replaces the whole secret: changes that others make until then are lost, also to other keys.';
 
 /** A request that a policy may hold for approval or MFA. */
 export interface Outgoing {
@@ -22,8 +20,6 @@ export interface Outgoing {
   readonly subject: string;
   readonly isRead: boolean;
   readonly hasBody: boolean;
-  /** It writes a whole secret without check-and-set. */
-  readonly overwrites: boolean;
   /** The page sends it by itself, so it opens no dialog. */
   readonly isBackground: boolean;
   readonly isReusable: boolean;
@@ -100,10 +96,10 @@ function keep({ key, isReusable }: Outgoing, response: Response): Response {
 }
 
 async function withApproval(outgoing: Outgoing, approvers: string): Promise<Response> {
-  const { key, subject, isRead, hasBody, overwrites, send } = outgoing;
+  const { key, subject, isRead, hasBody, send } = outgoing;
   if (!findRequest(key)) {
     const action = isRead ? 'Request access' : 'Request approval';
-    const text = `This request requires approval by ${approvers}.${overwrites ? ` ${OVERWRITES}` : ''}`;
+    const text = `This request requires approval by ${approvers}.`;
     if ((await promptUser({ kind: 'confirm', subject, title: 'Approval required', action, text })) === undefined)
       throw new Cancelled('The request requires approval, and was not sent');
   }

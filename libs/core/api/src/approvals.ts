@@ -51,6 +51,8 @@ export interface HeldRequest {
   readonly operation: Operation;
   readonly data: JsonObject;
   readonly wrapTtlSeconds?: number;
+  /** For a write: its object when it was held. Never returned to a client. */
+  readonly target?: TargetState | undefined;
   /** The MFA methods that it passed when it was sent. */
   readonly verifiedMfa?: readonly RequiredMfa[];
   /** Of the token that sent it. */
@@ -69,4 +71,12 @@ export interface HeldRequest {
   /** Namespace of the policies that ask for it: names of groups are meant there. */
   readonly policyNamespaceId: string;
   readonly authorizations: readonly Authorization[];
+}
+
+/** Digests of a stored object. */
+export interface TargetState {
+  /** Of the storage entries that reading it takes, by key. */
+  readonly entries: Readonly<Record<string, string>>;
+  /** Of the result of that read, if it takes none from its transaction. */
+  readonly result?: string;
 }

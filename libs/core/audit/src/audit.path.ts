@@ -45,6 +45,11 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     effect: 'ordinary',
     onFullDisk: 'reserve',
     awaitsServingSites: true,
+    target: (audit: AuditService, { path }) =>
+      audit
+        .list()
+        .filter((device) => [path, `${path}/`].includes(device.path))
+        .map(describe),
     update: {
       summary: 'Enable a device',
       response: returns.empty,

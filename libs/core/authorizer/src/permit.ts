@@ -16,17 +16,17 @@ export class Permit {
   writer: (() => Writer) | undefined;
   readonly #transactor: Transactor;
   readonly #stillGood: (tx: Transaction) => MaybePromise<boolean>;
-  readonly #begun: ((tx: Transaction) => void) | undefined;
+  readonly #begun: ((tx: Transaction) => MaybePromise<void>) | undefined;
   #used = false;
 
   /**
    * @param stillGood whether the token may write, as a transaction sees it
-   * @param begun notes something with the first transaction that writes
+   * @param begun runs in the first transaction that writes, and may reject it
    */
   constructor(
     transactor: Transactor,
     stillGood: (tx: Transaction) => MaybePromise<boolean>,
-    begun?: (tx: Transaction) => void,
+    begun?: (tx: Transaction) => MaybePromise<void>,
   ) {
     this.#transactor = transactor;
     this.#stillGood = stillGood;
@@ -49,7 +49,7 @@ export class Permit {
     const result = await body(tx);
     if (!tx.dirty) return result;
     if (!isGood) throw new RequestError('invalid-token');
-    this.#begun?.(tx);
+    await this.#begun?.(tx);
     this.use();
     return result;
   }

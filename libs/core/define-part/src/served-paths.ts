@@ -10,12 +10,13 @@ export function servedPaths<S>(
   paths: readonly PathDeclaration<S>[],
   service: () => S,
 ): readonly PathDeclaration<unknown>[] {
-  return paths.map(({ operations, exists, ...rest }) => ({
+  return paths.map(({ operations, exists, target, ...rest }) => ({
     ...rest,
     operations: Object.fromEntries(
       Object.entries(operations).map(([name, operation]) => [name, served(operation, service)]),
     ) as Partial<Record<Operation, OperationDeclaration<unknown, Fields>>>,
     ...(exists ? { exists: (_, fields, context) => exists(service(), fields, context) } : {}),
+    ...(target === undefined ? {} : { target: target && ((_, fields, context) => target(service(), fields, context)) }),
   }));
 }
 

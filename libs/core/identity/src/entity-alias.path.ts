@@ -5,7 +5,7 @@ import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { aliasInfo, describeAlias } from './describe.ts';
 import { entityAliases, entityByAliasId, entityById, putEntity } from './entities.ts';
-import { entityFields, saveEntity } from './entity.path.ts';
+import { entityFields, findEntity, saveEntity } from './entity.path.ts';
 import { accessorOf, isIssuerAccessor, issuerProfiles } from './agents/records.ts';
 import { ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
@@ -230,6 +230,10 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
     definePath(base, {
       fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
+      target: (_: null, { id, name = '', mount_accessor: accessor = '' }, context) =>
+        id
+          ? findAlias(id, context)
+          : deps.service().findAlias(transactionOf(context), context.request.namespace.id, accessor, name),
       update: {
         summary: 'Create or update an alias',
         response: savedAliasResponse,
@@ -282,6 +286,7 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona', {
       fields,
       help: { synopsis: 'Creates or updates an entity (legacy path).' },
+      target: (_: null, sent, context) => findEntity(sent, context),
       update: {
         summary: 'Create or update an entity',
         response: savedEntityResponse,
@@ -300,6 +305,7 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona/id/:id', {
       fields: { ...fields, id: field.name('ID of the alias or, for an update, of the entity.') },
       help: { synopsis: 'Reads or deletes an alias, or updates an entity (legacy path).' },
+      target: async (_: null, sent, context) => (await findAlias(sent.id, context)) ?? findEntity(sent, context),
       read: {
         summary: 'Read an alias',
         response: aliasResponse,

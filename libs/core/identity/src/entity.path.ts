@@ -66,21 +66,22 @@ async function save(
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };
 }
 
-/** By its id, else by its external id, else by its name; a new one where nobody has these. */
+/** By its ID, else by its external ID, else by its name. */
+export async function findEntity(sent: EntityFields, context: RequestContext): Promise<StoredEntity | undefined> {
+  if (sent.id) return byId(sent.id, context);
+  const known = sent.external_id
+    ? await entityByExternalId(transactionOf(context), context.request.namespace.id, sent.external_id)
+    : undefined;
+  return known ?? (sent.name ? byName(sent.name, context) : undefined);
+}
+
 export async function saveEntity(
   deps: IdentityPathDeps,
   sent: EntityFields,
   context: RequestContext,
 ): Promise<ResponseOf<typeof savedEntityResponse> | undefined> {
-  if (!sent.id) {
-    const { id: namespaceId } = context.request.namespace;
-    const known = sent.external_id
-      ? await entityByExternalId(transactionOf(context), namespaceId, sent.external_id)
-      : undefined;
-    return save(deps, sent, known ?? (sent.name ? await byName(sent.name, context) : undefined), context);
-  }
-  const before = await byId(sent.id, context);
-  if (!before) throw badRequest('entity not found from id');
+  const before = await findEntity(sent, context);
+  if (sent.id && !before) throw badRequest('entity not found from id');
   return save(deps, sent, before, context);
 }
 
@@ -132,6 +133,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity', {
       fields: { ...entityFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an entity.' },
+      target: (_: null, sent, context) => findEntity(sent, context),
       update: {
         summary: 'Create or update an entity',
         response: savedEntityResponse,

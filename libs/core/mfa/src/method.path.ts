@@ -81,6 +81,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
       ...(type !== 'totp' && { sinceFormat: 4 }),
+      target: (_: MfaService, { method_name: name }, context) => name && configOf(context),
       list: {
         summary: 'Methods',
         response: methodsResponse,

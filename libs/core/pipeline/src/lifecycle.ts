@@ -185,6 +185,7 @@ function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext
   const { namespace, path, operation, data, wrapTtlSeconds, authorizations, saltedTokenId } = held;
   const request = { ...unwrapping.request, namespace, path, operation, data, wrapTtlSeconds, token: undefined };
   const released = newRun(request, unwrapping.nowMs, { authorizations, verifiedMfa: [...(held.verifiedMfa ?? [])] });
+  released.held = held;
   return settle(
     released,
     serveAdmitted(released, context, (caller) => identifyHolder(caller, saltedTokenId)),

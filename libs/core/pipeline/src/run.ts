@@ -23,6 +23,7 @@ import type {
 } from '@coffer/sdk';
 import type { CoreServices, PerformanceSecondary, ReplicationGate } from './node-status.ts';
 import type { ExternalEffects } from './serve/external-effects.ts';
+import type { HeldWrite } from './serve/held-write.ts';
 import { Idempotency } from './serve/idempotency.ts';
 import { LeadershipCheck } from './serve/leadership-check.ts';
 import type { Reauthorization } from './serve/reauthorization.ts';
@@ -53,6 +54,8 @@ export interface Run {
   readonly idempotency: Idempotency;
   /** The approved request that this one has unwrapped: it is served next, and gives the response. */
   released?: HeldRequest;
+  /** The held request that this run serves. */
+  held?: HeldRequest;
   /** The handler's transaction has committed: the request must not run again. */
   isCommitted?: true;
   /** The MFA methods that it has passed. Shared with its subrequests, since a passcode is accepted once. */
@@ -117,6 +120,7 @@ export interface RoutedRun extends CallerRun {
   auth?: TokenAuth | undefined;
   /** What it takes out of a wrapping token. */
   unwrapped?: Response;
+  heldWrite?: HeldWrite | undefined;
   workDone?: WorkDone;
   /** The same object in each run of the handler: auth methods know by it that they have asked their server. */
   engineRequest?: { readonly of: Request; readonly seen: Request };

@@ -4,7 +4,7 @@ import { coreContext } from '@coffer/core-authorizer';
 import { placeOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
-import { transfer } from './transfer.ts';
+import { namesOf, transfer } from './transfer.ts';
 import { transferResponse } from './responses.ts';
 
 const RIGHTS =
@@ -29,6 +29,12 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
     effect: kind === 'move' ? 'withdrawal' : 'ordinary',
     rootNamespaceOnly: false,
     checksOtherPaths: 'folders',
+    target: async (service: SecretsService, fields, context) => {
+      if (!fields.overwrite) return;
+      const from = await placeOf(service, coreContext(context), 'from', fields.from);
+      const to = await placeOf(service, coreContext(context), 'to', fields.to);
+      for (const [, name] of await namesOf(from, to, {})) await to.view.get(to.tree.prefix + name);
+    },
     update: {
       summary,
       response: transferResponse,

@@ -168,10 +168,10 @@ async function authorizeAgain(
 }
 
 /** Names in the one place, and those that they get in the other. @throws RequestError `bad-request`, `not-found` */
-async function namesOf(
+export async function namesOf(
   from: SecretPlace,
   to: SecretPlace,
-  { snapshot }: Wish,
+  { snapshot }: Pick<Wish, 'snapshot'>,
 ): Promise<readonly (readonly [string, string])[]> {
   const isSameMount = !snapshot && from.mount.entry.accessor === to.mount.entry.accessor;
   if (!isFolder(from.name)) {

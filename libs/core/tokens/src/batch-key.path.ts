@@ -27,6 +27,7 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     sudo: true,
     onFullDisk: 'reserve',
     sinceFormat: 5,
+    target: false,
     read: {
       summary: 'Read the versions of the batch token key',
       response: batchKeysResponse,

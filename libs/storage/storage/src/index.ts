@@ -8,5 +8,6 @@ export * from './inmem/sorted-keys.ts';
 export * from './optimistic-transactor.ts';
 export * from './proven-leader.ts';
 export * from './refuse-keys.ts';
+export { RunningTransaction } from './running-transaction.ts';
 export type { ParsingBackend } from './running-transaction.ts';
 export * from './transaction.ts';

@@ -38,6 +38,7 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
   },
   help: { synopsis: 'Configures client counting and its retention.' },
   effect: 'ordinary',
+  target: (_: ActivityService, _fields, context) => readConfig(coreContext(context).transaction),
   read: {
     summary: 'Read the client count configuration',
     runs: 'active',

@@ -165,6 +165,7 @@ export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclara
   definePath('agent-registry/register', {
     fields,
     help: { synopsis: 'Registers or updates an agent.' },
+    target: (_: null, { id }, context) => id && byId(id, context),
     update: {
       summary: 'Register an agent',
       handler: async (_: null, sent, context) => {

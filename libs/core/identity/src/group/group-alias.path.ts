@@ -105,6 +105,8 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
     definePath('group-alias', {
       fields,
       help: { synopsis: 'Creates or updates an alias of an external group.' },
+      target: (_: null, { id, canonical_id: groupId }, context) =>
+        id ? findAlias(id, context) : groupId && groupById(transactionOf(context), groupId),
       update: {
         summary: 'Create or update an alias',
         response: savedAliasResponse,

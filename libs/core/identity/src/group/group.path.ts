@@ -122,6 +122,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     definePath('group', {
       fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates a group.' },
+      target: (_: null, { id, name }, context) => (id ? byId(id, context) : name && byName(name, context)),
       update: {
         summary: 'Create or update a group',
         response: savedGroupResponse,

@@ -36,9 +36,13 @@ export class Reauthorization {
       services.transactor,
       async (tx) => {
         await fenceImportRun(request, tx);
+        await run.heldWrite?.beforeWrite(tx);
         return run.decision ? isStillAllowed(run, run.decision, tx) : services.tokens.stillGood(tx, token);
       },
-      (tx) => run.idempotency.markStarted(tx),
+      async (tx) => {
+        await run.heldWrite?.afterWrite(tx);
+        run.idempotency.markStarted(tx);
+      },
     );
     this.#permit.writer = () => writerFor(run);
     if (await this.isTokenInvalid(transaction)) throw new RequestError('invalid-token');

@@ -4,6 +4,7 @@ import { APPROVAL_HEADER } from '@coffer/core-api';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
+import { targetState } from '../serve/held-write.ts';
 import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
 
@@ -43,9 +44,10 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   };
   return services.transactor.run(async (transaction) => {
     if (!(await services.tokens.stillGood(transaction, token))) throw new RequestError('invalid-token');
+    const target = await targetState(run, transaction);
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
-    const wrapInfo = await services.wrapping.hold(transaction, held, request);
+    const wrapInfo = await services.wrapping.hold(transaction, { ...held, target }, request);
     return { ...answer(run, { wrapInfo }, [whoseApproval(controlGroup)]), events: ['held'] };
   });
 }

@@ -6,6 +6,7 @@ import { MountVisit } from '../mount-visit.ts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
 import { completeResponse } from '../serve/complete-response.ts';
+import { HeldWrite } from '../serve/held-write.ts';
 import { contextFor } from '../serve/request-context.ts';
 import { noteKept } from './home.ts';
 import { requireNamespaceExists } from './namespace.stage.ts';
@@ -25,6 +26,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
   const { leadership, idempotency, reauthorization } = run;
   const { mount } = run.route;
   if (mount.starting) await untilStarted(mount, run.request, run.services);
+  if (run.held) run.heldWrite = HeldWrite.of(run, run.held);
   // The mount knows of the request until all is written: it is not taken away or changed before.
   const visit = new MountVisit(mount.gate);
   try {
@@ -99,16 +101,19 @@ async function afterCommit(
 const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
 
 async function handle(run: ServingRun, transaction: Transaction, pass: number | undefined): Promise<Answered> {
-  const { declared, fields, reauthorization, effects } = run;
+  const { declared, fields, reauthorization, effects, heldWrite } = run;
   const { mount } = run.route;
   const warnings: string[] = [];
   const context = contextFor(run, transaction, warnings);
   await recheckCreateOrUpdate(run, context);
+  if (heldWrite && !reauthorization.hasWritten) await heldWrite.beforeWrite(transaction);
   const unwrapping = unwrapsByCubbyhole(run);
   const handled = unwrapping
     ? await cubbyholeResponse(run, transaction, unwrapping)
     : await askEngine(mount, () => reauthorization.guard(() => declared.handler(mount.engine, fields, context)));
   await reauthorization.afterHandler(transaction, effects.hasStarted || handled?.secret !== undefined);
+  if (heldWrite && !reauthorization.hasWritten) await heldWrite.afterWrite(transaction);
+  if (heldWrite) warnings.push(...heldWrite.warnings);
   noteKept(run, transaction);
   const response = withAllowedHeaders(mount, handled, run.path);
   // On the active node a change waits for those who are within.

@@ -138,6 +138,7 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     rootNamespaceOnly: false,
     sinceFormat: 5,
     actsAs: ({ name }) => [['read', `policies/acl/${name}`]],
+    target: (policies: PolicyService, { name }, { request }) => policies.get(request.namespace, name),
     update: {
       summary: 'Roll back a policy',
       response: returns.empty,

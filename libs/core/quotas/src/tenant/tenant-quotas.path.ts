@@ -86,6 +86,7 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   sudo: true,
   onFullDisk: 'reserve',
   sinceFormat: 5,
+  target: async (quotas: TenantQuotaService, { path }) => (await find(quotas, path))?.quota,
   read: {
     summary: 'Read a tenant quota and its usage',
     runs: 'active',

@@ -62,6 +62,7 @@ function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> 
     },
     help: { synopsis: 'Configures autopilot health thresholds and dead server cleanup.' },
     onSecondary: 'serve',
+    target: () => raft.autopilotSettings(),
     read: {
       summary: 'Read the configuration',
       runs: 'active',

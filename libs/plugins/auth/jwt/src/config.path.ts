@@ -119,6 +119,7 @@ export const configPath = definePath('config', {
     synopsis: 'Configures the trusted issuer.',
     description: 'Set exactly one source of keys: an OIDC discovery URL, a JWKS URL, or static public keys.',
   },
+  target: (_: JwtMount, _fields, { view }) => configs.get(view),
   read: {
     summary: 'Read the configuration, without the secret',
     // It asks the provider, which not every node may reach.

@@ -127,6 +127,7 @@ function refuseMissing(user: User | undefined): User {
 export const userPasswordPath = definePath('users/:username/password', {
   fields: { username: userFields.username, password: userFields.password, password_hash: userFields.password_hash },
   help: { synopsis: 'Changes the password of a user.' },
+  target: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   update: {
     summary: 'Change the password',
     response: returns.empty,
@@ -144,6 +145,7 @@ export const userPasswordPath = definePath('users/:username/password', {
 export const userPoliciesPath = definePath('users/:username/policies', {
   fields: { username: userFields.username, policies: userFields.policies, token_policies: tokenFields.token_policies },
   help: { synopsis: 'Changes the policies of a user.' },
+  target: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   update: {
     summary: 'Change the policies',
     response: returns.empty,

@@ -11,6 +11,7 @@ export const checkPath = definePath('check', {
       'A read reports whether Coffer runs in a pod, and can therefore find the API server without configuration.',
   },
   effect: 'ordinary',
+  target: false,
   read: {
     summary: 'Whether kubernetes_host may be left out',
     handler: ({ environment }: Cluster): Response => {

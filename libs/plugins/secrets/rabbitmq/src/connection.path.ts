@@ -15,6 +15,7 @@ export const connectionPath = definePath('config/connection', {
     username_template: field.string('Template for generated usernames.'),
   },
   help: { synopsis: 'Configures the connection to RabbitMQ.' },
+  target: (_: Rabbitmq, _fields, { view }) => connections.get(view),
   update: {
     summary: 'Replace the connection',
     response: returns.empty,

@@ -37,6 +37,7 @@ export const codePath = definePath('code/:name', {
       'Using a code invalidates it and all earlier codes. After five wrong codes in a row, the key is locked for an increasing time.',
   },
   effect: 'ordinary',
+  target: false,
   read: {
     summary: 'The current code',
     response: codeResponse,

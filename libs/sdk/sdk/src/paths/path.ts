@@ -201,6 +201,11 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    */
   readonly exists?: (engine: E, fields: FieldValues<F>, context: RequestContext) => MaybePromise<boolean>;
   /**
+   * Reads the stored object that a write changes, without effects: a write that waited for approval fails if that has
+   * changed. Default: `exists`, or else a `read` that runs on any node. `false`: the write is an action.
+   */
+  readonly target?: false | ((engine: E, fields: FieldValues<F>, context: RequestContext) => unknown);
+  /**
    * For a second route to an object, such as `import/…`: the ordinary requests that have the same effect. The caller's
    * policies must allow each of them too, so that the object's rules cannot be bypassed.
    */
@@ -219,5 +224,6 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly help: { readonly synopsis: string; readonly description?: string };
   readonly operations: Readonly<Partial<Record<Operation, OperationDeclaration<E, Fields>>>>;
   readonly exists?: (engine: E, fields: FieldValues<Fields>, context: RequestContext) => MaybePromise<boolean>;
+  readonly target?: false | ((engine: E, fields: FieldValues<Fields>, context: RequestContext) => unknown);
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
 }

@@ -142,6 +142,7 @@ export const importPath = definePath('import/:path*', {
   },
   sudo: true,
   actsAs: ({ path, replace, stage, versions }) => ordinaryAccesses(path, replace, stage, versions),
+  target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   update: {
     summary: 'Import a secret',
     response: returns.empty,

@@ -42,6 +42,7 @@ async function changeVersions(
 export const deletePath = definePath('delete/:path*', {
   fields,
   help: { synopsis: 'Marks versions of a secret as deleted; they can be undeleted.' },
+  target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   update: {
     summary: 'Delete versions',
     response: returns.empty,
@@ -56,6 +57,7 @@ export const undeletePath = definePath('undelete/:path*', {
   fields,
   help: { synopsis: 'Restores soft-deleted versions of a secret.' },
   effect: 'ordinary',
+  target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   update: {
     summary: 'Undelete versions',
     response: returns.empty,
@@ -75,6 +77,7 @@ export const undeletePath = definePath('undelete/:path*', {
 export const destroyPath = definePath('destroy/:path*', {
   fields,
   help: { synopsis: 'Permanently removes the data of versions of a secret.' },
+  target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   update: {
     summary: 'Destroy versions',
     response: returns.empty,

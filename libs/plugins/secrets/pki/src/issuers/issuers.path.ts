@@ -358,6 +358,7 @@ const configPath = definePath('config/issuers', {
 const replacePath = definePath('root/replace', {
   fields: { default: field.string('Issuer to make the default.', { default: 'next' }) },
   help: { synopsis: 'Makes the next root the default.' },
+  target: (_: Pki, _fields, { view }) => issuersConfig.get(view),
   update: { summary: 'Replace the default issuer', response: defaultIssuerResponse, handler: chooseDefault },
 });
 

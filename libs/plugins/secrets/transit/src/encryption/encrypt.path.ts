@@ -52,6 +52,7 @@ export const encryptPath = definePath('encrypt/:name', {
     synopsis: 'Encrypts plaintext. Creates the key if it does not exist and the token has the create capability.',
   },
   exists: (_: Transit, { name }, { view }) => keys.has(view, name),
+  target: false,
   update: {
     summary: 'Encrypt',
     runs: 'any',

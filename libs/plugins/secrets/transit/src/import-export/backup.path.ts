@@ -37,6 +37,8 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
   definePath(pattern, {
     fields: { ...restoreFields, name: field.string('Name of the key. Default: the name in the backup.') },
     help: { synopsis: 'Restores a key from its backup.' },
+    target: async (_: Transit, { name, backup = '' }, { view, warn }) =>
+      keys.has(view, name || (await readBackup(backup, warn)).name),
     update: {
       summary: 'Restore a key',
       response: returns.empty,

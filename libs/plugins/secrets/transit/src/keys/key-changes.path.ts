@@ -35,6 +35,7 @@ export const keyConfigPath = definePath('keys/:name/config', {
     auto_rotate_period: field.duration('Interval of automatic rotation; 0 disables it.'),
   },
   help: { synopsis: 'Configures a key.' },
+  target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Update the configuration of a key',
     response: keyResponse,
@@ -53,6 +54,7 @@ export const rotatePath = definePath('keys/:name/rotate', {
   fields: { ...nameField, ...managedKeyFields },
   help: { synopsis: 'Creates a new key version, which is used for encryption from now on.' },
   effect: 'irreversible',
+  target: false,
   update: {
     summary: 'Rotate a key',
     response: keyResponse,
@@ -78,6 +80,7 @@ export const trimPath = definePath('keys/:name/trim', {
     min_available_version: field.int('Oldest version to keep. Older versions are deleted permanently.'),
   },
   help: { synopsis: 'Permanently deletes old versions of a key.' },
+  target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Trim old versions',
     response: keyResponse,
@@ -108,6 +111,7 @@ const markSoftDeleted = async (
 export const softDeletePath = definePath('keys/:name/soft-delete', {
   fields: nameField,
   help: { synopsis: 'Soft-deletes a key: it cannot be used until it is restored.' },
+  target: (_: Transit, { name }, { view }) => keys.has(view, name),
   delete: {
     summary: 'Soft-delete a key',
     response: keyResponse,
@@ -118,6 +122,7 @@ export const softDeletePath = definePath('keys/:name/soft-delete', {
 export const softRestorePath = definePath('keys/:name/soft-delete-restore', {
   fields: nameField,
   help: { synopsis: 'Restores a soft-deleted key.' },
+  target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Restore a soft-deleted key',
     response: keyResponse,

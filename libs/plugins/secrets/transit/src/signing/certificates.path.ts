@@ -111,6 +111,7 @@ export const setCertificatePath = definePath('keys/:name/set-certificate', {
     }),
   },
   help: { synopsis: 'Stores a certificate chain with its key.' },
+  target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Set the certificate chain',
     response: certificateResponse,

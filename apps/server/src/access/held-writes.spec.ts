@@ -1,0 +1,201 @@
+import { jest } from '@jest/globals';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { Operation } from '@coffer/sdk';
+import { InmemBackend } from '@coffer/storage';
+import { wholeNode } from '../whole-node.fixture.ts';
+import type { Data } from '../whole-node.fixture.ts';
+
+type Call = readonly [path: string, data?: Data, operation?: Operation];
+type Body = Readonly<Record<'data' | 'auth' | 'wrap_info', Data>> & { readonly warnings?: readonly string[] | null };
+
+const { node, pipeline, handle, rootToken, close } = await wholeNode(new InmemBackend(), 1 << 20);
+afterAll(close);
+
+async function send(token: unknown, ...[path, data = {}, operation = 'update']: Call) {
+  const { status, body } = await handle({ namespace: ROOT_NAMESPACE, path }, String(token), operation, data);
+  const text = typeof body === 'string' || Buffer.isBuffer(body) ? body.toString() : '';
+  return { status, text, ...(JSON.parse(text || '{}') as Body) };
+}
+
+async function must(...call: Call): Promise<Body> {
+  const response = await send(rootToken, ...call);
+  if (response.status >= 300) throw new Error(`${call[0]}: ${response.text}`);
+  return response;
+}
+
+async function user(name: string, policy: string): Promise<Data> {
+  await must(`sys/policies/acl/${name}`, { policy });
+  await must(`auth/token/roles/${name}`, { allowed_entity_aliases: name, orphan: true });
+  return (await must(`auth/token/create/${name}`, { policies: [name], entity_alias: name })).auth;
+}
+
+const ann = await user(
+  'ann',
+  `path "*" {
+    capabilities = ["create", "update", "patch", "delete", "sudo"]
+    control_group = { factor "a" { identity { group_names = ["approvers"] approvals = 1 } } }
+  }
+  path "sys/policies/acl/open" { capabilities = ["read", "update"] }
+  path "kv/open/*" { capabilities = ["create", "read", "update", "delete"] }
+  path "sys/control-group/run" { capabilities = ["update"] }`,
+);
+const bob = await user('bob', 'path "sys/control-group/authorize" { capabilities = ["update"] }');
+await must('identity/group', { name: 'approvers', member_entity_ids: [bob.entity_id] });
+for (const type of ['kv', 'kv-v2', 'transit', 'totp', 'rabbitmq', 'pki']) await must(`sys/mounts/${type}`, { type });
+for (const type of ['userpass', 'approle']) await must(`sys/auth/${type}`, { type });
+await must('transit/keys/a');
+await must('kv/open/a', { n: 0 });
+
+async function approved(...call: Call): Promise<Data> {
+  const { wrap_info: held } = await send(ann.client_token, ...call);
+  const { data } = await send(bob.client_token, 'sys/control-group/authorize', { accessor: held.accessor });
+  expect(data.approved).toBe(true);
+  return held;
+}
+
+const unwrap = ({ token }: Data) => send(ann.client_token, 'sys/wrapping/unwrap', { token });
+const CONFLICT = { status: 400, text: expect.stringContaining('request approval again') as unknown };
+
+async function expectServed(held: Data): Promise<void> {
+  expect((await unwrap(held)).text).not.toMatch(/"errors"|could not check/);
+}
+
+const secret = (n: number): Call => ['kv-v2/data/a', { data: { n } }];
+const policy = (n: number): Call => ['sys/policies/acl/a', { policy: `# ${String(n)}` }];
+const password = (n: number): Call => ['auth/userpass/users/a', { password_hash: `$2a$10$${String(n).repeat(53)}` }];
+const setting =
+  (path: string, name: string, more: Data = {}) =>
+  (n: number): Call => [path, { ...more, [name]: String(n * 3600) }];
+
+/** A write of a value, and the request to hold if it is not such a write. */
+const WRITES: readonly (readonly [write: (n: number) => Call, held?: Call])[] = [
+  [setting('kv/a', 'n')],
+  [setting('kv/a', 'n'), ['kv/a', {}, 'delete']],
+  [setting('kv/open/b', 'n'), ['sys/secrets/copy', { from: 'kv/open/a', to: 'kv/open/b', overwrite: true }]],
+  [secret],
+  [secret, ['kv-v2/data/a', { data: { n: 0 } }, 'patch']],
+  [secret, ['kv-v2/data/a', {}, 'delete']],
+  [secret, ['kv-v2/destroy/a', { versions: [1] }]],
+  [secret, ['kv-v2/metadata/a', {}, 'delete']],
+  [setting('kv-v2/metadata/a', 'max_versions')],
+  [setting('kv-v2/config', 'max_versions')],
+  [policy],
+  [(n) => ['sys/policies/acl/open', { policy: `# ${String(n)}` }], ['sys/policies/rollback/acl/open', { revision: 1 }]],
+  [policy, ['sys/policy/a', {}, 'delete']],
+  [password],
+  [password, ['auth/userpass/users/a/password', password(4)[1] ?? {}]],
+  [setting('auth/userpass/users/a/policies', 'token_policies')],
+  [setting('auth/approle/role/a', 'token_policies')],
+  [setting('auth/approle/role/a/role-id', 'role_id')],
+  [setting('auth/token/roles/a', 'allowed_policies')],
+  [setting('identity/entity/name/a', 'policies')],
+  [setting('identity/entity', 'policies', { name: 'a' })],
+  [setting('identity/group', 'policies', { name: 'a' })],
+  [setting('identity/mfa/method/totp', 'issuer', { method_name: 'a' })],
+  [setting('transit/keys/a/config', 'auto_rotate_period')],
+  [
+    setting('rabbitmq/config/connection', 'password', {
+      connection_uri: 'http://mq.invalid',
+      username: 'a',
+      verify_connection: false,
+    }),
+  ],
+  [setting('sys/mounts/kv/tune', 'description')],
+  [setting('sys/auth/approle/tune', 'description'), ['sys/auth/approle', {}, 'delete']],
+  [setting('sys/quotas/rate-limit/a', 'rate')],
+  [setting('sys/quotas/tenant-defaults', 'max_tokens')],
+  [(n) => ['sys/namespaces/a', { custom_metadata: { n: String(n) } }], ['sys/namespaces/a', {}, 'delete']],
+  [(n) => ['sys/config/auditing/request-headers/a', { hmac: n % 2 === 1 }]],
+  [setting('sys/config/ui/headers/a', 'values')],
+  [setting('sys/config/control-group', 'max_ttl')],
+  [(n) => ['sys/rotate/config', { interval: n * 86_400 }]],
+  [setting('pki/config/auto-tidy', 'safety_buffer')],
+  [setting('identity/oidc/scope/a', 'description')],
+  [setting('sys/config/cors', 'allowed_origins')],
+  [(n) => ['sys/internal/counters/config', { retention_months: 50 + n }]],
+];
+
+describe('a held write', () => {
+  for (const [write, call = write(3)] of WRITES)
+    it(`fails after a later write, and runs without one: ${call[2] ?? 'update'} ${call[0]}`, async () => {
+      await must(...write(1));
+      const stale = await approved(...call);
+      await must(...write(2));
+      // It would fail too if the stale one changed anything.
+      const fresh = await approved(...call);
+      expect(await unwrap(stale)).toMatchObject(CONFLICT);
+      await expectServed(fresh);
+    });
+
+  it.each(['kv/b', 'kv-v2/metadata/b', 'identity/entity/name/b'])(
+    'fails if %s was created or deleted',
+    async (path) => {
+      for (const operation of ['update', 'delete'] as const) {
+        const held = await approved(path, { max_versions: 1 });
+        await must(path, { max_versions: 2 }, operation);
+        expect(await unwrap(held)).toMatchObject(CONFLICT);
+      }
+      expect((await send(rootToken, path, {}, 'read')).status).toBe(404);
+    },
+  );
+
+  it('fails through sys/control-group/run', async () => {
+    const plain = pipeline.handle.bind(pipeline);
+    jest
+      .spyOn(pipeline, 'handle')
+      .mockImplementationOnce((request) => plain({ ...request, headers: { 'x-coffer-approval': 'request' } }));
+    const { accessor } = await approved('kv/c', { n: 1 });
+    await must('kv/c', { n: 2 });
+    expect(await send(ann.client_token, 'sys/control-group/run', { accessor })).toMatchObject(CONFLICT);
+    expect((await must('kv/c', {}, 'read')).data).toEqual({ n: 2 });
+  });
+
+  it('is the only one to run of several that are released at once', async () => {
+    for (const write of [secret, policy, setting('sys/mounts/kv/tune', 'description')]) {
+      const held = await Array.fromAsync([5, 6, 7], (n) => approved(...write(n)));
+      expect((await Promise.all(held.map(unwrap))).filter(({ status }) => status < 300)).toHaveLength(1);
+    }
+  });
+
+  it('runs if only other objects changed, and so do actions', async () => {
+    const code: Call = ['totp/keys/a', { generate: true, issuer: 'a', account_name: 'a', exported: false }];
+    await must(...code);
+    await must('pki/root/generate/internal', { common_name: 'a', key_type: 'ec' });
+    await must('pki/roles/a', { allow_any_name: true, key_type: 'ec', ttl: 60 });
+    const actions: readonly Call[] = [
+      ['transit/encrypt/a', { plaintext: 'YQ==' }],
+      ['transit/keys/a/rotate'],
+      ['pki/issue/a', { common_name: 'b' }],
+      ['auth/token/create', { policies: ['default'] }],
+      ['auth/token/lookup', { token: bob.client_token }],
+    ];
+    const others: readonly Call[] = [
+      secret(8),
+      ['sys/mounts/new', { type: 'kv' }],
+      ['totp/code/a', { code: '123456' }],
+    ];
+    const held = await Array.fromAsync([...actions, ...others], (call) => approved(...call));
+    for (const call of [...actions, code]) await must(...call);
+    await must('kv-v2/config', { max_versions: 9 });
+    await must('kv-v2/data/other', { data: {} });
+    await must('sys/mounts/other', { type: 'kv' });
+    for (const each of held) await expectServed(each);
+  });
+
+  it('warns if an earlier release held it, or if its path does not show what it replaces', async () => {
+    const wrapping = node.services()?.wrapping;
+    if (!wrapping) throw new Error('sealed');
+    const hold = wrapping.hold.bind(wrapping);
+    jest
+      .spyOn(wrapping, 'hold')
+      .mockImplementationOnce((tx, held, request) => hold(tx, { ...held, target: undefined }, request));
+    const { id } = (await must('identity/entity/name/a', {}, 'read')).data;
+    const { id: other } = (await must('identity/entity', { name: 'other' })).data;
+    const calls: readonly Call[] = [
+      ['kv/c', { n: 3 }],
+      ['identity/entity/merge', { to_entity_id: id, from_entity_ids: [other] }],
+    ];
+    for (const call of calls)
+      expect((await unwrap(await approved(...call))).warnings?.join()).toContain('could not check');
+  });
+});

@@ -1,0 +1,107 @@
+import { hash } from 'node:crypto';
+import type { CoreRequestContext, HeldRequest, TargetState } from '@coffer/core-api';
+import { askEngine } from '@coffer/core-engine-host';
+import { assert } from '@coffer/kernel';
+import { RequestError, badRequest } from '@coffer/sdk';
+import { RunningTransaction } from '@coffer/storage';
+import type { Transaction } from '@coffer/storage';
+import type { ServingRun } from '../run.ts';
+import { isRead, runsWhere } from '../runs-where.ts';
+import { contextFor } from './request-context.ts';
+
+const CONFLICT = 'the object has changed since this request was made, so nothing was written: request approval again';
+const UNCHECKED =
+  'Coffer could not check whether this request overwrote changes that were made while it waited for approval.';
+
+const digestOf = (value: Uint8Array | string): string => hash('sha256', value, 'base64url');
+
+const isWrite = ({ operation, declared, path }: ServingRun): boolean =>
+  !isRead(operation) && declared.runs !== 'any' && path.target !== false;
+
+/** See `PathSpec.target`. A read that needs the active node, or shares the write's handler, may have effects. */
+function readerOf({ path: { target, exists, operations }, route, declared }: ServingRun) {
+  if (route.mount.entry.external) return undefined;
+  const { read } = operations;
+  const onlyReads = read && runsWhere(read.runs, 'read') === 'any' && read.handler !== declared.handler;
+  return target || exists || (onlyReads ? read.handler : undefined);
+}
+
+/** The state of the object that a write would change; undefined if it is not known. Has no effects. */
+export async function targetState(run: ServingRun, tx: Transaction): Promise<TargetState | undefined> {
+  const read = isWrite(run) ? readerOf(run) : undefined;
+  if (!read) return undefined;
+  assert(tx instanceof RunningTransaction, 'a transaction records its reads');
+  const { mount } = run.route;
+  const outside = (): Promise<never> => Promise.reject(new RequestError('internal', 'a target must only read'));
+  const context: CoreRequestContext = { ...contextFor(run, tx, []), operation: 'read', outside };
+  const start = tx.keysRead.length;
+  let result: unknown;
+  try {
+    await tx.rehearse(async () => {
+      result = await askEngine(mount, () => read(mount.engine, run.fields, context));
+    });
+  } catch (error) {
+    if (!(error instanceof RequestError) || error.status > 500) throw error;
+    if (error.status === 403 && tx.keysRead.length === start) return undefined;
+    // Some paths report a missing object as an error.
+    result = error.code;
+  }
+  if (tx.keysRead.length === start) return { result: digestOf(JSON.stringify([result])), entries: {} };
+  const entries: Record<string, string> = {};
+  for (const key of new Set(tx.keysRead.slice(start))) entries[key] = digestOf((await tx.get(key)) ?? '');
+  return { entries };
+}
+
+/**
+ * Check-and-set for a write that a control group has released. Both steps run in the transaction that writes: the
+ * request's own, or the first that its handler starts. They throw RequestError `bad-request` if the object has changed.
+ */
+export class HeldWrite {
+  readonly #run: ServingRun;
+  readonly #held: TargetState | undefined;
+  #current: TargetState | undefined;
+  #isReading = false;
+  #isUnchecked: boolean;
+
+  private constructor(run: ServingRun, held: TargetState | undefined) {
+    this.#run = run;
+    this.#held = held;
+    this.#isUnchecked = !held && Boolean(run.route.mount.entry.external ?? readerOf(run));
+  }
+
+  static of(run: ServingRun, { target }: HeldRequest): HeldWrite | undefined {
+    return isWrite(run) ? new HeldWrite(run, target) : undefined;
+  }
+
+  get warnings(): readonly string[] {
+    return this.#isUnchecked ? [UNCHECKED] : [];
+  }
+
+  async beforeWrite(tx: Transaction): Promise<void> {
+    // The read may start a transaction of its own.
+    if (!this.#held || this.#isReading) return;
+    this.#isReading = true;
+    this.#current = await targetState(this.#run, tx).finally(() => (this.#isReading = false));
+    if (!this.#current || this.#current.result !== this.#held.result) throw badRequest(CONFLICT);
+  }
+
+  async afterWrite(tx: Transaction): Promise<void> {
+    if (!tx.dirty) return;
+    assert(tx instanceof RunningTransaction, 'a transaction records its writes');
+    const [held, current] = [this.#held?.entries ?? {}, this.#current?.entries ?? {}];
+    const read = Object.keys({ ...held, ...current });
+    const written = new Set(tx.ops().map(({ key }) => key));
+    // A read may also consult other objects, such as the mount's settings.
+    const own = read.filter((key) => written.has(key));
+    if ((own.length > 0 ? own : read).some((key) => held[key] !== current[key])) throw badRequest(CONFLICT);
+    if (own.length > 0) return;
+    const { operation, data } = this.#run.request;
+    // A request without data, such as a rotation, has no old value to put back.
+    const mayBeStale = this.#held?.result === undefined && (operation === 'delete' || Object.keys(data).length > 0);
+    for (const { kind, key } of tx.ops()) {
+      // This read also makes the transaction run again if the key changes before it commits.
+      const isStored = (await tx.storedSize(key)) !== undefined;
+      if (isStored && mayBeStale && (kind === 'put' || operation === 'delete')) this.#isUnchecked = true;
+    }
+  }
+}
