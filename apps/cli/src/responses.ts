@@ -353,6 +353,8 @@ type SysReadReplicationDrStatusResult = Envelope & {
     readonly strict?: boolean;
     readonly state?: string;
     readonly paused?: string;
+    readonly unconfirmed_by?: readonly string[];
+    readonly awaits_confirmation?: boolean;
     readonly last_dr_wal?: number;
     readonly known_secondaries?: readonly string[];
     readonly secondaries?: readonly {

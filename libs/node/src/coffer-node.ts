@@ -9,6 +9,7 @@ import { MountRouter } from '@coffer/core-router';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
 import type { HaNode, LeaderStatus, NodeOperations, RestoreResult, StorageTrouble } from '@coffer/core-system';
 import { timed } from '@coffer/metrics';
+import { unconfirmedOf } from '@coffer/replication';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
 import type { Backend, HaState } from '@coffer/storage';
@@ -269,7 +270,13 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   isStale(): boolean {
-    return this.replicationGate()?.performance?.notServingReason() !== undefined;
+    const gate = this.replicationGate();
+    if (gate?.awaitsConfirmation || gate?.isStarting?.()) return true;
+    return gate?.performance?.notServingReason() !== undefined;
+  }
+
+  isUnconfirmed(): boolean {
+    return this.#replication !== undefined && unconfirmedOf(this.#replication.records) !== undefined;
   }
 
   isDrill(): boolean {

@@ -73,6 +73,10 @@ export interface PerformanceSecondary {
 /** Replication, as far as serving a request is concerned. */
 export interface ReplicationGate {
   readonly isSecondary: boolean;
+  /** This primary may have been replaced, and must not serve clients. */
+  readonly awaitsConfirmation?: boolean;
+  /** This primary was down, and its leader has not called the other sites yet. */
+  readonly isStarting?: () => boolean;
   /** Set on a performance secondary. */
   readonly performance?: PerformanceSecondary | undefined;
   /** Set where several sites forward requests: their node IDs may be the same. */

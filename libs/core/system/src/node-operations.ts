@@ -102,8 +102,10 @@ export interface NodeOperations {
   /** The role of this cluster in disaster recovery replication, as far as an unsealed node knows. */
   replicationMode?(): 'disabled' | 'primary' | 'secondary';
   performanceMode?(): 'disabled' | 'primary' | 'secondary';
-  /** Whether this node is of a performance secondary, and may not serve its copy. */
+  /** Whether this node may not serve its data: on a performance secondary, or on an unconfirmed DR primary. */
   isStale?(): boolean;
+  /** Whether this cluster is a DR primary that a silent secondary may have replaced. */
+  isUnconfirmed?(): boolean;
   /** Whether this cluster is a former secondary in a drill, to which load balancers must send no clients. */
   isDrill?(): boolean;
   leader(): LeaderStatus;

@@ -9,6 +9,7 @@ import {
   SET_KEY,
   SITE_KEY,
   Site,
+  awaitsConfirmation,
   currentTimeline,
   enabledSite,
   isSiteLocal,
@@ -122,6 +123,14 @@ export class NodeReplication {
   /** Whether the services may write, if this node leads. */
   get isWritable(): boolean {
     return this.mode === 'disabled' || (this.mode === 'primary' && this.#term?.allowsWrites === true);
+  }
+
+  /** Whether this site is a primary that was down, and whose leader has not called the other sites yet. */
+  get isStarting(): boolean {
+    const { site, set } = this.#records;
+    if (site?.mode !== 'primary' || set?.sites.length === 1 || !this.#outages.wasDown) return false;
+    const { raft } = this.deps;
+    return site.epoch !== undefined && raft.committed.endOfTerm(site.epoch) < raft.appliedIndex();
   }
 
   pause(): ReturnType<WriteWaits['pause']> {
@@ -318,6 +327,8 @@ export class NodeReplication {
       siteId: isPerformance ? site.id : undefined,
       confirmServingSites: hasServingSites && site.mode === 'primary' ? () => confirmServingSites(this) : undefined,
       isSecondary: site.mode === 'secondary',
+      awaitsConfirmation: awaitsConfirmation(records),
+      isStarting: () => this.isStarting,
       operationToken: (token) => findOperationToken(site, token),
       admit: (effect) => this.waits.admitRequest(effect),
       confirm: (effect, mountUuid) => this.waits.confirmRequest(effect, mountUuid),

@@ -14,6 +14,7 @@ type Available = NodeReplication | undefined;
 
 const SITE_ID = /^[\w.-]{1,64}$/;
 const WAITS: readonly ReplicationConfig['wait'][] = ['none', 'keys', 'all'];
+const CONFIRMATIONS = ['never', 'startup', 'always'] as const;
 const DAY_SECONDS = 86_400;
 
 /** @throws RequestError `bad-request` */
@@ -97,6 +98,7 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
     fields: {
       wait: field.string('Which writes wait for a secondary: none, keys (new keys, withdrawn access) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
+      require_confirmation: field.string('When a primary serves no clients while a secondary is silent: never, startup (after an outage) or always.'),
       wait_timeout: field.duration('How long a write waits for a secondary.'),
       spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
       verify_interval: field.duration('How often the sites compare hashes of their data.'),
@@ -108,9 +110,9 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
       summary: 'Read the replication settings',
       handler: (): Response => {
         const config = supported(available).records.set?.config ?? DEFAULT_CONFIG;
-        const { wait, strict, waitTimeoutMs, spoolBytesMax, verifyIntervalMs } = config;
+        const { wait, strict, waitTimeoutMs, spoolBytesMax, verifyIntervalMs, requireConfirmation = 'never' } = config;
         const times = { wait_timeout: waitTimeoutMs / 1000, verify_interval: verifyIntervalMs / 1000 };
-        return { data: { wait, strict, spool_max_bytes: spoolBytesMax, ...times } };
+        return { data: { wait, strict, require_confirmation: requireConfirmation, spool_max_bytes: spoolBytesMax, ...times } };
       },
     },
     update: {
@@ -119,8 +121,12 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
         const { strict, wait_timeout: timeout, spool_max_bytes: bytes, verify_interval: interval } = fields;
         const wait = WAITS.find((known) => known === fields.wait);
         if (fields.wait !== undefined && !wait) throw badRequest('wait: expected none, keys or all');
+        const requireConfirmation = CONFIRMATIONS.find((known) => known === fields.require_confirmation);
+        if (fields.require_confirmation !== undefined && !requireConfirmation)
+          throw badRequest('require_confirmation: expected never, startup or always');
         const change: Partial<ReplicationConfig> = {
           ...(wait && { wait }),
+          ...(requireConfirmation && { requireConfirmation }),
           ...(strict !== undefined && { strict }),
           ...(timeout !== undefined && { waitTimeoutMs: inRange('wait_timeout', timeout, 1, 60) * 1000 }),
           ...(bytes !== undefined && { spoolBytesMax: inRange('spool_max_bytes', bytes, 0, 2 ** 34, 'bytes') }),
@@ -168,7 +174,7 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     },
   }),
   operationPath(available, 'dr/resume', {
-    synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or while no secondary responds.',
+    synopsis: 'Resumes service, lease expiry, rotations and webhooks after a drill, or while no secondary responds.',
     sudo: true,
     fields: {},
     async run(_, { site, replication }) {

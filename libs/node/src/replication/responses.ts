@@ -34,6 +34,8 @@ export const statusShape = {
   strict: schema.bool('Whether they fail without one.').optional(),
   state: schema.string('State of replication.').optional(),
   paused: schema.string('Why external effects are paused; empty if they are not.').optional(),
+  unconfirmed_by: schema.strings('Silent secondaries, which may have replaced this primary.').optional(),
+  awaits_confirmation: schema.bool('Whether it serves no clients until they respond.').optional(),
   last_dr_wal: schema.int('The highest WAL number among the secondaries.').optional(),
   known_secondaries: schema.strings('IDs of the secondaries.').optional(),
   secondaries: schema.array('The secondaries.', peerShape).optional(),

@@ -1,4 +1,4 @@
-import { LOST_WRITES_KEY, currentTimeline, enabledSite, performanceOf } from '@coffer/replication';
+import { LOST_WRITES_KEY, awaitsConfirmation, currentTimeline, enabledSite, performanceOf, unconfirmedOf } from '@coffer/replication';
 import type { SiteRecord } from '@coffer/replication';
 import { definePath } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseDeclaration } from '@coffer/sdk';
@@ -65,6 +65,8 @@ function primaryData(replication: NodeReplication, kind: Kind) {
       ...(peer.performance && { max_staleness: peer.performance.maxStalenessMs / 1000 }),
     })),
     paused: replication.pause() ?? '',
+    unconfirmed_by: unconfirmedOf(replication.records)?.siteIds ?? [],
+    awaits_confirmation: awaitsConfirmation(replication.records),
     spool_bytes: spool.bytes,
     spool_limit_bytes: spool.bytesMax,
   };

@@ -3,6 +3,7 @@ export * from './activation-token.ts';
 export { otherSites } from './announcer.ts';
 export type { Verification } from './checksum.ts';
 export { Conditions } from './conditions.ts';
+export { awaitsConfirmation, unconfirmedOf } from './confirmation.ts';
 export { lacksPromotion } from './fencing.ts';
 export { currentTimeline } from './history.ts';
 export { newIdentity } from './link/credentials.ts';

@@ -121,6 +121,8 @@ export interface ReplicationConfig {
   readonly waitTimeoutMs: number;
   readonly spoolBytesMax: number;
   readonly verifyIntervalMs: number;
+  /** When a primary serves no clients while it is `Unconfirmed`. Absent: never. */
+  readonly requireConfirmation?: 'never' | 'startup' | 'always';
 }
 
 export const DEFAULT_CONFIG: ReplicationConfig = {
@@ -165,6 +167,15 @@ export interface KnownPrimary extends Peer {
   readonly lineage?: Lineage | undefined;
 }
 
+/** Of a primary: the secondaries that may have been promoted. */
+export interface Unconfirmed {
+  readonly siteIds: readonly string[];
+  /** `replaced`: it is about to be fenced. `overridden`: an operator has resumed it. */
+  readonly cause: 'startup' | 'disconnected' | 'replaced' | 'overridden';
+  /** `SiteRecord.epoch` when it was written. An older leader copies this record without updating it. */
+  readonly epoch: number;
+}
+
 /** The role of a site in a replication set. */
 export interface SiteRecord {
   /** Of the Raft cluster. In any other, as after a restore of a snapshot, the record means nothing. */
@@ -182,6 +193,8 @@ export interface SiteRecord {
   readonly epoch?: number | undefined;
   /** Of a primary that may have been replaced while it was down: background work waits until then. */
   readonly pausedUntilMs?: number | undefined;
+  /** Read it with `unconfirmedOf`. */
+  readonly unconfirmed?: Unconfirmed | undefined;
   readonly primary?: KnownPrimary | undefined;
   /** From `update_primary_addrs`: tried before those that the primary gives. */
   readonly primaryAddresses?: readonly string[] | undefined;

@@ -4,7 +4,8 @@ import type { Invitation } from './activation-token.ts';
 import { activate, admit, invite } from './activation.ts';
 import { ANNOUNCE_MS, announceTo, findPrimary, otherSites, primaryAt, replyTo } from './announcer.ts';
 import { claimOf, claimOfCaller } from './claims.ts';
-import { dismissed, isRevocable, performanceDisabled, replacedPrimary } from './enrollment.ts';
+import { awaitsConfirmation, unconfirmedOf, withSilentSites } from './confirmation.ts';
+import { dismissed, isRevocable, performanceDisabled, replacedPrimary, secondariesOf } from './enrollment.ts';
 import { isNewPrimary, primaryVerdict } from './fencing.ts';
 import type { Claim, Verdict } from './fencing.ts';
 import { currentTimeline } from './history.ts';
@@ -16,7 +17,7 @@ import { refuseUnsafePromotion } from './promotion-checks.ts';
 import { dataLossOf, pollSites } from './promotion-evidence.ts';
 import type { DataLoss } from './promotion-evidence.ts';
 import { DEFAULT_PERFORMANCE, enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, PerformanceConfig, ReplicationConfig, SiteRecord } from './records.ts';
+import type { KnownPrimary, Peer, PerformanceConfig, ReplicationConfig, SiteRecord, Unconfirmed } from './records.ts';
 import { Replica, copyAgeMs } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { Shipper } from './shipper.ts';
@@ -27,6 +28,8 @@ import type { Membership, Moment } from './transitions.ts';
 
 /** How long a primary that was down counts as returning, and may hold back its background work for a secondary. */
 const PAUSE_MS = 15 * 60_000;
+/** How long a secondary's confirmation lasts, in milliseconds: longer than an election there. */
+const CONFIRMED_MS = 10_000;
 const NAME_LENGTH = 32;
 
 /** Where a secondary is to find its primary: see `Site.updatePrimary`. */
@@ -52,8 +55,8 @@ export class Site {
   readonly context: SiteContext;
   readonly #stopping = new AbortController();
   readonly #operations = new SerialQueue();
-  /** Sites that have answered since this node leads, and know of no later primary. */
-  readonly #agreed = new Set<string>();
+  /** Sites that have answered since this node leads, and know of no later primary, with the monotonic time. */
+  readonly #agreed = new Map<string, number>();
   readonly #announcing = new Set<string>();
   #stopWatching: (() => void) | undefined;
   #stopAnnouncing: CancelTimer | undefined;
@@ -86,7 +89,8 @@ export class Site {
         const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
         // Entries of later leaders may stand where a log that went back once had writes.
         const index = store.log.endOfTerm(site.epoch ?? store.epoch);
-        return elected({ ...site, pausedUntilMs }, set, { ...this.#moment(site.advertised), index });
+        const unconfirmed = wasDown ? this.#unconfirmedAtStartup(answers) : this.#unconfirmed();
+        return elected({ ...site, pausedUntilMs, unconfirmed }, set, { ...this.#moment(site.advertised), index });
       });
       // What a primary says of itself counts before what others report of it.
       const order = (claim: Claim | undefined): number => Number(claim?.state === 'reported');
@@ -114,6 +118,8 @@ export class Site {
         this.#operation(async () => {
           const former = this.context.store.records().set?.sites.find((one) => one.clusterId === request.clusterId);
           const primary = await admit(this.context, this.shipper.acknowledgements, certificate, request);
+          const admitted = otherSites(this.context).find((one) => one.certificate === request.certificate);
+          if (admitted) this.#agreed.set(admitted.id, this.context.clock.monotonicMs());
           if (former) await this.#settle(former.id);
           return primary;
         }),
@@ -240,8 +246,16 @@ export class Site {
     );
   }
 
-  /** Lets background work begin, after a drill or without the word of a secondary. */
-  resume(): Promise<void> {
+  /** Lets clients and background work in, after a drill or without the confirmation of a secondary. */
+  async resume(): Promise<void> {
+    await this.context.update((records) => {
+      const before = unconfirmedOf(records);
+      return before && { site: { ...asPrimary(records).site, unconfirmed: { ...before, cause: 'overridden' } } };
+    });
+    await this.#endPause();
+  }
+
+  #endPause(): Promise<void> {
     return this.context.update(({ site }) => {
       if (site?.mode === 'disabled') return site.isDrill ? { site: { ...site, isDrill: undefined } } : undefined;
       return site?.pausedUntilMs === undefined ? undefined : { site: { ...site, pausedUntilMs: undefined } };
@@ -356,12 +370,47 @@ export class Site {
 
   async #ask(peer: Peer): Promise<Claim | undefined> {
     const claim = await claimOf(this.context, peer.id, await announceTo(this.context, peer, ANNOUNCE_MS));
-    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id)) this.#agreed.add(peer.id);
+    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id)) this.#agreed.set(peer.id, this.context.clock.monotonicMs());
     return claim;
   }
 
   #isAgreed({ followers }: SiteRecord): boolean {
     return followers.every(({ id }) => this.#agreed.has(id) || this.shipper.acknowledgements.isConnected(id));
+  }
+
+  #unconfirmedAtStartup(claims: readonly (Claim | undefined)[]): Unconfirmed | undefined {
+    const { store } = this.context;
+    const isReplaced = claims.some((claim) => claim && ['fence', 'yield'].includes(this.#verdict(claim, true)));
+    const siteIds = secondariesOf(store.records()).flatMap(({ id }) => (this.#agreed.has(id) ? [] : [id]));
+    if (!isReplaced && siteIds.length === 0) return undefined;
+    return { siteIds, cause: isReplaced ? 'replaced' : 'startup', epoch: store.epoch };
+  }
+
+  /** A new leader gives the secondaries that had confirmed its predecessor time to find it. */
+  #unconfirmed(): Unconfirmed | undefined {
+    const { store, clock } = this.context;
+    const { acknowledgements } = this.shipper;
+    const before = unconfirmedOf(store.records());
+    const isSilent = (id: string): boolean => {
+      const assumedMs = before?.siteIds.includes(id) ? undefined : acknowledgements.sinceMs;
+      const times = [assumedMs, this.#agreed.get(id), acknowledgements.of(id)?.heardMs];
+      return times.every((ms) => ms === undefined || clock.monotonicMs() - ms >= CONFIRMED_MS);
+    };
+    const ids = secondariesOf(store.records()).map(({ id }) => id);
+    return withSilentSites(before, ids.filter(isSilent), store.epoch);
+  }
+
+  /** Stored, so that standbys and the next leader know it. */
+  #updateConfirmation(): Promise<void> {
+    return this.context.update((records) => {
+      const site = enabledSite(records);
+      if (site?.mode !== 'primary') return undefined;
+      const unconfirmed = this.#unconfirmed();
+      const sites = unconfirmed?.siteIds.join();
+      if (sites === unconfirmedOf(records)?.siteIds.join()) return undefined;
+      if (sites) this.context.log.warn('the role of this DR primary is unconfirmed: secondaries are silent', { sites });
+      return { site: { ...site, unconfirmed } };
+    });
   }
 
   #verdict(claim: Claim, isStarting = false): Verdict {
@@ -445,14 +494,15 @@ export class Site {
   }
 
   #announce(): void {
-    const { clock } = this.context;
+    const { clock, store } = this.context;
     const site = this.#record();
     if (!site) return;
     const { pausedUntilMs } = site;
     // More than the whole pause: the clock was ahead when it began.
     const leftMs = (pausedUntilMs ?? NaN) - clock.nowMs();
-    if (pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site)))
-      this.#inBackground(this.resume());
+    const isOver = pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site));
+    if (isOver && !awaitsConfirmation(store.records())) this.#inBackground(this.#endPause());
+    this.#inBackground(this.#updateConfirmation());
     for (const peer of this.#silentSites(site)) {
       if (this.#announcing.has(peer.id)) continue;
       this.#announcing.add(peer.id);

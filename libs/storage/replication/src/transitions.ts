@@ -128,7 +128,7 @@ export function promoted(site: SiteRecord, set: ReplicationSet, takeover: Takeov
   const followers = undoesDemotion ? site.followers : handedOver;
   // After a disaster there may be no secondary to wait for, and the site has to serve.
   const isPlanned = isLossless || (undoesDemotion && !site.primary);
-  const config = { ...set.config, strict: set.config.strict && isPlanned };
+  const config = { ...set.config, ...(!isPlanned && { strict: false, requireConfirmation: 'never' as const }) };
   const conflicts = undoesDemotion ? site.conflicts : undefined;
   return {
     site: { ...membershipOf(site), mode: 'primary', followers, epoch, conflicts },

@@ -44,6 +44,7 @@ const ROWS: readonly (readonly [string, string])[] = [
 
 /** Rows that appear only when they are true. */
 const ALARMS: readonly (readonly [string, string])[] = [
+  ['Awaits Confirmation', 'awaits_confirmation'],
   ['Demoted', 'demoted'],
   ['Fenced', 'fenced'],
   ['Diverged', 'diverged'],
@@ -70,6 +71,7 @@ function statusText(status: ReplicationStatus): string {
   const rows = [
     ...shown.map(([title, field]) => [title, goValue(fields.get(field))]),
     ...(status.conflicting_primaries ?? []).map((id) => ['Conflicting Primary', id]),
+    ...(status.unconfirmed_by ?? []).map((id) => ['Role Unconfirmed By', id]),
     ...(status.not_ready_reasons ?? []).map((reason) => ['Not Ready Because', reason]),
   ];
   const secondaries = (status.secondaries ?? []).map((peer) => [

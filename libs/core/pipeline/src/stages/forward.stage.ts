@@ -43,6 +43,7 @@ export function reasonToForward(run: UnsealedRun, node: NodeStatus): string | un
   // Only built-in mounts read the mount table.
   if (mount.builtIn && services.mounts.isReloading) return 'a mount table change is not applied here yet';
   if (request.toActive === true) return 'its client wants that';
+  if (node.replicationGate?.()?.isStarting?.()) return 'another site may have been promoted';
   if (node.knowsCompatibility?.() === false) return 'this node has not detected the previous release yet';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;
 }

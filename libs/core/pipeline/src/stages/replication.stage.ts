@@ -6,15 +6,25 @@ import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 
+const UNCONFIRMED =
+  'this DR primary may have been replaced: it serves no clients until its secondaries respond ' +
+  '(require_confirmation). If no other cluster is the primary, write sys/replication/dr/resume';
+
+/** Nobody can log in to an unconfirmed primary, so key holders must be able to generate a token. */
+const isAboutSite = ({ aboutNode, path, request }: UnsealedRun): boolean =>
+  aboutNode || path?.onSecondary === 'serve' || request.path.startsWith('sys/generate-root');
+
 /**
  * On a secondary: rejects all but its own paths, and takes `dr_operation_token` for the request's token. It follows
  * the read barrier, so no node serves a read once its site has been demoted.
  * A performance secondary leaves the other paths to `routeOnSecondary`.
  *
- * @throws RequestError `bad-request`
+ * @throws RequestError `bad-request`; `unavailable` on a primary that awaits confirmation
  */
 export function restrictSecondary(run: UnsealedRun, { node }: StageContext): void {
   const gate = node.replicationGate?.();
+  if (gate?.awaitsConfirmation && !isAboutSite(run))
+    throw new RequestError('unavailable', UNCONFIRMED, { retryAfterSeconds: 2 });
   if (!gate?.isSecondary) return;
   const { request } = run;
   const { operation, namespace } = request;

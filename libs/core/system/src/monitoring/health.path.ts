@@ -13,7 +13,8 @@ const codes = {
   sealedcode: field.string('Status code for a sealed node.'),
   uninitcode: field.string('Status code for an uninitialized node.'),
   drsecondarycode: field.string('Status code for a disaster recovery secondary.'),
-  stalecode: field.string('Status code for a performance secondary that does not serve its copy. Default: sealedcode.'),
+  stalecode: field.string('Status code for a replicated cluster that does not serve stale data. Default: sealedcode.'),
+  unconfirmedcode: field.string('Status code for a DR primary that may have been replaced. Default: activecode.'),
   performancestandbycode: field.string('Status code for a performance standby.'),
   removedcode: field.string('Status code for a node that was removed from its cluster.'),
   haunhealthycode: field.string(
@@ -61,6 +62,7 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
     handler: async (_, fields, { nowMs }): Promise<Response> => {
       const expected = {
         active: codeOf(fields.activecode, 200),
+        unconfirmed: codeOf(fields.unconfirmedcode ?? fields.activecode, 200),
         standby: codeOf(fields.standbycode, 429),
         sealed: codeOf(fields.sealedcode, 503),
         stale: codeOf(fields.stalecode ?? fields.sealedcode, 503),
@@ -73,7 +75,8 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
       const { isSelf, haEnabled } = node.leader();
       const standby = !status.sealed && haEnabled && !isSelf;
       const isOk = !standby || isSaid(fields.standbyok) || isSaid(fields.perfstandbyok);
-      const code = expected[unavailability(node, status) ?? (isOk ? 'active' : 'standby')];
+      const serving = node.isUnconfirmed?.() ? 'unconfirmed' : 'active';
+      const code = expected[unavailability(node, status) ?? (isOk ? serving : 'standby')];
       return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
     },
   };
@@ -165,6 +168,7 @@ function healthData(
     performance_standby: false,
     replication_performance_mode: status.sealed ? 'unknown' : (node.performanceMode?.() ?? 'disabled'),
     replication_dr_mode: status.sealed ? 'unknown' : drMode(node),
+    ...(node.isUnconfirmed?.() && { replication_dr_unconfirmed: true }),
     server_time_utc: Math.floor(nowMs / 1000),
     version: node.version,
     enterprise: false,

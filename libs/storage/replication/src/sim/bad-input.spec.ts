@@ -1,3 +1,4 @@
+import { awaitsConfirmation, unconfirmedOf } from '../confirmation.ts';
 import { decodeActivationToken, encodeActivationToken } from '../activation-token.ts';
 import type { Invitation } from '../activation-token.ts';
 import { activated } from '../enrollment.ts';
@@ -285,6 +286,18 @@ describe('a primary that was down', () => {
       written: ['kv/0', 'kv/1', 'kv/2'],
     });
     expect(a.backups[0]?.has('kv/2')).toBe(true);
+  });
+
+  it('waits for a required confirmation beyond the pause and an election', async () => {
+    await world.operate(a, (site) => site.configure({ requireConfirmation: 'startup' }));
+    world.isolated.add(b);
+    await restart();
+    await world.clock.advance(16 * 60_000);
+    await world.clock.finish(a.elect(false));
+    expect([awaitsConfirmation(a.records), enabledSite(a.records)?.pausedUntilMs]).toEqual([true, expect.any(Number)]);
+    world.isolated.clear();
+    await world.clock.advance(10_000);
+    expect([unconfirmedOf(a.records), enabledSite(a.records)?.pausedUntilMs]).toEqual([undefined, undefined]);
   });
 
   it.each([
