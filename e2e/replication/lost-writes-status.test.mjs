@@ -93,11 +93,10 @@ describe('the status of lost writes', () => {
   after(() => Promise.all([a?.stop(), b?.stop()]));
 
   for (const type of ['user', 'secret-id', 'token'])
-    it(`is unresolved while a token is valid that a withdrawn ${type} obtained after the failover`, async () => {
-      const { accessor, client_token: token } = derived[type].auth;
-      const [{ status, details }] = await objects({ type });
-      assert.deepEqual([status, details.token_accessors], ['changed', [accessor]]);
-      await post(b, 'auth/token/revoke', { token });
+    it(`is resolved once the token is revoked that a withdrawn ${type} obtained after the failover`, async () => {
+      await b.refuses('GET', 'auth/token/lookup-self', undefined, 403, /permission denied/, {
+        token: derived[type].auth.client_token,
+      });
       assert.deepEqual(await statuses({ type }), ['resolved']);
     });
 
@@ -109,6 +108,10 @@ describe('the status of lost writes', () => {
       it(`follows a deleted ${fields.type} that the new primary moved ${name}`, async () => {
         assert.deepEqual(await statuses(fields), ['changed']);
         await b.must('DELETE', path);
+        if (fields.type === 'mount') {
+          assert.match(String((await objects(fields))[0].details.unknown), /^batch tokens/);
+          for (const step of ['', '/retire']) await post(b, `sys/rotate/batch-token-key${step}`);
+        }
         assert.deepEqual(await statuses(fields), ['resolved']);
       });
 

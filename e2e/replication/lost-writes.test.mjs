@@ -336,7 +336,9 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
       assert.equal((await get(b, 'team/identity/entity/name/eve')).disabled, true);
       await b.refuses('POST', 'sys/leases/lookup', { lease_id: made.lease.lease_id }, 400, /invalid lease/);
 
-      await post(b, 'team/sys/namespaces/api-lock/unlock/locked', { unlock_key: result.repeated.at(-1).unlock_key });
+      await post(b, 'team/sys/namespaces/api-lock/unlock/locked', {
+        unlock_key: result.repeated.find((each) => each.unlock_key).unlock_key,
+      });
       await post(b, 'team/identity/entity/name/eve', { disabled: false });
       await post(b, 'auth/staff/users/ann', { password: PASSWORD });
       assert.deepEqual((await repeat(a, b)).repeated, []);

@@ -323,6 +323,11 @@ type SysReadReplicationDrSecondaryLostWritesResult = Envelope & {
         readonly path: string;
         readonly body?: Readonly<Record<string, unknown>>;
       } | null;
+      readonly revocations?: readonly {
+        readonly method: 'POST' | 'DELETE';
+        readonly path: string;
+        readonly body?: Readonly<Record<string, unknown>>;
+      }[];
       readonly storage_key: string;
       readonly snapshot_path: string;
       readonly node_id: string;

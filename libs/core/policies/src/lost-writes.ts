@@ -18,11 +18,13 @@ type Store = Pick<ParsingBackend, 'keys' | 'getParsed'>;
 
 /** Describes policies in a report of lost writes. */
 export const lostPolicyRecords: LostRecordDescribers = {
-  [POLICY_RECORDS]: ({ name: stored, change }) => {
+  [POLICY_RECORDS]: async ({ name: stored, change, key, current }) => {
     const name = decodeURIComponent(stored.slice(stored.indexOf('/') + 1));
-    if (name !== 'default') return lostAccessRecord('policy', 'policies/acl/')({ name, change });
     // It exists without a record, too.
-    return lostAccessRecord('policy')({ name, change: 'changed' });
+    if (name === 'default') return lostAccessRecord('policy')({ name, change: 'changed' });
+    const policy = change === 'deleted' ? await current.getParsed(key, parseLoaded) : undefined;
+    const paths = policy?.parsed.rules.map(({ path }) => path.split(WILDCARD, 1).join());
+    return { ...lostAccessRecord('policy', 'policies/acl/')({ name, change }), paths };
   },
 };
 

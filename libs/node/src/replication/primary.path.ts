@@ -98,7 +98,9 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
     fields: {
       wait: field.string('Which writes wait for a secondary: none, keys (new keys, withdrawn access) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
-      require_confirmation: field.string('When a primary serves no clients while a secondary is silent: never, startup (after an outage) or always.'),
+      require_confirmation: field.string(
+        'When a primary serves no clients while a secondary is silent: never, startup (after an outage) or always.',
+      ),
       wait_timeout: field.duration('How long a write waits for a secondary.'),
       spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
       verify_interval: field.duration('How often the sites compare hashes of their data.'),
@@ -112,7 +114,9 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
         const config = supported(available).records.set?.config ?? DEFAULT_CONFIG;
         const { wait, strict, waitTimeoutMs, spoolBytesMax, verifyIntervalMs, requireConfirmation = 'never' } = config;
         const times = { wait_timeout: waitTimeoutMs / 1000, verify_interval: verifyIntervalMs / 1000 };
-        return { data: { wait, strict, require_confirmation: requireConfirmation, spool_max_bytes: spoolBytesMax, ...times } };
+        return {
+          data: { wait, strict, require_confirmation: requireConfirmation, spool_max_bytes: spoolBytesMax, ...times },
+        };
       },
     },
     update: {

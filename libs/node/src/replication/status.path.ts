@@ -1,4 +1,11 @@
-import { LOST_WRITES_KEY, awaitsConfirmation, currentTimeline, enabledSite, performanceOf, unconfirmedOf } from '@coffer/replication';
+import {
+  LOST_WRITES_KEY,
+  awaitsConfirmation,
+  currentTimeline,
+  enabledSite,
+  performanceOf,
+  unconfirmedOf,
+} from '@coffer/replication';
 import type { SiteRecord } from '@coffer/replication';
 import { definePath } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseDeclaration } from '@coffer/sdk';

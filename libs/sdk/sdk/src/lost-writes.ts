@@ -57,6 +57,19 @@ export interface LostObject {
   readonly resolvedBy?: { readonly member: string; readonly item?: unknown };
   /** Of a revoked token: its salted ID, which the orphans that it created refer to. It is not shown. */
   readonly saltedTokenId?: string;
+  /** Of a login credential: how to find its batch tokens. It is not shown. */
+  readonly login?:
+    | {
+        /** The name of its entity alias. */
+        readonly alias: string;
+        /** Other credentials have the same alias. */
+        readonly isShared?: boolean;
+        /** The key of the record that makes its logins yield service tokens. */
+        readonly serviceRoleKey?: string | undefined;
+      }
+    | undefined;
+  /** Of a policy: the prefixes of all paths that it grants. They are not shown. */
+  readonly paths?: readonly string[] | undefined;
   /** From this wall-clock time on, the loss does not matter. */
   readonly expiresMs?: number;
 }
@@ -67,9 +80,22 @@ export type LostRecordDescriber = (record: LostRecord) => MaybePromise<LostObjec
 /** By storage prefix; the longest one counts. Null: an index or other derived data, which is not reported. */
 export type LostRecordDescribers = Readonly<Record<string, LostRecordDescriber | null>>;
 
+/** Names the valid credentials that a record of the new primary stands for, if they may date from after the failover. */
+export type CredentialFinder = (record: {
+  /** The key without the prefix that the finder is declared for. */
+  readonly name: string;
+  /** It was written after the failover. */
+  readonly isNew: boolean;
+  readonly nowMs: number;
+  /** Its JSON. */
+  readonly read: () => Promise<unknown>;
+}) => MaybePromise<{ readonly text: string; readonly revoke?: RepeatRequest } | undefined>;
+
 /** See `EngineType.lostWrites`. */
 export interface LostWritesDeclaration {
   readonly records: LostRecordDescribers;
+  /** Credentials that no lease ends, by storage prefix. The default of an auth method is each new one of `records`. */
+  readonly credentials?: Readonly<Record<string, CredentialFinder>>;
   /** Storage prefixes whose records an upgrade of the mount moves to another prefix, under the same names. */
   readonly moves?: Readonly<Record<string, string>>;
   /** Members of a lease's internal data that identify the credential in its system, and are no secret. */

@@ -370,7 +370,8 @@ export class Site {
 
   async #ask(peer: Peer): Promise<Claim | undefined> {
     const claim = await claimOf(this.context, peer.id, await announceTo(this.context, peer, ANNOUNCE_MS));
-    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id)) this.#agreed.set(peer.id, this.context.clock.monotonicMs());
+    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id))
+      this.#agreed.set(peer.id, this.context.clock.monotonicMs());
     return claim;
   }
 
@@ -502,7 +503,8 @@ export class Site {
     const leftMs = (pausedUntilMs ?? NaN) - clock.nowMs();
     const isOver = pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site));
     if (isOver && !awaitsConfirmation(store.records())) this.#inBackground(this.#endPause());
-    this.#inBackground(this.#updateConfirmation());
+    // Behind an activation that is under way, whose site has had no chance to respond.
+    if (site.mode === 'primary') this.#inBackground(this.#operation(() => this.#updateConfirmation()));
     for (const peer of this.#silentSites(site)) {
       if (this.#announcing.has(peer.id)) continue;
       this.#announcing.add(peer.id);

@@ -47,15 +47,19 @@ export const titleOf = ({ change, type, name, namespace, mount }: LostObject): s
 const snapshotText = (of: LostObject | LostWritesReport): string =>
   `Saved snapshot: ${of.snapshot_path} on the node "${of.node_id}"`;
 
+function detailLines(name: string, value: unknown): readonly string[] {
+  if (Array.isArray(value) && ['unknown', 'commands'].includes(name))
+    return value.length > 0 ? [`${name}:`, ...value.map((item) => `  ${String(item)}`)] : [];
+  return [`${name}: ${typeof value === 'string' && value.includes('\n') ? 'see -format=json' : JSON.stringify(value)}`];
+}
+
 function objectLines(object: LostObject, report: LostWritesReport): readonly string[] {
   const { id, status, details, remedy, request } = object;
   const lines = [
-    ...Object.entries(details).map(([name, value]) =>
-      typeof value === 'string' && value.includes('\n')
-        ? `${name}: see -format=json`
-        : `${name}: ${JSON.stringify(value)}`,
-    ),
-    ...(status === 'changed' ? ['The new primary has written to it since: check what is left to do.'] : []),
+    ...Object.entries(details).flatMap(([name, value]) => detailLines(name, value)),
+    ...(status === 'changed' && !details.commands
+      ? ['The new primary has written to it since: check what is left to do.']
+      : []),
     request ? `${remedy} (repeat-revocations does this)` : remedy,
     ...(object.snapshot_path === report.snapshot_path ? [] : [snapshotText(object)]),
   ];

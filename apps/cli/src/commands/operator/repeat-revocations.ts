@@ -6,11 +6,13 @@ import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { confirm } from './import-confirm.ts';
 import { LOST_WRITES, exitCodeOf, readReport, reportText, titleOf } from './lost-writes.ts';
-import type { LostObject } from './lost-writes.ts';
+import type { LostObject, LostWritesReport } from './lost-writes.ts';
 import { readStatus } from './replication-status.ts';
 
 const TIMEOUT_MS = 60_000;
 const POLL_MS = 20;
+/** A report lists 100 revocations for each object. Their holder may keep creating more. */
+const ROUNDS_MAX = 100;
 
 interface Sites {
   /** Has the report. */
@@ -87,34 +89,54 @@ function sitesOf({ client: { settings }, args: [address = ''], flags }: CommandC
 }
 
 /** A token that revokes itself could not send the other requests. */
-async function checkToken({ primary }: Sites, pending: readonly LostObject[]): Promise<void> {
+async function checkToken({ primary }: Sites, pending: readonly LostObject[], outcome: string): Promise<void> {
   const own = await withErrorPrefix(
-    'Nothing was changed. Error checking the token',
+    `${outcome}. Error checking the token`,
     primary.send({ method: 'GET', path: 'auth/token/lookup-self' }),
   );
-  if (pending.some(({ name }) => name === own?.data?.accessor))
-    throw new CommandError(
-      'Nothing was changed: this token is one of those to revoke. Use one that does not descend from it.',
-    );
+  if (pending.some(({ name, request }) => (request?.body?.accessor ?? name) === own?.data?.accessor))
+    throw new CommandError(`${outcome}: this token is one of those to revoke. Use one that does not descend from it.`);
+}
+
+/** The requests of a report that are not in `sent`, to which they are added. */
+function takePending({ objects }: LostWritesReport, sent: Set<string>): readonly LostObject[] {
+  const derived = objects.flatMap((object) =>
+    (object.revocations ?? []).map((request) => ({
+      ...object,
+      change: 'revoked',
+      type: `credential from the ${object.type}`,
+      namespace: '',
+      mount: object.namespace + object.mount,
+      request,
+    })),
+  );
+  return inOrder([...objects, ...derived]).filter(({ namespace, request }) => {
+    const key = JSON.stringify([namespace, request]);
+    return request && !sent.has(key) && sent.add(key);
+  });
 }
 
 async function run(context: CommandContext): Promise<number> {
   const { print } = context;
   const sites = sitesOf(context);
   await caughtUp(sites);
-  const pending = inOrder((await readReport(sites.former)).objects.filter(({ request }) => request));
   const outcome: Outcome = { repeated: [], failed: [] };
-  if (pending.length > 0) {
-    await checkToken(sites, pending);
+  const sent = new Set<string>();
+  let report = await readReport(sites.former);
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const pending = takePending(report, sent);
+    if (pending.length === 0) break;
+    await checkToken(sites, pending, round === 0 ? 'Nothing was changed' : 'Stopped');
     const action = `send ${String(pending.length)} request(s) to ${sites.primary.settings.address}`;
     await confirm(context, action, `Do you want to ${action}?`, pending.map(titleOf).join('\n'));
     for (const object of pending)
       await withErrorPrefix('Stopped; run the command again', repeat(context, sites, object, outcome));
     await caughtUp(sites);
+    report = await readReport(sites.former);
   }
-  const report = await readReport(sites.former);
   // A request also fails if an earlier one has done its work, as with the child of a revoked token.
-  const unresolved = new Set(report.objects.filter(({ status }) => status !== 'resolved').map(({ id }) => id));
+  const isDone = ({ status, revocations }: LostObject): boolean => status === 'resolved' || revocations?.length === 0;
+  const unresolved = new Set(report.objects.filter((object) => !isDone(object)).map(({ id }) => id));
   const failed = outcome.failed.filter(({ id }) => unresolved.has(id));
   for (const { id, error } of failed) print.error(`Failed: ${id}: ${visibleText(error.replace(/\s+/g, ' '))}`);
   if (!print.value({ ...report, repeated: outcome.repeated, failed })) print.line(reportText(report));
@@ -127,7 +149,8 @@ export const repeatRevocationsCommand: Command = {
   usage: '[options] PRIMARY_ADDRESS',
   help:
     'Reads the lost writes of the former primary at -address, and sends each lost revocation to the primary as an ' +
-    'ordinary request. It skips objects that the primary has changed since, and is safe to run again. The token and ' +
+    'ordinary request, and then revokes the tokens and leases that this access has obtained there. ' +
+    'It skips objects that the primary has changed since, and is safe to run again. The token and ' +
     'TLS options are used for both clusters. Exits with 2 if the report is incomplete, or anything but lost data ' +
     'remains to be handled.\n\n' +
     '    $ vault operator replication repeat-revocations https://dr.example.com:8200',

@@ -93,6 +93,7 @@ async function lostLease(
     name: lease.id,
     change: record.change,
     details: await leaseDetails(lease, comparison),
+    ...(!lease.secret && { saltedTokenId: lease.saltedTokenId }),
   };
   if (!current) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
   if (former && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
@@ -145,6 +146,30 @@ async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[
   }));
 }
 
+interface BatchKeys {
+  readonly keys: readonly { readonly version: number; readonly rotatedMs?: number }[];
+}
+
+/** A cluster also adds a key by itself, which invalidates no token. */
+async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined> {
+  const [former, current] = await lostVersions<BatchKeys>(record);
+  const accepted = current?.keys ?? [{ version: 1 }];
+  const oldest = former?.keys.at(-1)?.version ?? 1;
+  const retired = accepted.map(({ version }) => version).filter((version) => version < oldest);
+  const isRotated = former?.keys.some(
+    (key) => key.rotatedMs && !accepted.some((other) => isDeepStrictEqual(key, other)),
+  );
+  if (retired.length === 0 && !isRotated) return undefined;
+  return {
+    type: 'batch-token-key',
+    name: 'rotate/batch-token-key',
+    change: 'rotated',
+    impact: 'access',
+    details: { retired_versions: retired },
+    remedy: 'If the key was rotated or retired to invalidate batch tokens, do that again.',
+  };
+}
+
 /** Describes the records of tokens and leases. */
 export function lostTokensAndLeases(comparison: Comparison): LostRecordDescribers {
   const checks = new RevocationChecks(comparison);
@@ -153,13 +178,7 @@ export function lostTokensAndLeases(comparison: Comparison): LostRecordDescriber
     'sys/token/id/': (record) => lostToken(record, checks),
     'sys/token/batch-revoked/id/': lostBatchToken,
     'sys/token/batch-revoked/entity/': lostBatchRanges,
-    'core/batch-token-keys': () => ({
-      type: 'batch-token-key',
-      name: 'rotate/batch-token-key',
-      change: 'rotated',
-      impact: 'access',
-      remedy: 'If the key was rotated or retired to invalidate batch tokens, do that again.',
-    }),
+    'core/batch-token-keys': lostBatchKeys,
     'sys/expire/id/': (record) => lostLease(record, comparison, checks),
   };
 }

@@ -1,4 +1,4 @@
-import { BarrierError } from '@coffer/barrier';
+import { BarrierError, termOf } from '@coffer/barrier';
 import type { OtherKeyring } from '@coffer/barrier';
 import { decodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
@@ -9,9 +9,11 @@ import type { Fork, ReplicationSet, SavedState } from '@coffer/replication';
 import type { LostObject } from '@coffer/sdk';
 import { mountOfKey } from '../describe-key.ts';
 import type { ReplicationDeps } from '../replication-deps.ts';
+import { assess } from './assessment.ts';
 import { ComparedStates } from './compared-states.ts';
 import { findDifferences } from './differences.ts';
 import type { Differences } from './differences.ts';
+import { endedOnBoth } from './ended-on-both.ts';
 import { inTurns } from './in-turns.ts';
 import { movedRecordCheck } from './moved-records.ts';
 import { OBJECTS_MAX, ObjectList } from './object-list.ts';
@@ -20,7 +22,7 @@ import { RecordDescriber, unknownRecord } from './record-describer.ts';
 import { revokedSites } from './revoked-sites.ts';
 import { withSafeRequest } from './safe-request.ts';
 import { digestOf, readReport } from './stored-report.ts';
-import type { Report } from './stored-report.ts';
+import type { Report, StoredObject } from './stored-report.ts';
 
 const ID_BYTES = 8;
 const EARLIER = 'an earlier report';
@@ -79,11 +81,13 @@ function* gapsOf(fork: Fork, { isTruncated }: Differences): Generator<string> {
 /** Adds what is left of the report of an earlier failback. @returns why that one is incomplete */
 async function carryOver(
   earlier: Report | undefined,
-  state: PresentState,
+  deps: ReplicationDeps,
   list: ObjectList,
 ): Promise<readonly string[]> {
   if (!earlier) return [];
-  for await (const object of inTurns(earlier.objects)) if (!isHandled(await state.statusOf(object))) list.add(object);
+  const { objects } = await assess(deps, earlier.objects);
+  const handled = new Set(objects.filter(({ status }) => isHandled(status)).map(({ id }) => id));
+  for (const object of earlier.objects) if (!handled.has(object.id)) list.add(object);
   const source = `${EARLIER} (${earlier.snapshotPath} on the node "${earlier.nodeId}")`;
   return earlier.incompleteReasons.map((reason) => (reason.startsWith(EARLIER) ? reason : `${source}: ${reason}`));
 }
@@ -111,10 +115,16 @@ async function compare(
   const timeline = set?.history.find(({ start }) => start >= (fork.wal ?? 0)) ?? set?.history.at(-1);
   const promotedMs = timeline?.promotedMs ?? 0;
   const list = new ObjectList();
-  const add = async (object: LostObject, key: string, current: Uint8Array | undefined): Promise<void> => {
+  const add = async (
+    object: LostObject & Pick<StoredObject, 'isGone'>,
+    key: string,
+    current: Uint8Array | undefined,
+  ): Promise<void> => {
     const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex');
     list.add({
       ...object,
+      // An earlier version may have granted more.
+      ...(current && termOf(current) > sharedTerm && { paths: undefined, login: undefined }),
       ...saved,
       ...(await describer.locate(key)),
       id,
@@ -124,19 +134,22 @@ async function compare(
       promotedMs,
     });
   };
-  const reasons = new Set([
-    ...gapsOf(fork, differences),
-    ...(await carryOver(await readReport(barrier), former, list)),
-  ]);
-  for await (const [key, difference] of inTurns(differences.byKey)) {
-    const objects = await describer.describe(key, difference).catch((error: unknown): readonly LostObject[] => {
+  const reasons = new Set([...gapsOf(fork, differences), ...(await carryOver(await readReport(barrier), deps, list))]);
+  const describe: RecordDescriber['describe'] = (key, difference) =>
+    describer.describe(key, difference).catch((error: unknown): readonly LostObject[] => {
       // One damaged record must not prevent the failback. The error's message could quote its plaintext.
       reasons.add('some records could not be read: they are listed with an error');
       return [{ ...unknownRecord(key, difference), details: { error: (error as Error).name } }];
     });
-    for (const object of objects)
+  for await (const [key, difference] of inTurns(differences.byKey)) {
+    for (const object of await describe(key, difference))
       await add(withSafeRequest(object, difference, fork.written.has(key)), key, difference.current);
   }
+  for await (const [key, object] of endedOnBoth(raft, fork, differences, {
+    describe,
+    hasMount: (uuid) => describer.hasMount(uuid),
+  }))
+    await add({ ...object, isGone: true }, key, undefined);
   for (const object of revokedSites(parseSet(await barrier.get(SET_KEY)), set)) await add(object, SET_KEY, found.set);
   const { created, ended } = await listLeases(fork, differences);
   if (list.omitted > 0) reasons.add(`the ${String(list.omitted)} least urgent objects are left out`);

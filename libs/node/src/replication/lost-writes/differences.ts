@@ -26,6 +26,16 @@ export interface Differences {
 type Pages = AsyncIterable<readonly StateRecord[]>;
 type Pair = readonly [key: string, former: Uint8Array | undefined, current: Uint8Array | undefined];
 
+interface States {
+  readonly former: Pages;
+  readonly current: Pages;
+  /** See `movedRecordCheck`. */
+  readonly isMoved?: (key: string) => boolean;
+  readonly isIgnored?: (key: string) => boolean;
+  /** Once true, the comparison ends as truncated. */
+  readonly isLate?: () => boolean;
+}
+
 async function* recordsOf(pages: Pages): AsyncGenerator<StateRecord, undefined> {
   for await (const page of pages) {
     yield* page.filter(([key]) => canBeLost(key));
@@ -35,11 +45,12 @@ async function* recordsOf(pages: Pages): AsyncGenerator<StateRecord, undefined> 
 }
 
 /** Both states come in the order of their keys. */
-async function* unequalRecords(former: Pages, current: Pages): AsyncGenerator<Pair> {
+async function* unequalRecords({ former, current, isLate }: States): AsyncGenerator<Pair> {
   const own = recordsOf(former);
   try {
     let next = (await own.next()).value;
     for await (const [key, value] of recordsOf(current)) {
+      if (isLate?.()) return;
       for (; next && compareKeys(next[0], key) < 0; next = (await own.next()).value)
         yield [next[0], next[1], undefined];
       if (next?.[0] === key) {
@@ -57,18 +68,19 @@ async function* unequalRecords(former: Pages, current: Pages): AsyncGenerator<Pa
  * Compares the ciphertext of two states, and leaves out what only the new primary wrote. A promotion rotates the
  * encryption key, so the term of a record tells whether the new primary wrote it, also without a log.
  *
- * @param states see `movedRecordCheck` for `isMoved`
  * @param sharedTerm of the newest encryption key that both sites have
  */
 export async function findDifferences(
-  states: { readonly former: Pages; readonly current: Pages; readonly isMoved?: (key: string) => boolean },
+  states: States,
   fork: Fork,
   sharedTerm: number,
   bytesMax = BYTES_MAX,
 ): Promise<Differences> {
   const byKey = new Map<string, Difference>();
   let bytes = 0;
-  for await (const [key, former, current] of unequalRecords(states.former, states.current)) {
+  for await (const [key, former, current] of unequalRecords(states)) {
+    if (states.isLate?.()) break;
+    if (states.isIgnored?.(key)) continue;
     const isUnderSharedKey = current !== undefined && termOf(current) <= sharedTerm;
     const isFromBeforeFork = fork.isPromotion && isUnderSharedKey;
     const isPossible = !fork.isLogComplete && (former !== undefined || isUnderSharedKey);
@@ -78,5 +90,5 @@ export async function findDifferences(
     // The copy lets go of the record's page.
     byKey.set(key, { isInFormer: former !== undefined, current: current && new Uint8Array(current), isFromBeforeFork });
   }
-  return { byKey, isTruncated: false };
+  return { byKey, isTruncated: states.isLate?.() === true };
 }

@@ -1,5 +1,6 @@
-import { keyPages } from '@coffer/core-records';
+import { encodeJson, keyPages } from '@coffer/core-records';
 import { operationTokenField } from '@coffer/core-system';
+import { assert } from '@coffer/kernel';
 import { LOST_WRITES_KEY, enabledSite } from '@coffer/replication';
 import type { Site, SiteRecord } from '@coffer/replication';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
@@ -7,13 +8,14 @@ import type { PathDeclaration, Response, ResponseOf } from '@coffer/sdk';
 import type { NodeReplication } from '../node-replication.ts';
 import { operate, supported } from '../operation-path.ts';
 import { hasDiverged } from '../site-report.ts';
-import { inTurns } from './in-turns.ts';
-import { PresentState, isHandled } from './present-state.ts';
+import { assess } from './assessment.ts';
+import type { Assessment } from './assessment.ts';
+import { isHandled } from './present-state.ts';
 import { REPORT_PREFIX, dismissalKey, readReport } from './stored-report.ts';
 import type { Report, StoredObject } from './stored-report.ts';
 import { objectShape, reportResponse } from './responses.ts';
 
-const DELETES_PER_BATCH = 256;
+const OPS_PER_BATCH = 256;
 
 /** The report of one failback must not pass for that of a later disaster. */
 function* whyOutdated(replication: NodeReplication, { certificate }: Report): Generator<string> {
@@ -46,10 +48,24 @@ async function objectOf(replication: NodeReplication, id: string): Promise<Store
   return object;
 }
 
+async function storeProgress(replication: NodeReplication, progress: Assessment['progress']): Promise<void> {
+  const { barrier } = replication.deps;
+  for (let at = 0; at < progress.length; at += OPS_PER_BATCH) {
+    const ops = progress
+      .slice(at, at + OPS_PER_BATCH)
+      .map(([key, value]) => (value ? barrier.ownOp(key, encodeJson(value)) : { kind: 'delete' as const, key }));
+    await replication.operate((site) => site.context.update(() => ({ ops })));
+  }
+}
+
 async function showReport(replication: NodeReplication): Promise<ResponseOf<typeof reportResponse>> {
   const report = await reportOf(replication);
-  const state = await PresentState.of(replication.deps);
-  const objects = await Array.fromAsync(inTurns(report.objects), (object) => state.show(object));
+  const { objects, progress } = await assess(
+    replication.deps,
+    report.objects,
+    replication.leader?.replica?.contact?.skewMs,
+  );
+  await storeProgress(replication, progress);
   const unhandled = objects.filter(({ status }) => !isHandled(status));
   const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons];
   const incomplete =
@@ -77,7 +93,7 @@ async function discard(site: Site, { deps }: NodeReplication): Promise<void> {
   const remove = (keys: readonly string[]): Promise<void> =>
     site.context.update(() => ({ ops: keys.map((key) => ({ kind: 'delete' as const, key })) }));
   await remove([LOST_WRITES_KEY]);
-  for await (const keys of keyPages(deps.raft, REPORT_PREFIX, DELETES_PER_BATCH)) await remove(keys);
+  for await (const keys of keyPages(deps.raft, REPORT_PREFIX, OPS_PER_BATCH)) await remove(keys);
 }
 
 /** `sys/replication/dr/secondary/lost-writes`, and its objects. */
@@ -111,8 +127,9 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
         response: returns.data(objectShape),
         handler: async (_: unknown, { id = '' }) => {
           const replication = supported(available);
-          const object = await objectOf(replication, id);
-          return { data: await (await PresentState.of(replication.deps)).show(object) };
+          const [data] = (await assess(replication.deps, [await objectOf(replication, id)])).objects;
+          assert(data !== undefined, 'each object is assessed');
+          return { data };
         },
       },
       delete: {

@@ -14,9 +14,10 @@ describe('the differences of two states', () => {
     for (const [key, term] of Object.entries(terms))
       yield await Promise.resolve([[key, Uint8Array.of(0, 0, 0, term, 2, ...new Uint8Array(28))] as const]);
   }
-  const compare = (fork: Partial<Fork>, bytesMax?: number) =>
+  const compare = (fork: Partial<Fork>, bytesMax?: number, isLate = () => false) =>
     findDifferences(
       {
+        isLate,
         former: state({ 'a-created': 2, 'b-changed': 1, 'b-deleted': 1, 'core/keyring': 2, same: 1, 'z-created': 2 }),
         current: state({ 'a-deleted': 1, 'b-changed': 2, 'b-created': 2, both: 2, 'core/keyring': 1, same: 1 }),
       },
@@ -41,6 +42,7 @@ describe('the differences of two states', () => {
 
   it('say when they are truncated', async () => {
     expect([(await compare({})).isTruncated, (await compare({}, 500)).isTruncated]).toEqual([false, true]);
+    expect(await compare({}, undefined, () => true)).toEqual({ byKey: new Map(), isTruncated: true });
   });
 });
 

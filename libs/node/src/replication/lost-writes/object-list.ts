@@ -6,7 +6,8 @@ import type { StoredObject } from './stored-report.ts';
 export const OBJECTS_MAX = 20_000;
 
 /** Within an impact, revocations and the core come first, so that a large mount does not displace them. */
-function rankOf({ impact, change, key }: StoredObject): number {
+function rankOf({ impact, change, key, isGone }: StoredObject): number {
+  if (isGone) return 2;
   const within = change === 'revoked' ? 0 : 1 + Number(mountOfKey(key) !== undefined);
   return LOST_IMPACTS.indexOf(impact) * 3 + within;
 }

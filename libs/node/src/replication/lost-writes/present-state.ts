@@ -4,7 +4,7 @@ import { keyPages, parseFrozen } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
-import { DerivedTokens, policyDeletionCheck } from '@coffer/core-parts';
+import { policyDeletionCheck } from '@coffer/core-parts';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, Infer, NamespaceRef } from '@coffer/sdk';
 import type { NodeServices } from '../../services.ts';
@@ -16,10 +16,6 @@ import type { StoredObject } from './stored-report.ts';
 import type { objectShape } from './responses.ts';
 
 const KEYS_PER_PAGE = 1000;
-const ACCESSORS_MAX = 100;
-const HAS_DERIVED_TOKENS =
-  'It is withdrawn again, but tokens that were obtained with it after the failover are still valid. Revoke each of ' +
-  'token_accessors, or respond to it as an incident.';
 
 /** `changed`: the new primary has written the object itself, so only an operator can tell what is left to do. */
 export type Status = 'open' | 'changed' | 'resolved' | 'dismissed';
@@ -34,8 +30,8 @@ export class PresentState {
   readonly services: NodeServices;
   /** Of all namespaces, by uuid. */
   readonly mounts: ReadonlyMap<string, MountEntry>;
+  readonly namespaces: readonly NamespaceRef[];
   readonly #deps: ReplicationDeps;
-  readonly #derivedTokens: DerivedTokens;
   readonly #whyDeletionMayGrant: (key: string) => Promise<string | undefined>;
 
   /** @throws RequestError `sealed` */
@@ -58,7 +54,7 @@ export class PresentState {
     this.#deps = deps;
     this.services = services;
     this.mounts = mounts;
-    this.#derivedTokens = new DerivedTokens(deps.barrier, namespaces, services.tokens);
+    this.namespaces = namespaces;
     this.#whyDeletionMayGrant = policyDeletionCheck(deps.barrier, namespaces);
   }
 
@@ -74,18 +70,34 @@ export class PresentState {
     return type?.forOptions?.(entry.options) ?? type;
   }
 
-  #mountOf(key: string): MountEntry | undefined {
+  mountOf(key: string): MountEntry | undefined {
     return this.mounts.get(mountOfKey(key)?.uuid ?? '');
   }
 
   /** The storage key that a record has after an upgrade of its mount, if that is another one. */
   async upgradedKey(key: string): Promise<string | undefined> {
-    const entry = this.#mountOf(key);
+    const entry = this.mountOf(key);
     if (!entry) return undefined;
     const root = storagePrefixOf(entry);
     for (const [from, to] of Object.entries((await this.typeOf(entry))?.lostWrites?.moves ?? {}))
       if (key.startsWith(root + from)) return root + to + key.slice(root.length + from.length);
     return undefined;
+  }
+
+  /** Recognizes the records of mounts that describe no object, such as indexes and the values of KV versions. */
+  async derivedRecordCheck(): Promise<(key: string) => boolean> {
+    const prefixes = new Map<string, readonly string[]>();
+    for await (const [uuid, entry] of inTurns(this.mounts)) {
+      const records = Object.entries((await this.typeOf(entry))?.lostWrites?.records ?? {});
+      prefixes.set(
+        uuid,
+        records.flatMap(([prefix, describe]) => (describe ? [] : [prefix])),
+      );
+    }
+    return (key) => {
+      const { uuid = '', within = '' } = mountOfKey(key) ?? {};
+      return prefixes.get(uuid)?.some((prefix) => within.startsWith(prefix)) ?? false;
+    };
   }
 
   /** Whether the object of a record that is gone still exists under another key. */
@@ -96,18 +108,6 @@ export class PresentState {
     return upgraded !== undefined && (await this.#deps.raft.get(upgraded)) !== undefined;
   }
 
-  async statusOf(object: StoredObject): Promise<Status> {
-    return (await this.#assess(object)).status;
-  }
-
-  /** A withdrawal is not resolved while tokens are valid that it would have prevented. */
-  async #assess(object: StoredObject): Promise<{ readonly status: Status; readonly accessors: readonly string[] }> {
-    const status = await this.#recordStatus(object);
-    if (status !== 'resolved') return { status, accessors: [] };
-    const accessors = await this.#derivedTokens.of(object, this.#mountOf(object.key), object.promotedMs);
-    return { status: accessors.length > 0 ? 'changed' : status, accessors };
-  }
-
   async #recordStatus(object: StoredObject): Promise<Status> {
     const { raft, clock } = this.#deps;
     const { id, key, digest, sharedTerm, impact, change, expiresMs = Infinity } = object;
@@ -116,7 +116,7 @@ export class PresentState {
     const ciphertext = await raft.get(key);
     if (!ciphertext) {
       if (await this.#hasMoved(key)) return 'changed';
-      if (digest === '') return 'open';
+      if (digest === '') return object.isGone ? 'resolved' : 'open';
       // A disabled object can come back enabled once its record is gone.
       return impact === 'access' && !object.resolvedBy ? 'resolved' : 'changed';
     }
@@ -144,9 +144,10 @@ export class PresentState {
     return false;
   }
 
+  /** By its own record alone: see `assess`. */
   async show(object: StoredObject): Promise<ShownObject> {
     const { id, key, impact, type, name, change, details = {}, remedy } = object;
-    const { status, accessors } = await this.#assess(object);
+    const status = await this.#recordStatus(object);
     const uuid = mountOfKey(key)?.uuid;
     // The mount may have moved, and another one may be at its former path.
     const entry = uuid === undefined ? undefined : this.mounts.get(uuid);
@@ -164,10 +165,6 @@ export class PresentState {
       change,
       details,
       remedy: caution ? `${caution} ${remedy}` : remedy,
-      ...(accessors.length > 0 && {
-        details: { ...details, token_count: accessors.length, token_accessors: accessors.slice(0, ACCESSORS_MAX) },
-        remedy: HAS_DERIVED_TOKENS,
-      }),
       request: repeat && !caution ? { ...repeat, path: mount + repeat.path } : null,
       storage_key: key,
       snapshot_path: object.snapshotPath,

@@ -7,6 +7,7 @@ import { lostCoreRecords } from '@coffer/core-parts';
 import type { Fork } from '@coffer/replication';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import { mountOfKey } from '../describe-key.ts';
+import { accessKindOf } from './attribution.ts';
 import type { ComparedStates } from './compared-states.ts';
 import type { Difference } from './differences.ts';
 import { inTurns } from './in-turns.ts';
@@ -68,6 +69,11 @@ export class RecordDescriber {
     for (const entry of this.#mounts.values()) this.#byAccessor.set(entry.accessor, entry);
   }
 
+  /** In either state. */
+  hasMount(uuid: string): boolean {
+    return this.#mounts.has(uuid);
+  }
+
   /** The paths of the namespace and of the mount that a storage key belongs to. */
   async locate(key: string): Promise<{ readonly namespace: string; readonly mount: string }> {
     const uuid = mountOfKey(key)?.uuid;
@@ -89,7 +95,9 @@ export class RecordDescriber {
     const [prefix, describe] = Object.entries(describers)
       .filter(([each]) => within.startsWith(each))
       .sort(([one], [other]) => other.length - one.length)[0] ?? ['', undefined];
-    if (describe === null || (await this.#states.isEqual(key))) return [];
+    if (describe === null) return [];
+    const isEqual = await this.#states.isEqual(key);
+    if (isEqual && !(describe && this.#written.has(key))) return [];
     if (!describe) return [unknownRecord(key, difference)];
     const root = entry ? storagePrefixOf(entry) : '';
     const described = await describe({
@@ -99,8 +107,10 @@ export class RecordDescriber {
       name: within.slice(prefix.length),
       change: changeOf(difference),
     });
+    // Access that both sites have withdrawn may have been used in between.
     return [described ?? []]
       .flat()
+      .filter((object) => !isEqual || accessKindOf({ ...object, key }))
       .map((object) => ({ ...object, contents: (object.contents ?? []).map((below) => root + below) }));
   }
 }

@@ -5,6 +5,12 @@ const snapshotShape = {
   node_id: schema.string('The node that has it.'),
 };
 
+const requestShape = {
+  method: schema.enum('Its method.', ['POST', 'DELETE']),
+  path: schema.string('Its path.'),
+  body: schema.map('Its body.').optional(),
+};
+
 export const objectShape = {
   id: schema.string('ID of the entry.'),
   status: schema.enum('Whether it still needs action.', ['open', 'changed', 'resolved', 'dismissed']),
@@ -16,13 +22,10 @@ export const objectShape = {
   change: schema.string('The change that was lost.'),
   details: schema.map('Details, which depend on the type.'),
   remedy: schema.string('What to do.'),
-  request: schema
-    .object('The request that repeats the change.', {
-      method: schema.enum('Its method.', ['POST', 'DELETE']),
-      path: schema.string('Its path.'),
-      body: schema.map('Its body.').optional(),
-    })
-    .nullable(),
+  request: schema.object('The request that repeats the change.', requestShape).nullable(),
+  revocations: schema
+    .array('Requests in the root namespace that revoke what it has obtained.', requestShape)
+    .optional(),
   storage_key: schema.string('Key of the record.'),
   ...snapshotShape,
 };

@@ -12,6 +12,8 @@ import type { LostObject } from '@coffer/sdk';
 export const REPORT_PREFIX = `${LOST_WRITES_KEY}/`;
 /** Exists for each object that an operator has dismissed. */
 export const dismissalKey = (id: string): string => `${REPORT_PREFIX}dismissed/${id}`;
+/** Holds the `Progress` of an object. */
+export const progressKey = (id: string): string => `${REPORT_PREFIX}progress/${id}`;
 const pageKey = (page: number): string => `${REPORT_PREFIX}page/${String(page)}`;
 
 /** Identifies one write of a record, since each has its own nonce; '' for no record. */
@@ -30,6 +32,18 @@ export interface StoredObject extends LostObject, Pick<LostWrites, 'snapshotPath
   readonly sharedTerm: number;
   /** When the new primary took over, by its own clock. */
   readonly promotedMs: number;
+  /** Both sites had deleted it by the time of the comparison. */
+  readonly isGone?: boolean;
+}
+
+/** What earlier reads of the report have found of a withdrawn object. A deletion leaves no time in the state. */
+export interface Progress {
+  /** It was withdrawn by this time of the primary's clock. */
+  readonly withdrawnMs?: number;
+  /** See `Withdrawal.isEscalated`. */
+  readonly isEscalated: boolean;
+  /** Nothing that it may have obtained was left, so no later credential comes from it. */
+  readonly isResolved: boolean;
 }
 
 export interface Report extends Omit<LostWrites, 'isComplete' | 'pages'> {

@@ -16,6 +16,12 @@ async function roleOf(view: ComparedView, name: string): Promise<string | undefi
   return namesBySalt.get(view)?.get(name.slice(0, name.indexOf('/')));
 }
 
+async function secretIdLogin(view: ComparedView, roleName: string): Promise<LostObject['login']> {
+  const role = await view.getJson<Role>(roles.key(roleName));
+  const serviceRoleKey = role?.parameters.type.includes('batch') ? undefined : roles.key(roleName);
+  return role && { alias: role.roleId, isShared: true, serviceRoleKey };
+}
+
 async function lostAccessor({ name, change, former, current }: LostRecord): Promise<LostObject> {
   const accessor = name.slice(name.indexOf('/') + 1);
   const role = await roleOf(change === 'deleted' ? current : former, name);
@@ -27,6 +33,7 @@ async function lostAccessor({ name, change, former, current }: LostRecord): Prom
     ...object,
     change: 'revoked',
     impact: 'access',
+    login: role === undefined ? undefined : await secretIdLogin(current, role),
     remedy: 'It was destroyed or used up. Destroy it by its accessor.',
     repeat: role === undefined ? undefined : { method: 'POST', path: `role/${role}/secret-id-accessor/destroy`, body },
   };
@@ -43,7 +50,7 @@ async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
 async function lostRole(record: LostRecord): Promise<LostObject> {
   const [former, current] = await lostVersions<Role>(record);
   const contents = current && !former ? [secretIdAccessors.key(`${current.secretIdSalt}/`)] : [];
-  return { ...lostAccessRecord('role', 'role/')(record), contents };
+  return { ...lostAccessRecord('role', 'role/')(record), contents, login: current && { alias: current.roleId } };
 }
 
 /** See `EngineType.lostWrites`. */
@@ -53,5 +60,10 @@ export const lostWrites: LostWritesDeclaration = {
     [roleIds.prefix]: null,
     [secretIds.prefix]: lostUses,
     [secretIdAccessors.prefix]: lostAccessor,
+  },
+  credentials: {
+    [roles.prefix]: ({ name, isNew }) => (isNew ? { text: `role ${name}` } : undefined),
+    [secretIdAccessors.prefix]: ({ name, isNew }) =>
+      isNew ? { text: `secret ID with the accessor ${name.slice(name.indexOf('/') + 1)}` } : undefined,
   },
 };

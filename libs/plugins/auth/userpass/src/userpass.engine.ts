@@ -1,9 +1,14 @@
 import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, RequestContext } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
 import { importedUserPath, userPasswordPath, userPath, userPoliciesPath, usersPath } from './users.path.ts';
+
+const lostUser = (record: LostRecord): LostObject => ({
+  ...lostAccessRecord('user', 'users/')(record),
+  login: { alias: record.name },
+});
 
 /** Users with passwords, kept here. */
 @AuthMethod()
@@ -12,7 +17,7 @@ export class UserpassMethod implements EngineType<null> {
     synopsis: 'Authenticates with a username and password.',
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
-  readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'outlier/': null } };
+  readonly lostWrites = { records: { 'user/': lostUser, 'outlier/': null } };
   readonly renewsLocally = true;
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 

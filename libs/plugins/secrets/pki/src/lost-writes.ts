@@ -1,6 +1,6 @@
 import { isoTime } from '@coffer/kernel';
 import { lostAccessRecord, lostKeyRecord, lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import type { CredentialFinder, LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
 import { pemOf } from '@coffer/x509';
 import type { StoredCertificate } from './inventory/certificate-store.ts';
 import type { Issuer } from './issuers/issuers.ts';
@@ -40,8 +40,22 @@ async function lostIssuer(record: LostRecord): Promise<LostObject> {
   return { ...object, ...REVOKED, remedy };
 }
 
+const newCertificate: CredentialFinder = async ({ name, isNew, nowMs, read }) => {
+  const stored = isNew ? ((await read()) as StoredCertificate | undefined) : undefined;
+  if (!stored || stored.revokedMs > 0 || stored.notAfterMs < nowMs) return undefined;
+  const serial = fromSerialKey(name);
+  return { text: `certificate ${serial}`, revoke: { method: 'POST', path: 'revoke', body: { serial_number: serial } } };
+};
+
+/** A role that was changed may have had `no_store` before. */
+const unstoredCertificates: CredentialFinder = async ({ name, isNew, read }) => {
+  const role = (await read()) as { readonly no_store: boolean } | undefined;
+  return isNew || role?.no_store ? { text: `unstored certificates of the role ${name}` } : undefined;
+};
+
 /** See `EngineType.lostWrites`. */
 export const lostWrites: LostWritesDeclaration = {
+  credentials: { 'role/': unstoredCertificates, 'cert/': newCertificate },
   records: {
     'cert/': lostCertificate,
     'issuer/': lostIssuer,

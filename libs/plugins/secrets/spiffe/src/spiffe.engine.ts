@@ -15,7 +15,10 @@ export class SpiffeEngine implements EngineType<MountContext> {
     description:
       "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'role/') },
+    credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `JWTs of the role ${name}` }) },
+  };
   readonly paths = [configPath, rolesPath, rolePath, mintPath, bundlePath, discoveryPath, keysPath];
   readonly taskTypes = [rotation];
 

@@ -28,6 +28,7 @@ export class SshEngine implements EngineType<Ssh> {
   };
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
+    credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `credentials of the role ${name}` }) },
   };
   readonly paths = [
     caPath,

@@ -1,0 +1,114 @@
+/** What withdrawn access obtained on the new primary keeps the report of lost writes unresolved. */
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { DR, Site, caughtUp, link } from '../harness/sites.mjs';
+
+const LOGIN = { password: 'a-user-password' };
+const grant = (path) => ({ policy: `path "${path}" { capabilities = ["update"] }` });
+
+describe('credentials from access whose withdrawal was lost', () => {
+  let a, b, certificate;
+  const [secretIds, tokens] = [{}, {}];
+
+  const post = (site, path, body = {}, auth) => site.must('POST', path, body, auth && { token: auth.client_token });
+  const isValid = async ({ client_token: token }) =>
+    (await b.request('GET', 'auth/token/lookup-self', undefined, { token })).status === 200;
+  const destroy = (site, role) => post(site, `auth/approle/role/${role}/secret-id/destroy`, secretIds[role]);
+  const logIn = async (role) => (await post(b, 'auth/approle/login', { role_id: role, ...secretIds[role] })).auth;
+  const repeat = () =>
+    a.cluster.cli(a.nodes[0], ['operator', 'replication', 'repeat-revocations', '-yes', b.nodes[0].url]);
+
+  async function find(name) {
+    await caughtUp(b, a);
+    const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
+    return objects.find((object) => object.name === (secretIds[name]?.secret_id_accessor ?? name));
+  }
+
+  async function runCommands({ details }) {
+    for (const command of details.commands) {
+      const { code, stderr } = await b.cluster.cli(b.nodes[0], command.split(' ').slice(1));
+      assert.equal(code, 0, stderr);
+    }
+  }
+
+  before(async () => {
+    [a, b] = [await Site.start(), await Site.start()];
+    await post(a, 'sys/auth/approle', { type: 'approle' });
+    await post(a, 'sys/policies/acl/orphans', grant('auth/token/create-orphan'));
+    for (const [role, type] of Object.entries({ batch: 'batch', service: 'service', both: 'batch' })) {
+      await post(a, `auth/approle/role/${role}`, { role_id: role, token_type: type, token_policies: 'orphans' });
+      secretIds[role] = (await post(a, `auth/approle/role/${role}/secret-id`)).data;
+    }
+    await post(a, 'sys/namespaces/team');
+    await post(a, 'team/sys/auth/people', { type: 'userpass' });
+    await post(a, 'team/auth/people/users/ann', { ...LOGIN, token_type: 'batch' });
+    await post(a, 'sys/mounts/pki', { type: 'pki' });
+    await post(a, 'pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
+    await post(a, 'pki/roles/any', { allow_any_name: true, key_type: 'ec', ttl: '10h', generate_lease: true });
+    await post(a, 'sys/policies/acl/issuer', grant('pki/issue/any'));
+    await post(a, 'sys/policies/acl/harmless', grant('kv/a'));
+    for (const name of ['issuer', 'orphans'])
+      tokens[name] = (await post(a, 'auth/token/create', { policies: [name] })).auth;
+    await link(a, b, 'b');
+    await post(a, `${DR}/config`, { wait: 'none' });
+    await b.kill();
+    for (const role of Object.keys(secretIds)) await destroy(a, role);
+    for (const path of ['team/auth/people/users/ann', 'sys/policies/acl/issuer', 'sys/policies/acl/harmless'])
+      await a.must('DELETE', path);
+    await post(a, 'auth/token/revoke-accessor', { accessor: tokens.orphans.accessor });
+    await a.kill();
+
+    await b.restart();
+    await post(b, `${DR}/secondary/promote`, { force: true });
+    for (const role of Object.keys(secretIds)) tokens[role] = await logIn(role);
+    await destroy(b, 'both');
+    tokens.ann = (await post(b, 'team/auth/people/login/ann', LOGIN)).auth;
+    tokens.batchOrphan = (await post(b, 'auth/token/create-orphan', { type: 'batch' }, tokens.orphans)).auth;
+    tokens.orphan = (await post(b, 'auth/token/create-orphan', {}, tokens.service)).auth;
+    const ended = await logIn('service');
+    tokens.untraced = (await post(b, 'auth/token/create-orphan', {}, ended)).auth;
+    await post(b, 'auth/token/revoke-self', {}, ended);
+    certificate = await post(b, 'pki/issue/any', { common_name: 'one' }, tokens.issuer);
+    await a.restart();
+    await a.until('it is fenced', ({ fenced }) => fenced);
+    await post(a, `${DR}/secondary/update-primary`);
+    await caughtUp(b, a);
+  });
+  after(() => Promise.all([a?.stop(), b?.stop()]));
+
+  it('are revoked where they can be attributed, and others are kept', async () => {
+    const { code, stderr } = await repeat();
+    assert.equal(code, 2, stderr);
+    for (const name of ['service', 'orphan', 'batchOrphan', 'ann'])
+      assert.equal(await isValid(tokens[name]), false, name);
+    for (const name of ['batch', 'both', 'untraced', 'issuer']) assert.equal(await isValid(tokens[name]), true, name);
+    assert.equal((await find('ann')).status, 'resolved');
+  });
+
+  it('include the leases and certificates that a deleted policy allowed', async () => {
+    const object = await find('issuer');
+    assert.deepEqual([object.status, (await find('harmless')).status], ['changed', 'resolved']);
+    for (const id of [certificate.lease_id, certificate.data.serial_number])
+      assert.ok(String(object.details.unknown).includes(id), id);
+    await runCommands(object);
+    assert.equal((await find('issuer')).status, 'resolved');
+  });
+
+  for (const [what, role, token] of [
+    ['the orphan of a login that has ended', 'service', 'untraced'],
+    ['the batch token of a secret ID', 'batch', 'batch'],
+    ['that of a secret ID which the new primary had destroyed before the failback', 'both', 'both'],
+  ])
+    it(`include ${what}, until the listed commands end it`, async () => {
+      const object = await find(role);
+      assert.deepEqual([object?.status, await isValid(tokens[token])], ['changed', true]);
+      await runCommands(object);
+      assert.deepEqual([(await find(role)).status, await isValid(tokens[token])], ['resolved', false]);
+    });
+
+  it('exclude what is issued after everything was resolved', async () => {
+    await post(b, 'auth/approle/role/batch/secret-id');
+    const { code, stdout } = await repeat();
+    assert.equal(code, 0, stdout);
+  });
+});

@@ -1,0 +1,74 @@
+/* Most batch tokens have no record, so only settings and revocations can prove that none is valid. */
+import { termOf } from '@coffer/barrier';
+import { mountRecordKey, storagePrefixOf } from '@coffer/core-mounts';
+import { entitiesByAlias } from '@coffer/core-parts';
+import { parseFrozen, placeOfId } from '@coffer/core-records';
+import { isoTime } from '@coffer/kernel';
+import type { ReplicationDeps } from '../replication-deps.ts';
+import { TOKEN_MOUNT } from './attribution.ts';
+import type { Withdrawal } from './attribution.ts';
+import { post } from './finding.ts';
+import type { Finding } from './finding.ts';
+import type { PresentState } from './present-state.ts';
+
+/** From this data format on, orphans name their creator, and orphan batch tokens have a record. */
+const LINEAGE_FORMAT = 5;
+const ANY_BATCH_TOKEN: Finding = {
+  text: 'batch tokens, which have no record. Retiring their key revokes those of all clients',
+  requests: [post('sys/rotate/batch-token-key'), post('sys/rotate/batch-token-key/retire')],
+};
+
+interface Ranges {
+  readonly ranges: readonly { readonly fromMs: number; readonly toMs: number; readonly ttlSeconds?: number }[];
+}
+
+async function issuedOnlyServiceTokens({ raft }: ReplicationDeps, { object, mount }: Withdrawal): Promise<boolean> {
+  const isUnchanged = async (key: string): Promise<boolean> => {
+    const ciphertext = await raft.get(key);
+    return ciphertext !== undefined && termOf(ciphertext) <= object.sharedTerm;
+  };
+  if (!mount || mount.type.endsWith('token') || !(await isUnchanged(mountRecordKey(mount)))) return false;
+  const [{ tokenType = 'default-service' }, role] = [mount.tuning, object.login?.serviceRoleKey];
+  if (tokenType !== 'default-service') return tokenType === 'service';
+  return role !== undefined && isUnchanged(storagePrefixOf(mount) + role);
+}
+
+async function loginFindings(deps: ReplicationDeps, withdrawal: Withdrawal): Promise<readonly Finding[]> {
+  if (await issuedOnlyServiceTokens(deps, withdrawal)) return [];
+  const {
+    object: { login, promotedMs },
+    mount,
+    untilMs,
+  } = withdrawal;
+  if (!login || !mount) return [ANY_BATCH_TOKEN];
+  const [entity, ...others] = await entitiesByAlias(deps.barrier, mount.namespace.id, mount.accessor, login.alias);
+  if (!entity || others.length > 0 || entity.mergedIds?.length) return [ANY_BATCH_TOKEN];
+  const key = `${placeOfId(entity.id)}sys/token/batch-revoked/entity/${entity.id}`;
+  const revoked = (await deps.barrier.getParsed(key, parseFrozen)) as Ranges | undefined;
+  if (revoked?.ranges.some(({ fromMs, toMs, ttlSeconds }) => fromMs <= promotedMs && toMs >= untilMs && !ttlSeconds))
+    return [];
+  const body = { entity_id: entity.id, issued_after: isoTime(promotedMs) };
+  return [
+    {
+      text: `batch tokens of the entity ${entity.id}${login.isShared ? ', which other clients of the role share' : ''}`,
+      requests: [post(`${mount.namespace.path}${TOKEN_MOUNT}revoke-batch`, body)],
+      isAttributed: !login.isShared,
+    },
+  ];
+}
+
+/** The batch tokens without a record that may come from withdrawn access. */
+export async function batchFindings(
+  deps: ReplicationDeps,
+  state: PresentState,
+  withdrawal: Withdrawal,
+): Promise<readonly Finding[]> {
+  const { object, kind, untilMs, isEscalated, reaches } = withdrawal;
+  if (kind === 'issuing' || !state.namespaces.some(({ path }) => reaches(path + TOKEN_MOUNT))) return [];
+  const keys = await state.services.tokens.batchKeys.read(deps.barrier);
+  if (keys.every(({ createdMs = 0 }) => createdMs >= untilMs)) return [];
+  if (isEscalated || deps.formats().lastRead < LINEAGE_FORMAT) return [ANY_BATCH_TOKEN];
+  if (kind === 'login') return loginFindings(deps, withdrawal);
+  // A child ends with its parent, and is rejected with its entity. It keeps policies that its parent has lost.
+  return kind === 'token' || object.type === 'entity' ? [] : [ANY_BATCH_TOKEN];
+}

@@ -1,0 +1,99 @@
+import { keyPages, parseFrozen } from '@coffer/core-records';
+import type { LeaseEntry, TokenEntry, TokenSummary } from '@coffer/core-api';
+import { leaseRecords } from '@coffer/core-leases';
+import { tokenRecords } from '@coffer/core-parts';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { ParsingBackend } from '@coffer/storage';
+import { inTurns } from './in-turns.ts';
+
+const KEYS_PER_PAGE = 200;
+/** Orphan batch tokens, and ended tokens that have descendants. */
+const SUMMARIES = 'sys/token/summary/';
+/** The members of `TokenEntry.internal` in which auth methods name the credential of a login, by its type. */
+const LOGIN_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['user', ['username']],
+  ['role', ['role', 'role_name', 'name']],
+  ['secret-id', ['secret_id_accessor']],
+]);
+
+type Store = Pick<ParsingBackend, 'keys' | 'getParsed'>;
+
+/** A token that has a record. Only a stored service token has `entry`. */
+export interface KnownToken extends TokenSummary {
+  readonly entry?: Pick<TokenEntry, 'path' | 'policies'> & {
+    /** The names of the user, role and secret ID that it was obtained with, by type, in lower case. */
+    readonly sources: Readonly<Record<string, string>>;
+  };
+}
+
+export type KnownLease = Pick<
+  LeaseEntry,
+  'id' | 'namespace' | 'mountAccessor' | 'path' | 'issuedMs' | 'saltedTokenId'
+> & {
+  readonly batchToken: LeaseEntry['batchToken'];
+};
+
+async function* recordsBelow<T>(store: Store, prefix: string, parse: (bytes: Uint8Array) => T): AsyncGenerator<T> {
+  for await (const keys of keyPages(store, prefix, KEYS_PER_PAGE))
+    for await (const key of inTurns(keys)) {
+      const record = await store.getParsed(key, parse);
+      if (record) yield record;
+    }
+}
+
+function knownToken(token: TokenEntry): KnownToken {
+  const { saltedId, accessor, type, namespace, entityId, displayName, createdMs, ttlSeconds, expiresMs } = token;
+  const sources: Record<string, string> = token.role ? { role: token.role.toLowerCase() } : {};
+  for (const [source, members] of LOGIN_MEMBERS) {
+    const name = members.map((member) => token.internal?.[member]).find((value) => typeof value === 'string');
+    if (name !== undefined) sources[source] = name.toLowerCase();
+  }
+  const facts = { saltedId, accessor, type, namespace, entityId, displayName, createdMs, ttlSeconds, expiresMs };
+  return {
+    ...facts,
+    creator: token.creator ?? token.parent,
+    entry: { path: token.path, policies: token.policies, sources },
+  };
+}
+
+/** The tokens and leases that were issued since a promotion, and which token obtained which. */
+export class DerivedTokens {
+  /** Older ones too, by salted ID. */
+  readonly all = new Map<string, KnownToken>();
+  readonly tokens: KnownToken[] = [];
+  readonly leases: KnownLease[] = [];
+  readonly #byCreator = new Map<string, KnownToken[]>();
+
+  static async read(store: Store, namespaces: readonly NamespaceRef[], sinceMs: number): Promise<DerivedTokens> {
+    const found = new DerivedTokens();
+    for (const { id: namespaceId } of namespaces) {
+      for await (const token of recordsBelow(store, tokenRecords.tokensOf(namespaceId), tokenRecords.parseToken))
+        if (!token.wrapping) found.#add(knownToken(token), sinceMs);
+      for await (const lease of recordsBelow(store, leaseRecords.leasesOf(namespaceId), leaseRecords.parseLease)) {
+        const { id, namespace, mountAccessor, path, issuedMs, saltedTokenId, batchToken } = lease;
+        if (lease.secret && issuedMs >= sinceMs)
+          found.leases.push({ id, namespace, mountAccessor, path, issuedMs, saltedTokenId, batchToken });
+      }
+    }
+    // Read last, since a concurrent revocation moves a token here.
+    for await (const summary of recordsBelow(store, SUMMARIES, parseFrozen))
+      found.#add(summary as TokenSummary, sinceMs);
+    return found;
+  }
+
+  #add(token: KnownToken, sinceMs: number): void {
+    if (this.all.has(token.saltedId)) return;
+    this.all.set(token.saltedId, token);
+    if (token.createdMs < sinceMs) return;
+    this.tokens.push(token);
+    const siblings = this.#byCreator.get(token.creator) ?? [];
+    siblings.push(token);
+    this.#byCreator.set(token.creator, siblings);
+  }
+
+  withDescendants(roots: readonly KnownToken[]): ReadonlySet<KnownToken> {
+    const found = new Set(roots);
+    for (const { saltedId } of found) for (const token of this.#byCreator.get(saltedId) ?? []) found.add(token);
+    return found;
+  }
+}

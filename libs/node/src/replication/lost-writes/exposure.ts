@@ -1,0 +1,162 @@
+import type { MountEntry } from '@coffer/core-api';
+import { entityOfToken, idsOfEntity } from '@coffer/core-parts';
+import { prefixOf } from '@coffer/core-router';
+import type { ReplicationDeps } from '../replication-deps.ts';
+import { accessKindOf, attribute } from './attribution.ts';
+import type { Obtained, Withdrawal } from './attribution.ts';
+import { batchFindings } from './batch-exposure.ts';
+import { DerivedTokens } from './derived-tokens.ts';
+import { leaseFinding, tokenFinding } from './finding.ts';
+import type { Finding } from './finding.ts';
+import { inTurns } from './in-turns.ts';
+import { mountFindings } from './mount-exposure.ts';
+import type { PresentState } from './present-state.ts';
+import type { Progress, StoredObject } from './stored-report.ts';
+
+/** For all objects of one response. */
+const CHECK_MS_MAX = 30_000;
+const UNCHECKED: Finding = { text: 'anything: time ran out. Handle the objects before this one first', requests: [] };
+const UNRECORDED: Finding = { text: 'credentials that it has issued without a lease', requests: [] };
+
+const pathOf = (entry: MountEntry): string => entry.namespace.path + prefixOf(entry);
+
+function cached<K, V>(cache: Map<K, V>, key: K, make: () => V): V {
+  const value = cache.get(key) ?? make();
+  cache.set(key, value);
+  return value;
+}
+
+/** Finds what withdrawn access may have obtained on the new primary. Reads each record once, when first needed. */
+export class Exposure {
+  readonly #deps: ReplicationDeps;
+  readonly #state: PresentState;
+  readonly #endMs: number;
+  readonly #derived = new Map<number, Promise<DerivedTokens>>();
+  readonly #revokedLeases = new Map<number, Promise<Obtained['leases']>>();
+  readonly #byMount = new Map<string, Promise<readonly Finding[]>>();
+
+  constructor(deps: ReplicationDeps, state: PresentState) {
+    this.#deps = deps;
+    this.#state = state;
+    this.#endMs = deps.clock.monotonicMs() + CHECK_MS_MAX;
+  }
+
+  /** @param nowMs by the primary's clock, after the object was found to be withdrawn */
+  async of(
+    object: StoredObject,
+    before: Progress | undefined,
+    nowMs: number,
+  ): Promise<{ readonly findings: readonly Finding[]; readonly progress: Progress | undefined }> {
+    const kind = accessKindOf(object);
+    if (!kind || before?.isResolved || this.#isUnusedCertificate(object)) return { findings: [], progress: before };
+    if (this.#deps.clock.monotonicMs() > this.#endMs) return { findings: [UNCHECKED], progress: before };
+    const reaches = this.#reachOf(object);
+    const logins = kind === 'issuing' ? [] : await this.#inMounts(object, 'auth', reaches);
+    const isEscalated = before?.isEscalated === true || logins.length > 0;
+    const untilMs = before?.withdrawnMs ?? nowMs;
+    const [mount, entityIds] = [this.#state.mountOf(object.key), await this.#entityIds(object)];
+    const withdrawal = { object, kind, mount, untilMs, isEscalated, reaches, entityIds };
+    const findings = [
+      ...(await batchFindings(this.#deps, this.#state, withdrawal)),
+      ...logins,
+      ...(await this.#tokensAndLeases(withdrawal)),
+      ...(kind === 'issuing' ? [] : await this.#inMounts(object, 'secret', reaches)),
+      ...((await this.#isUnrecorded(withdrawal)) ? [UNRECORDED] : []),
+    ];
+    // The access lasts as long as a login credential that it may have created.
+    return {
+      findings,
+      progress: {
+        isEscalated,
+        isResolved: findings.length === 0,
+        ...(logins.length === 0 && { withdrawnMs: untilMs }),
+      },
+    };
+  }
+
+  #isUnusedCertificate({ type }: StoredObject): boolean {
+    const acceptsCertificates = (entry: MountEntry): boolean =>
+      entry.table === 'auth' && ['cert', 'spiffe'].includes(entry.type);
+    return type === 'certificate' && !this.#state.mounts.values().some(acceptsCertificates);
+  }
+
+  #reachOf({ type, name, key, namespace, paths }: StoredObject): Withdrawal['reaches'] {
+    if (type === 'certificate') return () => true;
+    const homes = type === 'namespace' ? [name] : [namespace, this.#state.mountOf(key)?.namespace.path ?? namespace];
+    const overlaps = (path: string): boolean =>
+      paths?.some((own) => path.startsWith(namespace + own) || (namespace + own).startsWith(path)) ?? true;
+    // Access to these can be turned into any other.
+    const isUnconfined = this.#state.namespaces.some(({ path }) =>
+      ['auth/', 'sys/', 'identity/'].some((below) => overlaps(path + below)),
+    );
+    return isUnconfined ? (path) => homes.some((home) => path.startsWith(home)) : overlaps;
+  }
+
+  async #entityIds({ type, details }: StoredObject): Promise<Withdrawal['entityIds']> {
+    const id = type === 'entity' ? details?.id : details?.entity_id;
+    const entity = typeof id === 'string' ? await entityOfToken(this.#deps.barrier, id) : undefined;
+    return entity && idsOfEntity(entity);
+  }
+
+  async #inMounts(
+    { sharedTerm }: StoredObject,
+    table: MountEntry['table'],
+    reaches: Withdrawal['reaches'],
+  ): Promise<readonly Finding[]> {
+    const findings: Finding[] = [];
+    for (const entry of this.#state.mounts.values()) {
+      if (entry.table !== table || !reaches(pathOf(entry))) continue;
+      const read = async (): Promise<readonly Finding[]> =>
+        mountFindings(this.#deps, entry, await this.#state.typeOf(entry), sharedTerm);
+      findings.push(...(await cached(this.#byMount, `${entry.uuid}/${String(sharedTerm)}`, read)));
+    }
+    return findings;
+  }
+
+  /** Deleting a role, a mount or a namespace ends neither certificates nor static passwords. */
+  async #isUnrecorded({ object: { type, change, details }, kind, mount }: Withdrawal): Promise<boolean> {
+    if (kind !== 'issuing') return type === 'namespace' && change === 'deleted';
+    if (type === 'static-role') return true;
+    if (type !== 'mount') return (await this.#state.typeOf(mount))?.lostWrites?.credentials !== undefined;
+    const engine = await this.#deps.plugins.engine('secret', String(details?.type));
+    return !engine || engine.lostWrites?.credentials !== undefined;
+  }
+
+  async #tokensAndLeases(withdrawal: Withdrawal): Promise<readonly Finding[]> {
+    const {
+      object: { promotedMs },
+      kind,
+      reaches,
+    } = withdrawal;
+    const derived = await cached(this.#derived, promotedMs, () =>
+      DerivedTokens.read(this.#deps.barrier, this.#state.namespaces, promotedMs),
+    );
+    const { certain, possible } = attribute(withdrawal, derived);
+    const revoked = await cached(this.#revokedLeases, promotedMs, () => this.#leasesOfRevokedBatchTokens(derived));
+    return [
+      ...(await this.#valid(certain)).map((finding) => ({ ...finding, isAttributed: true })),
+      ...(await this.#valid(possible)),
+      ...revoked
+        .filter(({ namespace, path }) => kind !== 'issuing' && reaches(namespace.path + path))
+        .map(leaseFinding),
+    ];
+  }
+
+  async #leasesOfRevokedBatchTokens({ leases }: DerivedTokens): Promise<Obtained['leases']> {
+    const found = [];
+    for await (const lease of inTurns(leases))
+      if (lease.batchToken && (await this.#state.services.tokens.isBatchRevoked(lease.batchToken))) found.push(lease);
+    return found;
+  }
+
+  async #valid({ tokens, leases }: Obtained): Promise<readonly Finding[]> {
+    const findings = [];
+    for (const token of tokens) {
+      const hasEnded =
+        token.type === 'batch' &&
+        (token.expiresMs <= this.#deps.clock.nowMs() || (await this.#state.services.tokens.isBatchRevoked(token)));
+      if (!hasEnded) findings.push(tokenFinding(token));
+    }
+    return [...findings, ...leases.map(leaseFinding)];
+  }
+}
