@@ -352,9 +352,11 @@ tasks:
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 5 }
   in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }
+  in-process/replication/lost-writes-exposure: { tier: core, seconds: 20, cores: 0.5 }
   in-process/replication/lost-writes-status: { tier: fast, seconds: 18, cores: 0.5 }
   in-process/replication/performance: { tier: fast, seconds: 27, cores: 0.5 }
   in-process/replication/site-rules: { tier: fast, seconds: 11 }
+  in-process/replication/unconfirmed-primary: { tier: core, seconds: 30, cores: 0.5 }
   in-process/seals/changed-seal: { tier: fast, seconds: 15, cores: 0.5 }
   in-process/security/joining: { tier: fast, seconds: 10, cores: 0.5 }
   in-process/security/judged-again: { tier: fast, seconds: 6 }
@@ -362,6 +364,7 @@ tasks:
   in-process/security/policies: { tier: fast, seconds: 7 }
   in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 11 }
   in-process/snapshots/restore-rules: { tier: fast, seconds: 8 }
+  in-process/snapshots/undone-revocations: { tier: core, seconds: 7 }
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
   in-process/storage/releases: { tier: fast, seconds: 8 }
 

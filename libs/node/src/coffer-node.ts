@@ -1,4 +1,4 @@
-import { SerialQueue } from '@coffer/kernel';
+import { SerialQueue, assert } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
@@ -189,10 +189,12 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const { cluster, backend: storage } = this.#parts;
     const system = this.#life.current?.router.mount(ROOT_NAMESPACE, 'sys/');
     if (!system) throw new RequestError('sealed');
+    const replication = this.#replication;
+    assert(replication !== undefined, 'storage that has snapshots can be replicated');
     const target = { storage, barrier: this.#barrier, seal: this.sealServices, systemPrefix: system.storagePrefix };
     const withRole = (role: ReadonlyMap<string, Uint8Array>): Promise<RestoreResult> =>
-      restoreSite({ ...target, role }, snapshot);
-    const restore = (): Promise<RestoreResult> => this.#replication?.keepingRole(withRole) ?? withRole(new Map());
+      restoreSite({ ...target, comparison: replication.deps, role }, snapshot);
+    const restore = (): Promise<RestoreResult> => replication.keepingRole(withRole);
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
     await this.#replacement.served;

@@ -8,8 +8,10 @@ import { equalInConstantTime, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
 import { badRequest } from '@coffer/sdk';
 import type { Reader } from '@coffer/storage';
+import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
+import { reportingUndone } from './undone-revocations.ts';
 
 /** A snapshot that has been received and verified. */
 export interface ReceivedSnapshot {
@@ -26,6 +28,8 @@ export interface RestoreTarget {
   readonly storage: Reader;
   readonly barrier: AesGcmBarrier;
   readonly seal: NodeSeal;
+  /** For comparing the snapshot with the present state. */
+  readonly comparison: ReplicationDeps;
   /** The storage prefix of the `sys/` mount. */
   readonly systemPrefix: string;
   /** The replication records for the restored state, in plaintext; empty if it was never replicated. */
@@ -36,6 +40,7 @@ const SEAL_KEPT =
   'The snapshot was saved under another seal key. This cluster keeps its current seal and its current unseal or ' +
   "recovery keys; the snapshot's are not restored.";
 const SEALED = "All nodes have sealed, because the snapshot has other keys. This cluster's former keys are invalid.";
+const NOT_COMPARED = 'Which revocations the restore undid is unknown: this cluster could not decrypt the snapshot.';
 const TO_UNSEAL = {
   shares: "Unseal each node with the snapshot's unseal keys.",
   migration: 'Its seal is not the configured one: run "operator unseal -migrate" on each node, with its keys.',
@@ -80,10 +85,11 @@ async function keepingSeal(
     if (backup) values.set(key, new Uint8Array(backup));
   }
   const isSameSeal = await hasSameSealKey(target, keys);
-  const kept = await siteRecords(storage, barrier, keyring, values);
-  await install(kept, (key) => isSiteLocal(key) || backups.includes(key));
-  if (unreadableCount > 0) return { isUsable: false, warning: unreadable };
-  return isSameSeal ? { isUsable: true } : { isUsable: true, warning: SEAL_KEPT };
+  const undone = await reportingUndone(target.comparison, pages(), keyring, async () =>
+    install(await siteRecords(storage, barrier, keyring, values), (key) => isSiteLocal(key) || backups.includes(key)),
+  );
+  const isUsable = unreadableCount === 0;
+  return { isUsable, warning: [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone].filter(Boolean).join(' ') };
 }
 
 async function hasSameSealKey({ storage, barrier }: RestoreTarget, keys: StoredKeys): Promise<boolean> {
@@ -105,9 +111,9 @@ async function replacingSeal(
   // Replication ends: the role that the snapshot holds must not come back.
   await install(role.size > 0 ? [POSITION_KEY, SITE_KEY].map((key): StateRecord => [key, EMPTY]) : []);
   const sealed = role.size > 0 ? `${SEALED} Replication is disabled.` : SEALED;
-  if ('plan' in check) return { isUsable: true, warning: `${sealed} ${TO_UNSEAL[check.plan]}` };
+  if ('plan' in check) return { isUsable: true, warning: `${sealed} ${TO_UNSEAL[check.plan]} ${NOT_COMPARED}` };
   return {
     isUsable: false,
-    warning: `${sealed} The nodes cannot unseal: ${check.error}. "operator raft snapshot inspect" names the key.`,
+    warning: `${sealed} The nodes cannot unseal: ${check.error}. "operator raft snapshot inspect" names the key. ${NOT_COMPARED}`,
   };
 }

@@ -3,7 +3,7 @@ import type { BodyStream, OperationDeclaration, PathDeclaration, Request, Respon
 
 /** The outcome of a restore that has replaced the state. */
 export type RestoreResult =
-  /** The warning is fixed ASCII text, since it is sent as a header. */
+  /** The warning is printable ASCII text, since it is sent as a header. */
   | { readonly isUsable: true; readonly warning?: string }
   /** With its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
   | { readonly isUsable: false; readonly warning: string };

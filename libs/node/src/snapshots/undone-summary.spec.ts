@@ -1,0 +1,9 @@
+import { UndoneSummary } from './undone-summary.ts';
+
+it('counts all that a restore undoes, and bounds the header and the log', () => {
+  let lines = 0;
+  const summary = new UndoneSummary({ warn: () => void lines++ });
+  const user = { type: 'user', name: 'a'.repeat(3000), change: 'deleted', impact: 'access', remedy: '' } as const;
+  for (let at = 0; at < 6000; at++) summary.add(user, { namespace: '', mount: 'auth/people/' });
+  expect([lines, summary.warning]).toEqual([5000, expect.stringContaining(': 6000 deleted user. ')]);
+});

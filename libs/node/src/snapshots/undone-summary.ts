@@ -1,0 +1,60 @@
+import type { Log } from '@coffer/kernel';
+import type { LostObject } from '@coffer/sdk';
+
+const LOGGED_PER_KIND = 5000;
+const NAMED_PER_KIND = 3;
+/** Proxies reject responses with over 4 KiB of headers. */
+const LIST_LENGTH_MAX = 2000;
+
+/** Logs what a restore undoes, and sums it up in a warning that fits an HTTP header. */
+export class UndoneSummary {
+  readonly #log: Pick<Log, 'warn'>;
+  readonly #kinds = new Map<string, { count: number; readonly names: string[] }>();
+  readonly #unknown = new Set<string>();
+  #unclassified = 0;
+
+  constructor(log: Pick<Log, 'warn'>) {
+    this.#log = log;
+  }
+
+  add({ impact, change, type, name, details }: LostObject, place: Record<'namespace' | 'mount', string>): void {
+    const [kind, mount] = [`${change} ${type}`, place.namespace + place.mount];
+    const fields = { kind, mount, object: name, ...(details && { details: JSON.stringify(details) }) };
+    if (impact === 'review' && ++this.#unclassified <= LOGGED_PER_KIND)
+      this.#log.warn('the restore undoes a change that may restrict access', fields);
+    if (impact !== 'access') return;
+    const found = this.#kinds.get(kind) ?? { count: 0, names: [] };
+    this.#kinds.set(kind, found);
+    if (++found.count <= NAMED_PER_KIND) found.names.push(`${mount} ${name}`);
+    if (found.count <= LOGGED_PER_KIND) this.#log.warn('the restore undoes a withdrawal of access', fields);
+  }
+
+  addUnknown(reason: string): void {
+    this.#unknown.add(reason);
+  }
+
+  /** In printable ASCII. Undefined if the restore is known to undo no withdrawal. */
+  get warning(): string | undefined {
+    const unknown = [...this.#unknown];
+    if (this.#unclassified > 0) unknown.unshift(`${String(this.#unclassified)} other record(s) differ`);
+    const sentences = [];
+    if (this.#kinds.size > 0)
+      sentences.push(`The restore undid these withdrawals of access. Repeat them: ${this.#list()}.`);
+    if (unknown.length > 0)
+      sentences.push(
+        `Whether the restore undid ${sentences.length > 0 ? 'more' : 'any'} revocations is unknown: ${unknown.join('; ')}.`,
+      );
+    if (this.#kinds.size + this.#unclassified > 0)
+      sentences.push(`The active node's log lists up to ${String(LOGGED_PER_KIND)} of each kind.`);
+    return sentences.join(' ').replace(/[^ -~]/gu, '?') || undefined;
+  }
+
+  #list(namesMax = NAMED_PER_KIND): string {
+    const kinds = [...this.#kinds].map(([kind, { count, names }]) => {
+      const shown = [...names.slice(0, namesMax), ...(count > namesMax ? ['...'] : [])];
+      return `${String(count)} ${kind}${namesMax > 0 ? ` (${shown.join(', ')})` : ''}`;
+    });
+    const list = kinds.join('; ');
+    return list.length <= LIST_LENGTH_MAX || namesMax === 0 ? list : this.#list(namesMax - 1);
+  }
+}
