@@ -1,5 +1,5 @@
 export * from './identity-engine.ts';
 export * from './identity-service.ts';
 export * from './identity.part.ts';
-export { entitiesByAlias, entityOfToken, idsOfEntity } from './entities.ts';
+export { entitiesByAlias } from './entities.ts';
 export * from './lost-writes.ts';

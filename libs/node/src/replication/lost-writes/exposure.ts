@@ -1,5 +1,4 @@
 import type { MountEntry } from '@coffer/core-api';
-import { entityOfToken, idsOfEntity } from '@coffer/core-parts';
 import { prefixOf } from '@coffer/core-router';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { accessKindOf, attribute } from './attribution.ts';
@@ -94,8 +93,7 @@ export class Exposure {
 
   async #entityIds({ type, details }: StoredObject): Promise<Withdrawal['entityIds']> {
     const id = type === 'entity' ? details?.id : details?.entity_id;
-    const entity = typeof id === 'string' ? await entityOfToken(this.#deps.barrier, id) : undefined;
-    return entity && idsOfEntity(entity);
+    return typeof id === 'string' ? this.#state.services.identity.linkedIds(id) : undefined;
   }
 
   async #inMounts(
