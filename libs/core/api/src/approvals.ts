@@ -14,7 +14,7 @@ export interface ApprovalFactor {
   readonly name: string;
   readonly groupNames: readonly string[];
   /** Where `groupNames` are meant. Left out: in the namespace of the requester's token. */
-  readonly namespaceId?: string;
+  readonly namespaceId?: string | undefined;
   readonly groupIds: readonly string[];
   /** How many members of these groups. */
   readonly approvals: number;

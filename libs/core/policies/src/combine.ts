@@ -25,6 +25,13 @@ export const denyApproval = (decision: Decision): Decision =>
     ? deny('condition', 'a rule of another namespace requires approval, so that namespace must grant the request')
     : decision;
 
+/** With its approvers' groups in a namespace below the token's, or else in the token's own. */
+export function decidedIn(decision: Decision, policyNamespace: NamespaceRef | undefined): Decision {
+  if (decision.effect !== 'conditional' || !decision.controlGroup) return { ...decision, policyNamespace };
+  const factors = decision.controlGroup.factors.map((factor) => ({ ...factor, namespaceId: policyNamespace?.id }));
+  return { ...decision, policyNamespace, controlGroup: { ...decision.controlGroup, factors } };
+}
+
 /** Those of some capabilities that no restriction forbids, as `Acl.capabilities`. */
 export function usable(
   acl: Acl,

@@ -1,7 +1,7 @@
 import type { Access, Acl, Capability, Creator, Decision, RequiredMfa } from '@coffer/core-api';
 import { deny, isGrant, missingMfa, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
-import { denyApproval, restrictedBy, usable } from './combine.ts';
+import { decidedIn, denyApproval, restrictedBy, usable } from './combine.ts';
 
 /** The current rules of a token's creator. */
 export interface CreatorRules extends Creator {
@@ -28,7 +28,9 @@ export class JointAcl implements Acl {
     const own = this.own.decide(access);
     const limits = this.#limits.map((acl) => acl.decide(access));
     const creators = own.effect === 'not-applicable' ? [] : this.#creators;
-    const inherited = creators.map((creator) => conditionsOf(creator, access, own.policyNamespace ?? this.#home));
+    const inherited = creators.map((creator) =>
+      decidedIn(conditionsOf(creator, access, own.policyNamespace ?? this.#home), own.policyNamespace),
+    );
     const decision = restrictedBy(own, [...limits, ...inherited], access);
     if (!isGrant(decision) || limits.length === 0) return decision;
     const grants = [own, ...limits].filter(isGrant);

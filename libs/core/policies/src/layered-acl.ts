@@ -3,7 +3,7 @@ import { isGrant } from '@coffer/core-authorizer';
 import { assert } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { denyApproval, restrictedBy, usable } from './combine.ts';
+import { decidedIn, denyApproval, restrictedBy, usable } from './combine.ts';
 import { CompiledAcl } from './compiled-acl.ts';
 import { JointAcl } from './joint-acl.ts';
 import { isFinal } from './rule-decision.ts';
@@ -130,13 +130,8 @@ export class LayeredAcl implements Acl {
   }
 }
 
-function decideBy({ acl, source }: Layer, access: Access): Decision {
-  if (!source) return acl.decide(access);
-  const decision = { ...acl.decide(access), policyNamespace: source.namespace };
-  if (decision.effect !== 'conditional' || !decision.controlGroup) return decision;
-  const factors = decision.controlGroup.factors.map((factor) => ({ ...factor, namespaceId: source.namespace.id }));
-  return { ...decision, controlGroup: { ...decision.controlGroup, factors } };
-}
+const decideBy = ({ acl, source }: Layer, access: Access): Decision =>
+  source ? decidedIn(acl.decide(access), source.namespace) : acl.decide(access);
 
 /** The token's own rules that explain a decision; undefined for a root token and for a disabled entity. */
 export function decidingLayer(whole: Acl, access: Access): Layer | undefined {
