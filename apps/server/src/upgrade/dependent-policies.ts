@@ -1,8 +1,9 @@
 import type { Capability } from '@coffer/core-api';
-import { filledFrom, grantedWithoutSudo, listDifferences } from '@coffer/core-policies';
-import type { ListDifference, ParsedPolicy } from '@coffer/core-policies';
+import type { ParsedPolicy } from '@coffer/core-policies';
 import type { CompatibilityRule } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
+import { filledFrom, grantedWithoutSudo, listDifferences } from './legacy-differences.ts';
+import type { ListDifference } from './legacy-differences.ts';
 
 /** Paths that need `sudo` only with the setting. */
 interface SudoArea {

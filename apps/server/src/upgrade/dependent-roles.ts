@@ -6,7 +6,7 @@ import type { DependentObject } from './dependent-object.ts';
 
 /** The engines whose objects are checked. */
 // eslint-disable-next-line tidy/engine-name -- an API client, also of older servers, has no traits to ask for
-export const MOUNT_TYPES = { ssh: 'ssh', pki: 'pki' } as const;
+export const MOUNT_TYPES = { ssh: 'ssh', pki: 'pki', kv: 'kv' } as const;
 
 type RoleCheck = (name: string, role: JsonObject) => DependentObject | undefined;
 

@@ -22,6 +22,7 @@ describe('the upgrade check', () => {
       compatibility: { enabled: true, reason: expect.stringContaining('0.3') as string },
       complete: true,
       objects: [],
+      security_fixes: [],
       unknown: [],
     });
   });

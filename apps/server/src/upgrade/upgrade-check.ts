@@ -1,11 +1,19 @@
 import { parseStoredPolicy } from '@coffer/core-policies';
 import type { ParsedPolicy } from '@coffer/core-policies';
-import { messageOf, withEndSlash } from '@coffer/kernel';
-import type { JsonObject } from '@coffer/sdk';
+import { messageOf, systemClock, withEndSlash } from '@coffer/kernel';
+import type { JsonObject, ManagedKeyType } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 import { dependentPolicies } from './dependent-policies.ts';
 import type { ReachableMounts } from './dependent-policies.ts';
 import { MOUNT_TYPES, ROLE_CHECKS, checkPkiIssuer } from './dependent-roles.ts';
+import { PolicyIndex } from './policy-index.ts';
+import type { NamespaceContents } from './policy-index.ts';
+import { affectedPolicies } from './security-fixes.ts';
+import type { AffectedPolicy } from './security-fixes.ts';
+
+const KEY_TYPES: readonly ManagedKeyType[] = ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'];
+
+type Mount = readonly [path: string, type: string, isVersioned: boolean];
 
 /** Sends a request to the cluster. The path may begin with a namespace. */
 export type ReadCluster = (
@@ -23,15 +31,18 @@ export interface UpgradeReport {
   readonly compatibility: { readonly enabled: boolean | null; readonly reason: string };
   readonly complete: boolean;
   readonly objects: readonly (DependentObject & { readonly namespace: string })[];
+  /** These do not depend on the setting. */
+  readonly security_fixes: readonly AffectedPolicy[];
   /** What could not be read: it may hold more such objects. */
   readonly unknown: readonly { readonly path: string; readonly error: string }[];
 }
 
-/** Finds the objects that depend on the `compatibility` setting. It uses only routes that 0.3 has too. */
+/** Finds the objects that depend on the `compatibility` setting, or that security fixes affect. Works with 0.3 too. */
 export class UpgradeCheck {
   readonly #send: ReadCluster;
   readonly #top: string;
   readonly #objects: UpgradeReport['objects'][number][] = [];
+  readonly #namespaces: NamespaceContents[] = [];
   readonly #unknown: UpgradeReport['unknown'][number][] = [];
 
   /** @param namespace the one that `send` addresses; '' for the root */
@@ -51,6 +62,7 @@ export class UpgradeCheck {
         : { enabled: null, reason: absent },
       complete: this.#unknown.length === 0,
       objects: this.#objects,
+      security_fixes: affectedPolicies(new PolicyIndex(this.#namespaces, systemClock.nowMs())),
       unknown: this.#unknown,
     };
   }
@@ -71,7 +83,9 @@ export class UpgradeCheck {
         mounts.push({ ...below, namespace: child + below.namespace });
     const add = (object: DependentObject): void =>
       void this.#objects.push({ namespace: this.#top + namespace, ...object });
-    dependentPolicies(await this.#policies(namespace), mounts, this.#top + namespace === '').forEach(add);
+    const policies = await this.#policies(namespace);
+    this.#namespaces.push({ ...(await this.#contents(namespace, engines)), policies });
+    dependentPolicies(policies, mounts, this.#top + namespace === '').forEach(add);
     for (const [path, type] of engines) {
       const check = ROLE_CHECKS.get(type);
       if (!check) continue;
@@ -83,6 +97,32 @@ export class UpgradeCheck {
       if (type === MOUNT_TYPES.pki) (await this.#issuers(namespace, path)).forEach(add);
     }
     return mounts;
+  }
+
+  async #contents(namespace: string, engines: readonly Mount[]): Promise<Omit<NamespaceContents, 'policies'>> {
+    const path = this.#top + namespace;
+    const pathsOf = (types: readonly string[], versioned = false): readonly string[] =>
+      engines.flatMap(([mount, type, isVersioned]) =>
+        types.includes(type) && isVersioned === versioned ? path + mount : [],
+      );
+    const stores = [MOUNT_TYPES.kv, 'generic'];
+    const managedKeys: string[] = [];
+    for (const type of KEY_TYPES)
+      for (const name of await this.#listOrAssume(`${namespace}sys/managed-keys/${type}/`))
+        managedKeys.push(`${type}/${name}`);
+    return {
+      path,
+      mounts: { kv1: pathsOf(stores), kv2: pathsOf(stores, true), pki: pathsOf([MOUNT_TYPES.pki]) },
+      hasGroups: namespace !== '' && (await this.#listOrAssume(`${namespace}identity/group/id/`)).length > 0,
+      managedKeys,
+    };
+  }
+
+  /** For lists that only rule findings out. One that cannot be read counts as having an entry. */
+  async #listOrAssume(path: string): Promise<readonly string[]> {
+    const failures: UpgradeReport['unknown'][number][] = [];
+    const data = await this.#read('LIST', path, true, failures);
+    return failures.length > 0 ? ['NAME'] : ((data?.keys ?? []) as readonly string[]);
   }
 
   async #issuers(namespace: string, mount: string): Promise<readonly DependentObject[]> {
@@ -109,16 +149,24 @@ export class UpgradeCheck {
     return policies;
   }
 
-  async #mounts(path: string): Promise<readonly (readonly [path: string, type: string])[]> {
+  async #mounts(path: string): Promise<readonly Mount[]> {
     const table = (await this.#read('GET', path)) ?? {};
-    return Object.entries(table).map(([prefix, mount]) => [prefix, String((mount as JsonObject).type)]);
+    return Object.entries(table).map(([prefix, mount]) => {
+      const { type, options } = mount as { type: string; options?: JsonObject | null };
+      return [prefix, type, String(options?.version) === '2'];
+    });
   }
 
   async #list(path: string): Promise<readonly string[]> {
     return ((await this.#read('LIST', `${path}/`))?.keys ?? []) as readonly string[];
   }
 
-  async #read(method: 'GET' | 'LIST', path: string, isOptional = false): Promise<JsonObject | undefined> {
+  async #read(
+    method: 'GET' | 'LIST',
+    path: string,
+    isOptional = false,
+    failures = this.#unknown,
+  ): Promise<JsonObject | undefined> {
     let error: string;
     try {
       const { status, data, errors } = await this.#send(method, path);
@@ -129,7 +177,7 @@ export class UpgradeCheck {
     } catch (cause) {
       error = messageOf(cause);
     }
-    this.#unknown.push({ path: this.#top + path, error: error.replace(/\s+/g, ' ').trim() });
+    failures.push({ path: this.#top + path, error: error.replace(/\s+/g, ' ').trim() });
     return undefined;
   }
 }

@@ -15,5 +15,7 @@ export type { PolicyUsageDeps } from './usage/policy-usage.ts';
 export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';
-export * from './legacy-differences.ts';
+export { RuleTable } from './rule-table.ts';
+export { isDeny } from './rule.ts';
+export type { PathRule, Permission } from './rule.ts';
 export * from './lost-writes.ts';

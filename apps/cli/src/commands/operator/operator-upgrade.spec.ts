@@ -32,6 +32,14 @@ describe('operator upgrade check', () => {
     expect(await check(responses)).toEqual({ code, out: expect.stringMatching(text) as string });
   });
 
+  it('lists the policies that security fixes affect, without changing the exit code', async () => {
+    const policy = 'path "kv/*" { capabilities = ["update"], denied_parameters = { env = ["prod"] } }';
+    const { code, out } = await check({ ...LISTED, 'sys/policies/acl/ops': { policy } });
+    expect([code, out]).toEqual([0, expect.stringMatching(/denied-values: .*Remedy: .*root +ops +kv\/\*/s)]);
+    expect(out).not.toContain('No stored');
+    expect((await check(LISTED)).out).not.toContain('No stored');
+  });
+
   it('prints JSON', async () => {
     expect(JSON.parse((await check(LISTED, 'json')).out)).toMatchObject({
       complete: false,

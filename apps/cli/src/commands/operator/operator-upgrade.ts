@@ -4,8 +4,26 @@ import type { Command } from '../../command.ts';
 import type { Printer } from '../../output/printer.ts';
 import { titledTable } from '../../output/table.ts';
 
+/** For a table cell: the JSON output has all. */
+const firstOf = (all: readonly string[]): string =>
+  all.slice(0, 3).join(', ') + (all.length > 3 ? ` and ${String(all.length - 3)} more` : '');
+
+function printSecurityFixes(affected: UpgradeReport['security_fixes'], print: Printer): void {
+  print.line('\nThe security fixes of 0.5.0 may take access from these policies. The exit code does not count them.');
+  const byFix = Map.groupBy(affected, ({ fix, change, remedy }) => `${fix}: ${change}.\nRemedy: ${remedy}.`);
+  for (const [heading, policies] of byFix) {
+    const rows = policies.map((one) => [
+      one.namespace || 'root',
+      one.name,
+      firstOf(one.paths),
+      firstOf(one.together_with) || '-',
+    ]);
+    print.line(`\n${heading}\n\n${titledTable(['Namespace', 'Policy', 'Rules', 'On a Token With One Of'], rows)}`);
+  }
+}
+
 function printReport(
-  { compatibility: { enabled, reason }, complete, objects, unknown }: UpgradeReport,
+  { compatibility: { enabled, reason }, complete, objects, unknown, security_fixes: affected }: UpgradeReport,
   print: Printer,
 ): void {
   const state = enabled ? 'on' : 'off';
@@ -24,9 +42,16 @@ function printReport(
         ]),
       ),
     );
-  else if (complete) print.line('No stored object depends on the setting.');
+  else if (complete)
+    print.line(
+      affected.length > 0
+        ? 'The findings below hold with and without the setting.'
+        : 'No stored object depends on the setting.',
+    );
   if (objects.some(({ type }) => type === 'policy pair'))
     print.line('\nA policy pair matters only if one token has both policies.');
+  if (affected.length > 0) printSecurityFixes(affected, print);
+  else if (complete) print.line('\nNo stored policy was found that the security fixes of 0.5.0 affect.');
   if (!complete) {
     print.line('\nThe check is incomplete. These paths could not be read:\n');
     print.line(
@@ -42,9 +67,9 @@ function printReport(
 /** `operator upgrade check`. */
 export const upgradeCheck: Command = {
   name: 'operator upgrade check',
-  synopsis: 'Lists the objects that depend on the compatibility setting',
+  synopsis: 'Lists the objects that the compatibility setting or security fixes affect',
   usage: '[options]',
-  help: 'Reports whether the server keeps the behavior of 0.3, and lists each policy and role whose meaning depends on that, with a remedy. Reads the namespace and all below it, and changes nothing. Exits with 0 if there is no such object, 2 if there are some, and 1 if something could not be read.\n\n    $ vault operator upgrade check',
+  help: 'Reports whether the server keeps the behavior of 0.3, and lists each policy and role whose meaning depends on that, with a remedy. Reads the namespace and all below it, and changes nothing. Exits with 0 if there is no such object, 2 if there are some, and 1 if something could not be read.\n\nIt also lists the policies that the security fixes of 0.5.0 affect. Those do not change the exit code.\n\n    $ vault operator upgrade check',
   http: true,
   output: 'format',
   setupFailureCode: 1,

@@ -1,7 +1,6 @@
 import type { Capability } from '@coffer/core-api';
-import type { ParsedPolicy } from './parse-policy.ts';
-import { RuleTable } from './rule-table.ts';
-import type { PathRule, Permission } from './rule.ts';
+import { RuleTable } from '@coffer/core-policies';
+import type { ParsedPolicy, PathRule, Permission } from '@coffer/core-policies';
 
 /** A folder whose listing the compatibility rule `list-rules` authorizes differently. */
 export interface ListDifference {

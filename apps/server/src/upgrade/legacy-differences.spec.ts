@@ -1,7 +1,6 @@
-import { CompiledAcl } from './compiled-acl.ts';
+import { CompiledAcl, parsePolicy } from '@coffer/core-policies';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { listDifferences } from './legacy-differences.ts';
-import { parsePolicy } from './parse-policy.ts';
 
 const PATHS = [
   '*',
