@@ -125,6 +125,40 @@ describe('previews and notices of the web UI', () => {
     await see('This policy does not exist, so it grants nothing.');
   });
 
+  it('starts a new policy without a rule', async () => {
+    await open('policies');
+    await field('Name of the new policy').fill('billing');
+    await see('# Example: path');
+    assert.ok(await page.getByRole('button', { name: 'Save policy' }).isDisabled());
+  });
+
+  it('shows the removal of an approval from a policy as a gain', async () => {
+    const gain = (within) =>
+      within
+        .locator('section', { hasText: 'Who gains access' })
+        .getByText('may read secret/data/pay without approval')
+        .first()
+        .waitFor();
+    const expiration = '2100-01-01T00:00:00.000Z';
+    for (const policy of ['path "secret/data/pay" { capabilities = ["read"] }', POLICIES.guarded])
+      await api('POST', 'sys/policies/acl/prod', { policy, expiration });
+    await api('POST', 'auth/token/create', { policies: ['prod'] });
+    await open('policies/prod');
+    await see('Conditions: approval');
+    await press('History');
+    await press('Revision 1');
+    await press('Roll back to revision 1…');
+    await gain(page.locator('dialog'));
+    await page.keyboard.press('Escape');
+    await press('Remove the rule for secret/data/pay');
+    await field('Path of a new rule').fill('secret/data/pay');
+    await press('Add rule');
+    await gain(page);
+    await press('Save policy');
+    await see('Saved the policy prod.');
+    assert.equal((await api('GET', 'sys/policies/acl/prod')).expiration, expiration);
+  });
+
   it('offers entities with their alias names', async () => {
     await open(`identity?group=${(await api('GET', 'identity/group/name/managers')).id}`);
     await press('Add members');

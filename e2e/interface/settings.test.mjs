@@ -31,7 +31,8 @@ describe('an operator at the web interface', () => {
     await page.goto(`${server.url}/ui/policies`);
     const save = page.getByRole('button', { name: 'Save policy' });
     const name = page.getByLabel('Name of the new policy');
-    await name.waitFor();
+    await page.getByLabel('Path of a new rule').fill('secret/data/team/*');
+    await page.getByRole('button', { name: 'Add rule' }).click();
     assert.ok(await save.isDisabled());
     await name.fill('Team');
     await save.click();

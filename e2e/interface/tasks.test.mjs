@@ -164,6 +164,8 @@ const TASKS = {
   'writes a policy': async ({ page, hand, own, said, ask }) => {
     await hand.press('Policies');
     await hand.type('Name of the new policy', own);
+    await hand.type('Path of a new rule', 'secret/data/shop/*');
+    await hand.press('Add rule');
     await hand.press('delete at secret/data/shop/*');
     await hand.press('Save policy');
     await said(`Saved the policy ${own}.`);

@@ -307,7 +307,6 @@ describe('daily tasks in the web UI', () => {
     for (let at = 0; at < 10; at++) await api('POST', `sys/policies/acl/p${at}`, { policy: DEVELOPER });
     await follow('Policies');
     await field('Name of the new policy').fill('clicked');
-    await press('Remove the rule for secret/data/shop/*');
     await field('Path of a new rule').fill('secret/data/new/*');
     await press('Add rule');
     await field('update at secret/data/new/*').check();

@@ -682,6 +682,7 @@ type SysWriteInternalExplainResult = Envelope & {
     readonly path: string;
     readonly operation: string;
     readonly allowed: boolean;
+    readonly decision: 'permit' | 'conditional' | 'deny' | 'not-applicable';
     readonly reason: string;
     readonly message: string;
     readonly rules: readonly {
@@ -709,6 +710,18 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
       readonly gained: readonly string[];
       readonly lost: readonly string[];
       readonly restrictions?: boolean;
+      readonly loosened?: readonly {
+        readonly condition: string;
+        readonly operations: readonly string[];
+        readonly indirect: boolean;
+        readonly description: string;
+      }[];
+      readonly tightened?: readonly {
+        readonly condition: string;
+        readonly operations: readonly string[];
+        readonly indirect: boolean;
+        readonly description: string;
+      }[];
     }[];
     readonly holders: readonly {
       readonly name: string;
@@ -718,10 +731,23 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
         readonly gained: readonly string[];
         readonly lost: readonly string[];
         readonly restrictions?: boolean;
+        readonly loosened?: readonly {
+          readonly condition: string;
+          readonly operations: readonly string[];
+          readonly indirect: boolean;
+          readonly description: string;
+        }[];
+        readonly tightened?: readonly {
+          readonly condition: string;
+          readonly operations: readonly string[];
+          readonly indirect: boolean;
+          readonly description: string;
+        }[];
       }[];
     }[];
     readonly tokens: number;
     readonly complete: boolean;
+    readonly unknown?: readonly string[];
   };
   readonly auth: null;
 };

@@ -6,7 +6,7 @@ import { bracketMatching, indentOnInput, syntaxHighlighting } from '@codemirror/
 import { lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { Compartment, EditorState, RangeSet } from '@codemirror/state';
 import type { Extension } from '@codemirror/state';
-import { EditorView, GutterMarker, gutterLineClass, keymap, lineNumbers } from '@codemirror/view';
+import { EditorView, GutterMarker, gutterLineClass, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { useEffect, useLayoutEffect, useRef } from 'react';
 import type { ReactElement } from 'react';
 import { hcl } from './hcl.ts';
@@ -22,6 +22,8 @@ export interface CodeMirrorProps {
   readonly text: string;
   /** Undefined: it can only be read. */
   readonly change: ((text: string) => void) | undefined;
+  /** Shown while the text is empty. */
+  readonly example?: string | undefined;
   /** What is wrong, and where. */
   readonly marks?: readonly Mark[];
   /** Lines that stand out, counted from 0. */
@@ -70,6 +72,7 @@ export default function CodeMirror(props: CodeMirrorProps): ReactElement {
     const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
     const extensions = [
       lineNumbers(),
+      now.current.example === undefined ? [] : placeholder(now.current.example),
       history(),
       indentOnInput(),
       bracketMatching(),

@@ -23,6 +23,7 @@ export const theme = EditorView.theme({
   '.cm-scroller': { font: 'inherit', minHeight: 'inherit' },
   '.cm-content': { padding: '12px 0', caretColor: 'var(--ink)' },
   '.cm-line': { padding: '0 8px' },
+  '.cm-placeholder': { color: 'var(--ink-3)' },
   '.cm-gutters': { border: '0', background: 'none', color: 'var(--ink-3)' },
   '.cm-lineNumbers .cm-gutterElement': { minWidth: '36px', padding: '0 10px 0 0' },
   '.cm-lineNumbers .fresh': { boxShadow: 'inset -2px 0 var(--accent)', color: 'var(--accent)', fontWeight: '700' },

@@ -6,7 +6,9 @@ import type { Data } from '../api/responses.ts';
 
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
 
-export type Policy = Pick<Data<'GET sys/policies/acl/{name}'>, 'name' | 'policy' | 'version'>;
+type Stored = Data<'GET sys/policies/acl/{name}'>;
+
+export type Policy = Pick<Stored, 'name' | 'policy' | 'version'> & Partial<Stored>;
 
 export type Change = Trial['changes'][number];
 
@@ -44,13 +46,23 @@ export function useTrial(name: string, text: string, isOn: boolean): UseQueryRes
     queryKey: ['trial', asked],
     enabled: isOn && name !== '' && asked.name === name && asked.policy === text,
     retry: false,
+    // An earlier result may compare with a text that has been replaced since.
+    gcTime: 0,
     queryFn: ({ signal }) => askData('POST sys/policies/trial/acl/{name}', asked, { signal }),
   });
 }
 
-/** @param cas the version that has to be the newest; -1 for a new policy @throws ApiError */
-export async function savePolicy(name: string, policy: string, cas: number): Promise<void> {
-  await ask('POST sys/policies/acl/{name}', { name, policy, cas });
+/** Changes only the text, as the preview assumes. @param saved has version -1 for a new policy @throws ApiError */
+export async function savePolicy(name: string, policy: string, saved: Policy): Promise<void> {
+  await ask('POST sys/policies/acl/{name}', {
+    name,
+    policy,
+    cas: saved.version,
+    ...(saved.expiration !== undefined && { expiration: saved.expiration }),
+    ...(saved.cas_required && { cas_required: true }),
+    ...(saved.allow_slashes_in_identity_templates && { allow_slashes_in_identity_templates: true }),
+    ...(saved.allow_wildcards_in_identity_templates && { allow_wildcards_in_identity_templates: true }),
+  });
 }
 
 /** @throws ApiError */

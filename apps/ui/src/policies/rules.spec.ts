@@ -39,3 +39,18 @@ it('removes a rule with its nested blocks, and nothing else', () => {
     `${first}# Kept.\n`,
   ]);
 });
+
+it('finds the conditions of a rule, also before its capabilities', () => {
+  const text = `path "a" {
+    control_group { factor "f" { controlled_capabilities = ["read"] } }
+    # mfa_methods = ["old"]
+    comment = "expiration"
+    "denied_parameters" = { expiration = [] }
+    capabilities = ["read", "list"]
+  }
+  path "b" { capabilities = ["read"] }`;
+  expect(rulesOf(text)).toMatchObject([
+    { path: 'a', capabilities: ['read', 'list'], conditions: ['approval', 'denied parameters'] },
+    { path: 'b', conditions: [] },
+  ]);
+});

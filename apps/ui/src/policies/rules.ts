@@ -6,27 +6,57 @@ export interface WrittenRule {
   readonly path: string;
   readonly line: number;
   readonly capabilities: readonly string[];
+  /** What else it requires or limits, in words. */
+  readonly conditions: readonly string[];
   /** Where its list of capabilities begins and ends in the text, without the brackets. */
   readonly from: number;
   readonly to: number;
 }
 
-const RULE = /^[^#\n]*?\bpath\s+"((?:[^"\\]|\\.)*)"\s*\{[^}]*?\bcapabilities\s*=\s*\[([^\]]*)\]/gm;
+const CONDITIONS: ReadonlyMap<string, string> = new Map([
+  ['control_group', 'approval'],
+  ['mfa_methods', 'MFA'],
+  ['allowed_client_cidrs', 'client addresses'],
+  ['min_wrapping_ttl', 'response wrapping'],
+  ['max_wrapping_ttl', 'response wrapping'],
+  ['allowed_parameters', 'allowed parameters'],
+  ['denied_parameters', 'denied parameters'],
+  ['required_parameters', 'required parameters'],
+  ['subscribe_event_types', 'event types'],
+  ['expiration', 'expiration'],
+]);
 
-/** The rules of a policy in HCL, as far as they are written in the usual form. */
-export const rulesOf = (text: string): readonly WrittenRule[] =>
-  [...text.matchAll(RULE)].map((found) => {
-    const [whole, path = '', list = ''] = found;
-    const to = found.index + whole.length - 1;
-    const name = found.index + whole.indexOf('path');
-    return {
-      path,
-      line: text.slice(0, name).split('\n').length,
-      capabilities: [...list.matchAll(/"([^"]+)"/g)].map(([, capability = '']) => capability),
-      from: to - list.length,
-      to,
-    };
-  });
+const TOKEN = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*[^]*?\*\/|\w+|[{}[\]=]/g;
+
+/** The rules of a policy in HCL that have a list of capabilities. */
+export function rulesOf(text: string): readonly WrittenRule[] {
+  const tokens = [...text.matchAll(TOKEN)].filter(([token]) => !/^[#/]/.test(token));
+  const words = tokens.map(([token]) => token.replace(/^"|"$/g, ''));
+  const rules: WrittenRule[] = [];
+  let [start, depth] = [0, 0];
+  let conditions: string[] = [];
+  for (const [at, [token]] of tokens.entries()) {
+    if (token === '{' && depth === 0) [start, conditions] = [at - 2, []];
+    if (token === '{' || token === '[') depth++;
+    if (token === '}' || token === ']') depth--;
+    if (depth !== 1 || words[start] !== 'path' || words[at - 1] === '=') continue;
+    const condition = CONDITIONS.get(words[at] ?? '');
+    if (condition !== undefined && !conditions.includes(condition)) conditions.push(condition);
+    if (words[at] !== 'capabilities') continue;
+    const end = words.indexOf(']', at);
+    const [opening, closing] = [tokens[at + 2], tokens[end]];
+    if (opening?.[0] !== '[' || !closing) continue;
+    rules.push({
+      path: words[start + 1] ?? '',
+      line: text.slice(0, tokens[start]?.index).split('\n').length,
+      capabilities: words.slice(at + 3, end),
+      conditions,
+      from: opening.index + 1,
+      to: closing.index,
+    });
+  }
+  return rules;
+}
 
 /** The text with one capability more, or one less, in a rule; all else stays as it was written. */
 export function toggled(text: string, { from, to, capabilities }: WrittenRule, capability: string): string {
@@ -39,8 +69,6 @@ export function toggled(text: string, { from, to, capabilities }: WrittenRule, c
 /** The text with a rule at its end that grants `read` on a path. */
 export const withRule = (text: string, path: string): string =>
   `${text.trimEnd()}\n\npath ${JSON.stringify(path)} {\n  capabilities = ["read"]\n}\n`.trimStart();
-
-const TOKEN = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*[^]*?\*\/|\bpath\b|[{}]/g;
 
 /** The text without the whole block of a rule; unchanged if that block is not closed. */
 export function withoutRule(text: string, { from }: WrittenRule): string {

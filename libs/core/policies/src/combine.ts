@@ -2,9 +2,11 @@ import type { Access, Acl, Capability, Decision, Grant } from '@coffer/core-api'
 import { deny, isForbidden, isGrant, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
 import { allControlGroups } from './control-group.ts';
+import { tracedFrom } from './trial/trace.ts';
 
 /** A decision under further restrictions: any denial wins, and conditions add up. */
-export function restrictedBy(decision: Decision, restrictions: readonly Decision[], { operation }: Access): Decision {
+export function restrictedBy(decision: Decision, restrictions: readonly Decision[], access: Access): Decision {
+  const { operation } = access;
   const all = [decision, ...restrictions];
   const denial =
     all.find(isForbidden) ?? all.find(({ effect }) => effect === 'deny') ?? all.find((one) => !isGrant(one));
@@ -13,10 +15,11 @@ export function restrictedBy(decision: Decision, restrictions: readonly Decision
   const methods = conditional.flatMap(({ mfaMethods }) => mfaMethods);
   const isWrite = operation === 'create' || operation === 'update';
   const grant: Grant = isWrite && restrictions.length > 0 ? { ...decision, onlyAs: operation } : decision;
-  return withConditions(grant, {
+  const restricted = withConditions(grant, {
     mfaMethods: [...new Map(methods.map((one) => [`${one.namespace.id}/${one.name}`, one])).values()],
     controlGroup: allControlGroups(conditional.flatMap(({ controlGroup }) => controlGroup ?? [])),
   });
+  return tracedFrom(restricted, all, access);
 }
 
 /** For the restrictions of another namespace than the granting one: a request is held for one namespace's groups. */

@@ -41,11 +41,20 @@ export const explanationResponse = returns.data({
   secret_path: schema.string('Where the secret is, if not at the path.').optional(),
 });
 
+const conditionShape = {
+  condition: schema.string('Its key in a rule, such as `control_group`, or `deny`.'),
+  operations: schema.strings('The capabilities that it changes for.'),
+  indirect: schema.bool('Whether it matters only where another route, namespace or token grants the request.'),
+  description: schema.string('The change in words, such as "without approval".'),
+};
+
 export const changeShape = {
   path: schema.string('The affected path.'),
   gained: schema.strings('Capabilities gained.'),
   lost: schema.strings('Capabilities lost.'),
-  restrictions: schema.bool('Whether other restrictions change.').optional(),
+  restrictions: schema.bool('Whether any condition changes.').optional(),
+  loosened: schema.array('Conditions that are removed or loosened.', conditionShape).optional(),
+  tightened: schema.array('Conditions that are added or tightened.', conditionShape).optional(),
 };
 
 export const trialResponse = returns.data({
@@ -61,4 +70,5 @@ export const trialResponse = returns.data({
   }),
   tokens: schema.int('Number of tokens with the policy.'),
   complete: schema.bool('Whether all tokens were examined.'),
+  unknown: schema.strings('Effects that could not be evaluated. Absent before 0.5.0.').optional(),
 });

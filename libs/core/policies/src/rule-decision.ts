@@ -6,12 +6,15 @@ import type { Fields, Operation } from '@coffer/sdk';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
 import { missingParameter, parameterFault, restrictsParameters } from './parameters.ts';
 import type { Permission } from './rule.ts';
+import { TRACE, traced } from './trial/trace.ts';
+import type { TracedAccess } from './trial/trace.ts';
 
 /** The capability that an operation needs. */
 export const capabilityOf = (operation: Operation): Capability =>
   operation === 'head' || operation === 'help' ? 'read' : operation;
 
-const neededBy = ({ operation, eventType }: Access): Capability => (eventType ? 'subscribe' : capabilityOf(operation));
+const neededBy = ({ operation, eventType, [TRACE]: trace }: TracedAccess): Capability =>
+  trace ?? (eventType ? 'subscribe' : capabilityOf(operation));
 
 /** Those whose parameters say what is done, or to what; those of a read are in its query. */
 const WITH_PARAMETERS: ReadonlySet<Operation> = new Set(['read', 'create', 'update', 'patch']);
@@ -31,8 +34,8 @@ export function decideByRules(rules: readonly Permission[], access: Access, fiel
   if (!first) return NO_RULE;
   let lacking: Denial | undefined;
   for (const rule of rules) {
-    const denial = capabilityDenial(rule, neededBy(access)) ?? inputDenial(rule, access, fields);
-    if (denial?.effect === 'deny') return denial;
+    const denial = capabilityDenial(rule, access) ?? inputDenial(rule, access, fields);
+    if (denial?.effect === 'deny') return traced(denial, [rule], access);
     lacking ??= denial;
   }
   if (lacking) return lacking;
@@ -45,7 +48,7 @@ export function decideByRules(rules: readonly Permission[], access: Access, fiel
     reason: `granted by the rule for "${first.path}"`,
     onlyAs: onlyWrite(rules, access),
   });
-  if (!access.sudo || access.only || grant.sudo) return grant;
+  if (!access.sudo || access.only || grant.sudo) return traced(grant, rules, access);
   const effect = grant.effect === 'permit' ? 'not-applicable' : 'deny';
   return { effect, cause: 'sudo', reason: 'the path needs the capability "sudo"' };
 }
@@ -76,21 +79,22 @@ export const isFinal = (decision: Decision, { only }: Access): boolean =>
     ? only !== 'conditions' || decision.cause === 'client-address'
     : decision.effect !== 'not-applicable';
 
-function capabilityDenial(rule: Permission, needed: Capability): Denial | undefined {
+function capabilityDenial(rule: Permission, access: TracedAccess): Denial | undefined {
+  const needed = neededBy(access);
   const { path, denied, capabilities } = rule;
   if (!denied && capabilities.has(needed)) return undefined;
   const { elsewhere } = rule.everywhere ?? rule;
   const reason = `the rule for "${path}" ${denied ? 'denies' : `does not grant ${needed}`}`;
-  if (elsewhere?.has(needed)) return deny('client-address', reason);
+  if (elsewhere?.has(needed)) return access[TRACE] && !denied ? undefined : deny('client-address', reason);
   if (denied) return deny('deny', reason);
   // A rule without any capability is written to forbid.
   const effect = capabilities.size > 0 || elsewhere?.size ? 'not-applicable' : 'deny';
   return { effect, cause: 'missing-capability', reason };
 }
 
-function inputDenial(rule: Permission, access: Access, fields: () => Fields): Denial | undefined {
+function inputDenial(rule: Permission, access: TracedAccess, fields: () => Fields): Denial | undefined {
   const { operation, data, wrapTtlSeconds: ttl, eventType, only } = access;
-  if (only === 'conditions') return undefined;
+  if (only === 'conditions' || access[TRACE]) return undefined;
   const { path, minWrappingTtlSeconds: min = 0, maxWrappingTtlSeconds: max = 0 } = rule;
   if (max > 0 && (ttl ?? Infinity) > max) return wrappingDenial(path, `at most ${String(max)}`);
   if ((ttl ?? 0) < min) return wrappingDenial(path, `at least ${String(min)}`);

@@ -76,13 +76,17 @@ export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clie
    * neither allow more by what they list, nor is anything lifted for who comes from elsewhere.
    */
   readonly everywhere?: Permission;
+  /** For previews: the rules that were added up, if any of them expires or has CIDR blocks. */
+  readonly sources?: readonly PathRule[];
 }
 
 /** What rules for one path say together, of which there is one at least. */
 export function permissionOf(rules: readonly PlacedRule[]): Permission {
   const here = rules.filter(({ rule }) => !rule.elsewhere);
   const all = addedUp(rules);
-  const permission = here.length === 0 || here.length === rules.length ? all : { ...addedUp(here), everywhere: all };
+  let permission = here.length === 0 || here.length === rules.length ? all : { ...addedUp(here), everywhere: all };
+  if (rules.some(({ rule }) => rule.clientCidrs ?? rule.expiresMs))
+    permission = { ...permission, sources: rules.map(({ rule }) => rule) };
   return rules.some(({ rule }) => rule.mfaMethods) ? { ...permission, requiredMfa: requiredMfaOf(rules) } : permission;
 }
 

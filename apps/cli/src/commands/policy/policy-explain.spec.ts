@@ -41,6 +41,11 @@ describe('policy explain', () => {
     expect(text).toContain('This policy would grant it:\n\npath "kv/a" {\n}');
   });
 
+  it('marks a conditional grant', async () => {
+    const { text } = await run(['kv/a'], { allowed: true, decision: 'conditional', message: 'granted', rules: [] });
+    expect(text).toBe('Allowed only with MFA or approval: granted');
+  });
+
   it('says why nothing would grant it', async () => {
     const { text } = await run(['kv/a'], { allowed: false, message: 'no', rules: [], advice: 'change the rules' });
     expect(text).toBe('Denied: no\n\nchange the rules');

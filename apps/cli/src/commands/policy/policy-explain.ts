@@ -70,8 +70,9 @@ export const policyExplain: Command = {
   },
 };
 
-function show({ print }: CommandContext, { allowed, message, rules, grant, advice }: Explanation): void {
-  print.line(`${allowed ? 'Allowed' : 'Denied'}: ${message}`);
+function show({ print }: CommandContext, { allowed, decision, message, rules, grant, advice }: Explanation): void {
+  const condition = decision === 'conditional' ? ' only with MFA or approval' : '';
+  print.line(`${allowed ? 'Allowed' : 'Denied'}${condition}: ${message}`);
   if (rules.length > 0) {
     const rows = rules.map((rule) => [
       `${rule.policy}:${String(rule.line)}`,

@@ -13,7 +13,9 @@ function run(args: readonly string[], input = ''): { asked: ApiRequest[]; lines:
     asked.push(request);
     if (request.path === 'sys/policies/acl/dev') return Promise.resolve({ data: { policy: '…' } });
     if (request.path === 'sys/policies/trial/acl/dev')
-      return Promise.resolve({ data: { warnings: [], changes: [], holders: [], tokens: 2, complete: true } });
+      return Promise.resolve({
+        data: { warnings: [], changes: [], holders: [], tokens: 2, complete: true, unknown: [] },
+      });
     if (request.path === 'auth/token/create') return Promise.resolve({ auth: { client_token: 'b.1' } } as ApiResponse);
     if (request.path !== 'sys/capabilities')
       return Promise.reject(new ApiError({ method: 'GET', url: '', status: 404 }, [], undefined));

@@ -37,18 +37,36 @@ export async function tryPolicyFile(context: CommandContext): Promise<number> {
     ? `Tokens with the policy "${name}"`
     : `Tokens with the policy "${name}" (partial count)`;
   print.line(`${tokens}: ${String(trial.tokens)}`);
-  const rows = [
-    ...rowsOf('(this policy alone)', trial.changes),
-    ...trial.holders.flatMap((holder) => rowsOf(`${holder.name} (${String(holder.tokens)})`, holder.changes)),
-  ];
-  print.line(rows.length === 0 ? 'Nothing changes' : `\n${titledTable(['Who', 'Path', 'Gains', 'Loses'], rows)}`);
+  print.line(trialText(trial));
   return 0;
 }
 
+/** The changes as a table, and what is unknown. */
+export function trialText({ changes, holders, complete, unknown }: Trial): string {
+  const rows = [
+    ...rowsOf('(this policy alone)', changes),
+    ...holders.flatMap((holder) => rowsOf(`${holder.name} (${String(holder.tokens)})`, holder.changes)),
+  ];
+  const gaps = [
+    ...(complete ? [] : ['There are more tokens than were checked.']),
+    ...(unknown ?? ['This server is too old to compare templated rules and all conditions.']),
+  ];
+  const parts = [
+    ...(rows.length > 0 ? [titledTable(['Who', 'Path', 'Gains', 'Loses'], rows)] : []),
+    ...(gaps.length > 0 ? [['The preview is incomplete:', ...gaps].join('\n  ')] : []),
+  ];
+  return parts.length === 0 ? 'Nothing changes' : `\n${parts.join('\n\n')}`;
+}
+
+const sentencesOf = (conditions: Change['loosened'] = []): readonly string[] =>
+  conditions.map(({ operations, description }) => `may ${operations.join(', ')} ${description}`);
+
 const rowsOf = (who: string, changes: readonly Change[]): readonly (readonly string[])[] =>
-  changes.map(({ path, gained, lost, restrictions }) => [
-    who,
-    path,
-    [...gained, ...(restrictions ? ['other restrictions'] : [])].join(', ') || '-',
-    lost.join(', ') || '-',
-  ]);
+  changes.flatMap(({ path, gained, lost, restrictions, loosened, tightened }) =>
+    [
+      ...(gained.length + lost.length > 0 ? [[gained.join(', ') || '-', lost.join(', ') || '-']] : []),
+      ...sentencesOf(loosened).map((text) => [text, '-']),
+      ...sentencesOf(tightened).map((text) => ['-', text]),
+      ...(restrictions && !loosened && !tightened ? [['unknown: conditions change', 'unknown']] : []),
+    ].map((cells) => [who, path, ...cells]),
+  );

@@ -1,19 +1,23 @@
 import type { ReactElement } from 'react';
 import { sentenceOf } from '../../api/api-error.ts';
+import { effectsOf, summaryOf, unknownsOf } from '../../policies/impact-text.ts';
+import type { Effect } from '../../policies/impact-text.ts';
 import { useTrial } from '../../policies/policy-api.ts';
-import type { Change, Trial } from '../../policies/policy-api.ts';
-import { count, listed } from '../../words/time.ts';
+import type { Trial } from '../../policies/policy-api.ts';
+import { count } from '../../words/time.ts';
 
 interface ImpactProps {
   readonly name: string;
   readonly text: string;
   readonly isChanged: boolean;
+  /** An effect of the change that its text does not show. */
+  readonly caveat?: string | undefined;
 }
 
 const CHANGES_MAX = 8;
 
 /** Shows before a text is saved who gains and who loses by it. */
-export function Impact({ name, text, isChanged }: ImpactProps): ReactElement {
+export function Impact({ name, text, isChanged, caveat }: ImpactProps): ReactElement {
   const { data, error } = useTrial(name, text, isChanged);
   return (
     <aside className="impact" aria-live="polite" aria-label="Impact of this change">
@@ -21,16 +25,32 @@ export function Impact({ name, text, isChanged }: ImpactProps): ReactElement {
         <p className="hint">Edit the policy to see who would gain or lose access. Nothing is written until you save.</p>
       ) : error ? (
         <p className="refused">{sentenceOf(error)}</p>
+      ) : data ? (
+        <Outcome trial={caveat && data.unknown ? { ...data, unknown: [...data.unknown, caveat] } : data} />
       ) : (
-        data && <Outcome trial={data} />
+        <p className="hint">{name === '' ? 'Name the policy to see its effect.' : 'Checking who is affected…'}</p>
       )}
     </aside>
   );
 }
 
-function Outcome({ trial: { warnings, holders, tokens, changes, complete } }: { readonly trial: Trial }): ReactElement {
-  const gains = holders.filter((holder) => holder.changes.some(({ gained }) => gained.length > 0));
-  const loses = holders.filter((holder) => holder.changes.some(({ lost }) => lost.length > 0));
+const HEADINGS = [
+  ['gain', 'Who gains access'],
+  ['unknown', 'Who may gain or lose access'],
+  ['loss', 'Who loses access'],
+] as const;
+
+function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
+  const { warnings, holders, changes } = trial;
+  const summary = summaryOf(trial);
+  const unknowns = unknownsOf(trial);
+  const all = [
+    ...holders.map((holder) => ({ ...holder, note: ` (${count(holder.tokens, 'token')})` })),
+    // Also beside holders, if it shows more: their other policies can hide a change that the next login gets.
+    ...(holders.some((holder) => JSON.stringify(holder.changes) === JSON.stringify(changes))
+      ? []
+      : [{ name: 'A token with only this policy', note: '', changes }]),
+  ];
   return (
     <>
       {warnings.map(({ line, text }) => (
@@ -38,60 +58,46 @@ function Outcome({ trial: { warnings, holders, tokens, changes, complete } }: { 
           Line {line}: {text}
         </p>
       ))}
-      {(['gained', 'lost'] as const).map((kind) => {
-        const found = kind === 'gained' ? gains : loses;
+      {summary !== undefined && <p className={unknowns.length > 0 ? 'warn' : ''}>{[summary, ...unknowns].join(' ')}</p>}
+      {HEADINGS.map(([kind, heading]) => {
+        const found = all
+          .map((holder) => ({ ...holder, effects: effectsOf(holder.changes).filter((one) => one.kind === kind) }))
+          .filter(({ effects }) => effects.length > 0);
         return (
           found.length > 0 && (
             <section key={kind}>
               <h2>
-                Who {kind === 'gained' ? 'gains' : 'loses'} access <small>{found.length}</small>
+                {heading} <small>{found.length}</small>
               </h2>
-              {found.map((holder) => (
-                <div key={holder.name} className={kind === 'lost' ? 'lose' : ''}>
+              {found.map(({ name, note, effects }, index) => (
+                <div key={index} className={kind === 'loss' ? 'lose' : ''}>
                   <p>
-                    <b>{holder.name}</b> ({count(holder.tokens, 'token')})
+                    <b>{name}</b>
+                    {note}
                   </p>
-                  <Places changes={holder.changes} kind={kind} />
+                  <Effects effects={effects.slice(0, CHANGES_MAX)} />
+                  {effects.length > CHANGES_MAX && (
+                    <details>
+                      <summary>and {effects.length - CHANGES_MAX} more</summary>
+                      <Effects effects={effects.slice(CHANGES_MAX)} />
+                    </details>
+                  )}
                 </div>
               ))}
             </section>
           )
         );
       })}
-      {gains.length + loses.length === 0 && (
-        <>
-          <p>
-            {tokens === 0
-              ? 'No token currently has this policy.'
-              : `Nothing changes for the ${count(tokens, 'token')} with this policy.`}
-          </p>
-          {changes.length > 0 && <p>Assigned at login to:</p>}
-          <Places changes={changes} kind="gained" />
-          <Places changes={changes} kind="lost" />
-        </>
-      )}
-      {!complete && <p className="hint">There are more tokens than were checked.</p>}
     </>
   );
 }
 
-function Places({
-  changes,
-  kind,
-}: {
-  readonly changes: readonly Change[];
-  readonly kind: 'gained' | 'lost';
-}): ReactElement | null {
-  const found = changes.filter((change) => change[kind].length > 0);
-  if (found.length === 0) return null;
-  return (
-    <ul>
-      {found.slice(0, CHANGES_MAX).map((change) => (
-        <li key={change.path}>
-          {kind === 'gained' ? 'may' : 'may no longer'} {listed(change[kind])} <code>{change.path}</code>
-        </li>
-      ))}
-      {found.length > CHANGES_MAX && <li>and {found.length - CHANGES_MAX} more</li>}
-    </ul>
-  );
-}
+const Effects = ({ effects }: { readonly effects: readonly Effect[] }): ReactElement => (
+  <ul>
+    {effects.map(({ verb, path, condition }, index) => (
+      <li key={index}>
+        {verb} <code>{path}</code> <b>{condition}</b>
+      </li>
+    ))}
+  </ul>
+);

@@ -20,8 +20,6 @@ import { RuleTable } from './rule-table.tsx';
 
 const BUILT_IN: ReadonlySet<string> = new Set(['root', 'response-wrapping', 'control-group']);
 
-const DRAFT = 'path "secret/data/shop/*" {\n  capabilities = ["read"]\n}\n';
-
 interface PolicyEditorProps {
   /** '': the person gives it one. */
   readonly name: string;
@@ -46,7 +44,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
   const queries = useQueryClient();
   const navigate = useNavigate();
   const [saved, setSaved] = useState(policy);
-  const [text, setText] = useState(policy.version === -1 ? DRAFT : policy.policy);
+  const [text, setText] = useState(policy.policy);
   const [failure, setFailure] = useState('');
   const [isLeaving, setLeaving] = useState(false);
   const path = policyPath(isNamed ? name : '*');
@@ -56,7 +54,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
   const save = async (): Promise<void> => {
     setFailure('');
     try {
-      await savePolicy(name, text, saved.version);
+      await savePolicy(name, text, saved);
       say(`Saved the policy ${name}.`);
       await queries.invalidateQueries({ queryKey: ['policies'] });
       if (isNamed) setSaved(await readPolicy(name));
@@ -77,8 +75,8 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
         {isNamed ? <h2>{name}</h2> : <NameInput value={typedName} type={setTypedName} />}
         {isNamed && saved.version === -1 && (
           <p className="read warn">
-            This policy does not exist, so it grants nothing. The text below is an example
-            {mayWrite && ': saving creates the policy'}.
+            This policy does not exist, so it grants nothing.
+            {mayWrite && ' Add a rule and save to create it.'}
           </p>
         )}
         {isNamed && !BUILT_IN.has(name) && (

@@ -9,6 +9,8 @@ import { useTrial } from '../../policies/policy-api.ts';
 import { policyMarks } from '../../policies/policy-marks.ts';
 import { newLines } from '../../policies/rules.ts';
 
+const EXAMPLE = '# Example: path "secret/data/app/*" { capabilities = ["read"] }';
+
 interface PolicyTextProps {
   readonly name: string;
   readonly text: string;
@@ -34,6 +36,7 @@ export function PolicyText({ name, text, saved, change }: PolicyTextProps): Reac
       label="Policy document"
       language="hcl"
       text={text}
+      example={change && EXAMPLE}
       change={change}
       marks={marks}
       fresh={fresh}

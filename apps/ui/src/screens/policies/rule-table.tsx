@@ -45,6 +45,7 @@ function RuleGrid({ text, change }: RuleTableProps): ReactElement | null {
                   Remove
                 </button>
               )}
+              {rule.conditions.length > 0 && <small>Conditions: {rule.conditions.join(', ')}</small>}
             </th>
             {CAPABILITIES.map((capability) => (
               <td key={capability}>

@@ -15,6 +15,8 @@ import { timeText } from './usage-report.tsx';
 
 type History = Data<'GET sys/policies/history/acl/{name}'>;
 
+const TEMPLATE_OPTIONS = 'A rollback also restores whether template values may contain slashes and wildcards.';
+
 interface PolicyHistoryProps {
   readonly name: string;
   /** Of the policy in the editor; -1 if it does not exist. */
@@ -53,8 +55,16 @@ export function PolicyHistory({ name, version, reload }: PolicyHistoryProps): Re
           act={() => restore(chosen.revision)}
           close={() => setChosen(undefined)}
         >
-          <p>It applies to all tokens with the policy at once, and replaces the text in the editor.</p>
-          <Impact name={name} text={chosen.policy ?? ''} isChanged />
+          <p>
+            It applies to all tokens with the policy at once, and replaces the text in the editor. If the revision had
+            an expiration, that returns too.
+          </p>
+          <Impact
+            name={name}
+            text={chosen.policy ?? ''}
+            isChanged
+            caveat={chosen.policy?.includes('{{') ? TEMPLATE_OPTIONS : undefined}
+          />
         </Question>
       )}
     </>

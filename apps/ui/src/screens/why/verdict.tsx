@@ -10,7 +10,10 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
   return (
     <div aria-live="polite">
       <div className="verdict">
-        <h2 className="say">{allowed ? 'Allowed' : 'Denied'}</h2>
+        <h2 className="say">
+          {allowed ? 'Allowed' : 'Denied'}
+          {explained.decision === 'conditional' && ' only with MFA or approval'}
+        </h2>
         <p>{message}</p>
         {advice !== undefined && <p>{advice}</p>}
         {elsewhere !== undefined && elsewhere !== path && (

@@ -1,35 +1,25 @@
-import type { Acl, Capability } from '@coffer/core-api';
+import type { Acl, Capability, Located } from '@coffer/core-api';
+import { isGrant } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
-import type { NamespaceRef } from '@coffer/sdk';
-import type { PathRule, Permission } from '../rule.ts';
-import { decidingLayer } from '../layered-acl.ts';
+import type { Infer, NamespaceRef } from '@coffer/sdk';
+import type { changeShape } from '../responses.ts';
+import { CONDITIONS, DENIAL_EXPIRATION, GRANT_LIMITS } from './conditions.ts';
+import type { Difference } from './conditions.ts';
+import { TRACE } from './trace.ts';
+import type { TracedAccess } from './trace.ts';
 
 /** What changes at a path, or at those that a pattern stands for. */
-export interface Change {
-  readonly path: string;
-  readonly gained: readonly Capability[];
-  readonly lost: readonly Capability[];
-  /** Parameters or times of wrapping are restricted otherwise. */
-  readonly restrictions?: true;
-}
+export type Change = Infer<typeof changeShape>;
 
 /** A place where two sets of rules are compared: a path, under the name by which it is told. */
 export interface Place {
   readonly name: string;
   readonly path: string;
+  /** Whether conditions can differ there. */
+  readonly isEdited: boolean;
 }
 
-/** Stands for what a pattern leaves open. No rule is likely to name it. */
-const ANY = '~any~';
-
-/** Where rules may make a difference: one path for each path or pattern. Those with placeholders are left out. */
-export function placesOf(rules: readonly PathRule[]): readonly Place[] {
-  const names = new Set(rules.map(({ path }) => path).filter((path) => !path.includes('{{')));
-  return [...names].map((name) => {
-    const parts = name.replace(/\*$/, ANY).split('/');
-    return { name, path: parts.map((part) => (part === '+' ? ANY : part)).join('/') };
-  });
-}
+const COMPARED = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'subscribe', 'sudo'] as const;
 
 /** What one set of rules grants at some places, and another does not. Other requests have their turn meanwhile. */
 export async function compare(
@@ -38,46 +28,75 @@ export async function compare(
   after: Acl,
   places: readonly Place[],
 ): Promise<readonly Change[]> {
-  const restrictions = new Restrictions();
   const changes: Change[] = [];
-  for (const { name, path } of places) {
+  for (const { name, path, isEdited } of places) {
     await loopShare();
     const [had, has] = [before, after].map((acl) =>
       acl.capabilities(namespace, path).filter((capability) => capability !== 'deny'),
     ) as [Capability[], Capability[]];
     const gained = has.filter((capability) => !had.includes(capability));
     const lost = had.filter((capability) => !has.includes(capability));
-    const isOther =
-      has.length > 0 && restrictions.at(before, namespace, path) !== restrictions.at(after, namespace, path);
-    if (gained.length + lost.length > 0 || isOther)
-      changes.push({ path: name, gained, lost, ...(isOther && had.length > 0 ? { restrictions: true } : {}) });
+    const at = { namespace, path: path.replace(/^\//, '') };
+    const conditions = isEdited && changedConditions(before, after, at, [...gained, ...lost]);
+    if (gained.length + lost.length > 0 || conditions) changes.push({ path: name, gained, lost, ...conditions });
   }
   return changes;
 }
 
-/** What rules restrict, as texts that are compared; each is made once, since one rule may decide at many places. */
-class Restrictions {
-  readonly #texts = new Map<Permission | undefined, string>();
-
-  at(whole: Acl, namespace: NamespaceRef, path: string): string {
-    const own = decidingLayer(whole, { namespace, path, operation: 'read' })?.acl.deciding(namespace, path, 'read').own;
-    const text = this.#texts.get(own) ?? textOf(own);
-    this.#texts.set(own, text);
-    return text;
+/** @param reported the capabilities that are gained or lost at the client's address */
+function changedConditions(
+  before: Acl,
+  after: Acl,
+  at: Located,
+  reported: readonly Capability[],
+): Pick<Change, 'restrictions' | 'loosened' | 'tightened'> | undefined {
+  type Entry = { condition: string; operations: string[]; indirect: boolean; description: string };
+  const found = { loosened: new Map<string, Entry>(), tightened: new Map<string, Entry>() };
+  for (const capability of COMPARED) {
+    const add = (indirect: boolean, differences: readonly Difference[]): void => {
+      for (const [direction, condition, text] of differences) {
+        const description = indirect ? `${text}, where another route, namespace or token grants it` : text;
+        const operations = [...(found[direction].get(description)?.operations ?? []), capability];
+        found[direction].set(description, { condition, operations, indirect, description });
+      }
+    };
+    const access: TracedAccess = {
+      ...at,
+      operation: capability === 'subscribe' || capability === 'sudo' ? 'read' : capability,
+      [TRACE]: capability,
+    };
+    const [was, is] = [before.decide(access), after.decide(access)];
+    if (isGrant(was) && isGrant(is)) {
+      add(
+        false,
+        [...CONDITIONS, ...GRANT_LIMITS].flatMap((differ) => differ(was, is, capability)),
+      );
+      continue;
+    }
+    const direction = isGrant(is) ? 'loosened' : isGrant(was) ? 'tightened' : undefined;
+    if (direction && !reported.includes(capability))
+      add(false, [[direction, 'allowed_client_cidrs', `${isGrant(is) ? '' : 'no longer '}from other addresses`]]);
+    // A gained or lost capability says more than a restriction that changes in the same direction.
+    if (capability !== 'sudo')
+      add(
+        true,
+        changedRestrictions(before, after, access, capability).filter(([own]) => own !== direction),
+      );
   }
+  if (found.loosened.size + found.tightened.size === 0) return undefined;
+  return { restrictions: true, loosened: [...found.loosened.values()], tightened: [...found.tightened.values()] };
 }
 
-function textOf(own: Permission | undefined): string {
-  const everywhere = own?.everywhere && textOf(own.everywhere);
-  const { allowedParameters, deniedParameters, requiredParameters } = own ?? {};
-  const values = [allowedParameters, deniedParameters].map((map) => [...(map ?? [])]);
-  return JSON.stringify([
-    values,
-    requiredParameters,
-    own?.minWrappingTtlSeconds,
-    own?.maxWrappingTtlSeconds,
-    own?.controlGroup,
-    own?.requiredMfa,
-    everywhere,
-  ]);
+/** For a request that is granted elsewhere. */
+function changedRestrictions(
+  before: Acl,
+  after: Acl,
+  access: TracedAccess,
+  capability: Capability,
+): readonly Difference[] {
+  const indirect = { ...access, only: 'restrictions' } as const;
+  const [was, is] = [before.decide(indirect), after.decide(indirect)];
+  if (isGrant(was) !== isGrant(is))
+    return [isGrant(is) ? ['loosened', 'deny', 'without being denied'] : ['tightened', 'deny', 'no longer']];
+  return (isGrant(is) ? CONDITIONS : [DENIAL_EXPIRATION]).flatMap((differ) => differ(was, is, capability));
 }

@@ -5,7 +5,7 @@ import { PolicyTrial } from './policy-trial.ts';
 /** Tells what a change of a policy would do. */
 export const policyTrials = definePart({
   name: 'policyTrials',
-  needs: ['tokens', 'policies', 'identity', 'router'],
-  create: ({ tokens, policies, identity, router }) => new PolicyTrial({ tokens, policies, identity, router }),
+  needs: ['tokens', 'policies', 'identity', 'router', 'namespaces'],
+  create: (deps) => new PolicyTrial(deps),
   paths: policyTrialPaths,
 });

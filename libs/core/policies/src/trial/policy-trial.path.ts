@@ -1,13 +1,11 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
-import type { Infer, PathDeclaration } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext, permits } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
-import type { Change } from './compare.ts';
 import type { PolicyTrial } from './policy-trial.ts';
 import { trialResponse } from '../responses.ts';
-import type { changeShape } from '../responses.ts';
 
 /** `sys/policies/trial/acl/NAME`: what a change of a policy would do. */
 export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
@@ -49,24 +47,9 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
           paths: askedPaths('paths', fields.paths),
           address: addressOf(fields.client_address, request.connection.remoteAddress),
         };
-        const { findings, changes, holders, tokens, complete } = await trial.run(proposal, principal);
-        return {
-          data: {
-            warnings: findings,
-            changes: changes.map(described),
-            holders: holders.map((holder) => ({ ...holder, changes: holder.changes.map(described) })),
-            tokens,
-            complete,
-          },
-        };
+        const { findings, ...result } = await trial.run(proposal, principal);
+        return { data: { warnings: findings, ...result } };
       },
     },
   }),
 ];
-
-const described = ({ path, gained, lost, restrictions }: Change): Infer<typeof changeShape> => ({
-  path,
-  gained,
-  lost,
-  ...(restrictions ? { restrictions } : {}),
-});

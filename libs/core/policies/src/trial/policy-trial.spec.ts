@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import { servedPaths } from '@coffer/core-define-part';
@@ -65,7 +66,18 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
     await Promise.resolve();
   };
   const { ask } = askPaths(
-    servedPaths(policyTrialPaths, () => new PolicyTrial({ policies, tokens: { all }, identity, router })),
+    servedPaths(
+      policyTrialPaths,
+      () =>
+        new PolicyTrial({
+          policies,
+          tokens: { all, creatorsOf: () => [] },
+          identity,
+          router,
+          clock,
+          namespaces: { below: () => Readable.from([]) },
+        }),
+    ),
     transactor,
   );
   return async (data: Readonly<Record<string, unknown>>, author = 'author', name = 'Dev') => {
@@ -91,6 +103,7 @@ describe('sys/policies/trial/acl', () => {
       ],
       tokens: 5,
       complete: true,
+      unknown: [],
     });
   });
 

@@ -1,17 +1,33 @@
-import type { Acl, Identity, PolicyStore, Principal, Router, TokenEntry, TokenStore } from '@coffer/core-api';
+import type {
+  Acl,
+  Identity,
+  NamespaceTree,
+  PolicyHolder,
+  PolicyStore,
+  Principal,
+  TokenEntry,
+  TokenStore,
+} from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
-import { parseStoredPolicy } from '../parse-policy.ts';
-import { compare, placesOf } from './compare.ts';
+import { CompiledAcl } from '../compiled-acl.ts';
+import type { NameRouter } from '../compiled-acl.ts';
+import { newPolicy } from '../loaded-policy.ts';
+import type { PathRule } from '../rule.ts';
+import { compare } from './compare.ts';
 import type { Change, Place } from './compare.ts';
 import { lintPolicy } from './lint-rules.ts';
 import type { Finding } from './lint-rules.ts';
+import { PolicyEdit } from './policy-edit.ts';
 
 export interface PolicyTrialDeps {
   readonly policies: Pick<PolicyStore, 'get' | 'aclFor' | 'ifChanged' | 'namesOf'>;
-  readonly tokens: Pick<TokenStore, 'all'>;
-  readonly identity: Pick<Identity, 'entity' | 'memberNamespaces'>;
-  readonly router: Pick<Router, 'route'>;
+  readonly tokens: Pick<TokenStore, 'all' | 'creatorsOf'>;
+  readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'memberNamespaces'>;
+  readonly namespaces: Pick<NamespaceTree, 'below'>;
+  readonly router: NameRouter;
+  readonly clock: Clock;
 }
 
 /** A policy as it would be. */
@@ -43,6 +59,8 @@ export interface TrialResult {
   readonly tokens: number;
   /** Whether all tokens were looked at. */
   readonly complete: boolean;
+  /** Effects that could not be evaluated. */
+  readonly unknown: readonly string[];
 }
 
 /** Tokens that are looked at: a trial is no reason to keep a node busy. */
@@ -55,8 +73,11 @@ const CHANGES_MAX = 10_000;
 const PLACES_MAX = 100_000;
 /** What it takes to compile another set, in places. */
 const PLACES_FOR_RULES = 10;
+/** What it takes to compare conditions, in places. */
+const PLACES_FOR_CONDITIONS = 5;
 /** A namespace may not list the members of an ancestor's groups. An ID would let it look up the name. */
 const ANCESTOR_MEMBERS = 'members from ancestor namespaces';
+const DESCENDANT_TOKENS = 'tokens in descendant namespaces';
 
 /** What changes for tokens of the same policies. */
 interface Compared {
@@ -64,6 +85,9 @@ interface Compared {
   /** The same, to tell holders apart. */
   readonly text: string;
 }
+
+/** @param chain the token and its creators @returns undefined once the budget is spent */
+type ChangesFor = (entry: TokenEntry, chain: readonly PolicyHolder[]) => Promise<Compared | undefined>;
 
 /** An entity that a login has made is called after its login: its own name says nothing to people. */
 const nameOf = ({ name, aliases }: EntityView): string =>
@@ -79,42 +103,63 @@ export class PolicyTrial {
 
   /** @throws RequestError `bad-request` for a policy that cannot be parsed */
   async run(proposal: Proposal, author: Principal): Promise<TrialResult> {
-    const { policies, router } = this.#deps;
+    const { policies, identity, router, clock } = this.#deps;
     const { namespace, name, text, paths, address } = proposal;
     const findings = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
-    const before = await policies.get(namespace, name);
-    const rules = [before?.text, text].flatMap((one) => (one === undefined ? [] : parseStoredPolicy(name, one).rules));
-    const places = [...placesOf(rules), ...paths.map((path): Place => ({ name: path, path }))];
+    const stored = (await policies.get(namespace, name)) ?? newPolicy(namespace.id, name);
+    const edit = new PolicyEdit(stored, text, clock.nowMs());
+    const asked = paths.map((path): Place => ({ name: path, path, isEdited: edit.editedPaths.size > 0 }));
     const after = await policies.ifChanged(namespace, name, text);
-    const alone = { policies: [name], entityId: '', noIdentityPolicies: true, namespace } as unknown as TokenEntry;
-    // Tokens with the same policies have the same compiled rules.
-    const known = new WeakMap<Acl, Compared>();
     let looked = 0;
-    const changesFor = async (entry: TokenEntry): Promise<Compared | undefined> => {
-      const now = await policies.aclFor(entry, address);
-      const before = known.get(now);
-      if (before || looked > PLACES_MAX) return before;
-      looked += places.length + PLACES_FOR_RULES;
-      const changes = await compare(namespace, now, await after(entry, address), places);
-      const compared = { changes, text: JSON.stringify(changes) };
-      known.set(now, compared);
-      return compared;
+    const compareFor = async (now: Acl, then: Acl, entities: (EntityView | undefined)[]): Promise<Compared> => {
+      const places = [...edit.placesFor(entities), ...asked];
+      looked += places.reduce((sum, { isEdited }) => sum + (isEdited ? PLACES_FOR_CONDITIONS : 1), PLACES_FOR_RULES);
+      const changes = await compare(namespace, now, then, places);
+      return { changes, text: JSON.stringify(changes) };
     };
-    const own = await changesFor(alone);
-    return { findings, changes: own?.changes ?? [], ...(await this.#holders(proposal, changesFor)) };
+    const known = new Map<string, Compared>();
+    const changesFor: ChangesFor = async (entry, chain) => {
+      const { entityId, loginAlias, noIdentityPolicies, limits } = entry;
+      const own = [entry.namespace.id, entry.policies, entityId, loginAlias, noIdentityPolicies, limits];
+      const key = JSON.stringify([own, chain.slice(1)]);
+      if (known.has(key) || looked > PLACES_MAX) return known.get(key);
+      const entities = await Promise.all(
+        chain.map((one) => (one.entityId ? identity.entityOf(one, namespace) : undefined)),
+      );
+      known.set(key, await compareFor(await policies.aclFor(entry, address), await after(entry, address), entities));
+      return known.get(key);
+    };
+    // Templates stay as they are written, in its rules and in the places.
+    const alone = (rules: readonly PathRule[]): Acl =>
+      new CompiledAcl(
+        [{ name, namespaceId: namespace.id, namespacePath: namespace.path, rules }],
+        clock,
+        router,
+        address,
+      );
+    const { changes } = await compareFor(alone(edit.before), alone(edit.after), [undefined]);
+    return { findings, changes, ...(await this.#holders(proposal, edit, changesFor)), unknown: [...edit.unknown] };
   }
 
-  /** Tokens of ancestors have a namespace's policies through its groups. */
-  async *#candidates(namespace: NamespaceRef): AsyncGenerator<TokenEntry> {
-    const { tokens, identity } = this.#deps;
-    for (const home of [namespace, ...(await identity.memberNamespaces(namespace))]) yield* tokens.all(home);
+  /** Tokens of ancestors have a namespace's policies through its groups. Holders can create tokens further down. */
+  async *#candidates(namespace: NamespaceRef, { editedPaths }: PolicyEdit): AsyncGenerator<TokenEntry> {
+    const { tokens, identity, namespaces } = this.#deps;
+    const homes = [namespace, ...(await identity.memberNamespaces(namespace))];
+    for (const home of homes) yield* tokens.all(home);
+    const prefixes = [...editedPaths].map((path) => namespace.path + path.replace(/[+*{].*/s, ''));
+    for await (const other of namespaces.below(homes.reduce((a, b) => (b.path < a.path ? b : a)))) {
+      await loopShare();
+      const isReached = prefixes.some((prefix) => prefix.startsWith(other.path) || other.path.startsWith(prefix));
+      if (isReached && !homes.some(({ id }) => id === other.id)) yield* tokens.all(other);
+    }
   }
 
   async #holders(
     { namespace, name }: Proposal,
-    changesFor: (entry: TokenEntry) => Promise<Compared | undefined>,
+    edit: PolicyEdit,
+    changesFor: ChangesFor,
   ): Promise<Pick<TrialResult, 'holders' | 'tokens' | 'complete'>> {
-    const { policies, identity } = this.#deps;
+    const { policies, identity, tokens } = this.#deps;
     const holders = new Map<string, Holder>();
     let [seen, having, told] = [0, 0, 0];
     const result = (complete: boolean): Pick<TrialResult, 'holders' | 'tokens' | 'complete'> => ({
@@ -122,18 +167,23 @@ export class PolicyTrial {
       tokens: having,
       complete,
     });
-    for await (const entry of this.#candidates(namespace)) {
+    for await (const entry of this.#candidates(namespace, edit)) {
       await loopShare();
       if (++seen > TOKENS_MAX) return result(false);
-      if (!(await policies.namesOf(entry, namespace)).includes(name)) continue;
-      having++;
-      const compared = await changesFor(entry);
+      const isHome = entry.namespace.id === namespace.id;
+      if (isHome && entry.limits?.some((limit) => limit.text === undefined && limit.policies.includes(name)))
+        edit.unknown.add("The policy limits an agent's token. That effect was not evaluated.");
+      const chain = [entry, ...(await tokens.creatorsOf(entry))];
+      const has = await Promise.all(chain.map(async (one) => (await policies.namesOf(one, namespace)).includes(name)));
+      if (!has.includes(true)) continue;
+      if (has[0]) having++;
+      const compared = await changesFor(entry, chain);
       if (!compared) return result(false);
       const { changes, text } = compared;
       if (changes.length === 0) continue;
       const entity = entry.entityId === '' ? undefined : await identity.entity(entry.entityId);
       const ownName = entity ? nameOf(entity) : entry.displayName;
-      const who = entry.namespace.id === namespace.id ? ownName : ANCESTOR_MEMBERS;
+      const who = isHome ? ownName : entry.namespace.path < namespace.path ? ANCESTOR_MEMBERS : DESCENDANT_TOKENS;
       const key = JSON.stringify([who, text]);
       const known = holders.get(key);
       if (known) {

@@ -1,0 +1,58 @@
+import type { StoredPolicy } from '@coffer/core-api';
+import type { EntityView } from '@coffer/sdk';
+import { load, loadChanged } from '../loaded-policy.ts';
+import type { PathRule } from '../rule.ts';
+import { fillTemplates, valuesFor } from '../templates.ts';
+import type { Place } from './compare.ts';
+
+/** Stands for what a pattern leaves open. No rule is likely to name it. */
+const ANY = '~any~';
+/** For a trailing `*`: so many segments that no rule with `+` takes its place. */
+const ANY_BELOW = Array<string>(8).fill(ANY).join('/');
+
+const keyOf = (rule: PathRule): string =>
+  JSON.stringify({ ...rule, line: 0 }, (_, value: unknown) =>
+    value instanceof Map || value instanceof Set ? [...value] : value,
+  );
+
+/** The rules of a policy before and after a change, and where they can differ. */
+export class PolicyEdit {
+  readonly before: readonly PathRule[];
+  readonly after: readonly PathRule[];
+  /** Of the rules that are added, changed or removed. */
+  readonly editedPaths: ReadonlySet<string>;
+  /** What a comparison of today's decisions cannot show. */
+  readonly unknown = new Set<string>();
+  readonly #stored: StoredPolicy;
+
+  constructor(stored: StoredPolicy, text: string | undefined, nowMs: number) {
+    this.#stored = stored;
+    this.before = load(stored).parsed.rules;
+    this.after = text === undefined ? [] : loadChanged(stored, text).parsed.rules;
+    const pathsByKey = (rules: readonly PathRule[]): Map<string, string> =>
+      new Map(rules.map((rule) => [keyOf(rule), rule.path]));
+    const [had, has] = [pathsByKey(this.before), pathsByKey(this.after)];
+    this.editedPaths = new Set([...had, ...has].flatMap(([key, path]) => (had.has(key) && has.has(key) ? [] : path)));
+    if (
+      [...this.before, ...this.after].some(({ path, expiresMs = 0 }) => expiresMs > nowMs && this.editedPaths.has(path))
+    )
+      this.unknown.add('A changed rule expires. What other rules grant after that was not compared.');
+    if (text !== undefined && (stored.expiresMs || stored.allowSlashes || stored.allowWildcards))
+      this.unknown.add(
+        'The policy is assumed to keep its expiration and template options, which "policy write" resets.',
+      );
+  }
+
+  /** One path for each rule and entity. A template that cannot be filled stays as it is written. */
+  placesFor(entities: readonly (EntityView | undefined)[]): readonly Place[] {
+    const allowed = { slashes: this.#stored.allowSlashes, wildcards: this.#stored.allowWildcards };
+    const places = new Map<string, Place>();
+    for (const values of entities.map(valuesFor))
+      for (const rule of [...this.before, ...this.after]) {
+        const [filled = rule] = fillTemplates([rule], values, allowed);
+        const path = filled.path.replace(/(?<=^|\/)\+(?=\/|\*?$)/g, ANY).replace(/\*$/, ANY_BELOW);
+        places.set(`${rule.path}\n${path}`, { name: rule.path, path, isEdited: this.editedPaths.has(rule.path) });
+      }
+    return [...places.values()];
+  }
+}

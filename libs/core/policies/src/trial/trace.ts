@@ -1,0 +1,26 @@
+/* Lets a preview run the access decision for all requests with a capability at once. */
+import type { Access, Capability, Decision } from '@coffer/core-api';
+import type { Permission } from '../rule.ts';
+
+/** A symbol, so that no member of a request can set it. */
+export const TRACE: unique symbol = Symbol('trace');
+
+export interface TracedAccess extends Access {
+  /** The capability to decide. Input and address constraints are then returned, not checked: it authorizes nothing. */
+  readonly [TRACE]?: Capability;
+}
+
+/** With the rules whose constraints hold, each with the `only` under which it was read. */
+export type TracedDecision = Decision & { readonly rules?: readonly (Permission & Pick<Access, 'only'>)[] };
+
+export const traced = (
+  decision: Decision,
+  rules: readonly Permission[],
+  { [TRACE]: trace, only }: TracedAccess,
+): TracedDecision => (trace ? { ...decision, rules: rules.map((rule) => ({ ...rule, only })) } : decision);
+
+export const tracedFrom = (
+  decision: Decision,
+  all: readonly TracedDecision[],
+  { [TRACE]: trace }: TracedAccess,
+): TracedDecision => (trace ? { ...decision, rules: all.flatMap(({ rules = [] }) => rules) } : decision);
