@@ -266,6 +266,7 @@ type SysReadPoliciesHistoryAclByNameResult = Envelope & {
     }[];
     readonly revision: number;
     readonly policy: string | null;
+    readonly expiration?: string;
     readonly from: number | null;
     readonly diff: string;
   };
@@ -506,6 +507,7 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly token_label: string;
       readonly operation: string;
       readonly outcome: string;
+      readonly held?: boolean;
       readonly remote_address: string;
     }[];
   };

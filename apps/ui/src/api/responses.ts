@@ -1512,6 +1512,7 @@ type SysReadPoliciesHistoryAclByNameResult = Envelope & {
     }[];
     readonly revision: number;
     readonly policy: string | null;
+    readonly expiration?: string;
     readonly from: number | null;
     readonly diff: string;
   };
@@ -1624,6 +1625,8 @@ type SysReadReplicationDrStatusResult = Envelope & {
     readonly strict?: boolean;
     readonly state?: string;
     readonly paused?: string;
+    readonly unconfirmed_by?: readonly string[];
+    readonly awaits_confirmation?: boolean;
     readonly last_dr_wal?: number;
     readonly known_secondaries?: readonly string[];
     readonly secondaries?: readonly {
@@ -1926,6 +1929,7 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly token_label: string;
       readonly operation: string;
       readonly outcome: string;
+      readonly held?: boolean;
       readonly remote_address: string;
     }[];
   };

@@ -63,7 +63,13 @@ export function PolicyHistory({ name, version, reload }: PolicyHistoryProps): Re
             name={name}
             text={chosen.policy ?? ''}
             isChanged
-            caveat={chosen.policy?.includes('{{') ? TEMPLATE_OPTIONS : undefined}
+            caveat={
+              chosen.expiration
+                ? `The revision expires at ${chosen.expiration}.`
+                : chosen.policy?.includes('{{')
+                  ? TEMPLATE_OPTIONS
+                  : undefined
+            }
           />
         </Question>
       )}
