@@ -113,9 +113,13 @@ export function drawPlan(seed, routes) {
   }
   // A generator of its own, so that a new route changes little of what a seed draws.
   const forSlice = random.fork();
+  const own = traits.creations.includes('namespace') ? target : home;
   const slice = sliceOf(routes, seed)
     .filter(isExecuted)
-    .map((route) => ({ route, request: requestIn(route, target) }));
+    .map((route) => ({
+      route,
+      request: requestIn(route, route.traits.includes('namespace-of=caller') ? own : target),
+    }));
   for (const { route, request } of slice)
     if (route.kind !== 'public' && forSlice.chance(400)) restrict(forSlice, policies, [request]);
   for (const rule of traits.hasSudo ? [] : policies.flatMap(({ rules }) => rules))

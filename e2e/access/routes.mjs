@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { root } from '../harness/program.mjs';
 import { isList } from './model/rules.mjs';
 
-/** @typedef {{name: string,  operation: string, kind: string, mount: string}} Route */
+/** @typedef {{name: string,  operation: string, kind: string, mount: string, traits: string[]}} Route */
 
 const OPERATION = /^(read|update|patch|delete|list|scan|head|get|any)(?![\w-])/;
 
@@ -18,8 +18,9 @@ function readRoutes() {
     const [pattern, ...words] = line.split(' ');
     const operations = words.flatMap((word) => OPERATION.exec(word)?.[1] ?? []);
     if (operations.length === 0) throw new Error(`route-table.txt: "${line}" names no operation`);
+    const traits = words.flatMap((word) => /^\+(.+)/.exec(word)?.[1] ?? []);
     const [mount] = /^(auth\/)?[^/]*/.exec(pattern);
-    return operations.map((operation) => ({ name: `${pattern} ${operation}`, operation, kind, mount }));
+    return operations.map((operation) => ({ name: `${pattern} ${operation}`, operation, kind, mount, traits }));
   });
 }
 
@@ -45,9 +46,10 @@ const NOT_EXECUTED = [
 export const isExecuted = ({ name, kind }) => kind === 'public' || !NOT_EXECUTED.some((pattern) => pattern.test(name));
 
 /** Whether it stands for other requests, so that its own rule says too little. @param {Route} route */
-export const needsProbe = ({ kind, name }) =>
+export const needsProbe = ({ kind, name, traits }) =>
+  traits.some((trait) => trait.startsWith('other-paths')) ||
   !['plain', 'public', 'stream', 'download', 'upload'].includes(kind) ||
-  /detailed|^sys\/secrets\/|^(?!sys|identity|auth\/token)(auth\/)?[\w-]+\/import\//.test(name);
+  /detailed|^(?!sys|identity|auth\/token)(auth\/)?[\w-]+\/import\//.test(name);
 
 /** Where the handler takes `x` for an unknown path. */
 const PARAMETERS = [

@@ -22,15 +22,16 @@ function drawEdit({ random, policies, direct, probes }) {
   return { kind, policy, rule, rules };
 }
 
-/** @returns {Promise<(request: object) => object[]>} the changes that the preview names for a request's path */
+/** @returns {Promise<{changesOf: (request: object) => object[], isComplete: boolean}>} */
 async function preview({ root, direct }, { namespace, name }, rules) {
   const paths = direct.filter(({ path }) => path.startsWith(namespace)).map(({ path }) => path.slice(namespace.length));
   const { data } = await root.write(`${namespace}sys/policies/trial/acl/${name}`, {
     policy: hclOf({ namespace, rules }),
     paths,
   });
-  return (request) =>
+  const changesOf = (request) =>
     data.holders.flatMap(({ changes }) => changes).filter(({ path }) => namespace + path === request.path);
+  return { changesOf, isComplete: data.complete };
 }
 
 /** @returns {Promise<{rowsOf: (request: object) => object[], gaps: string[]}>} */
@@ -70,8 +71,11 @@ export async function checkEdit(original, before) {
       (outcome) => outcome === 'served',
     );
     const check = (holds, violation, got) => report.check(holds, violation, { scenario, requests: [request], got });
-    const says = (changes, key) => changes(request).some((change) => change[key].includes(request.operation));
-    const warns = (changes, key) => says(changes, key) || changes(request).some((change) => change.restrictions);
+    const says = ({ changesOf }, key) => changesOf(request).some((change) => change[key].includes(request.operation));
+    const warns = (trial, key) =>
+      says(trial, key) ||
+      trial.changesOf(request).some((change) => change.restrictions) ||
+      (caller.creator && !trial.isComplete);
     check(was || !is, `edit: adding ${kind} opens a direct request`);
     if (is && !caller.creator) check(!says(adding, 'lost'), 'preview: names a loss that does not happen');
     if (is && replayed)
@@ -82,7 +86,8 @@ export async function checkEdit(original, before) {
     if (!was || is) continue;
     report.count(`requests that an edit closed${replayed ? ', with a replay' : ''}`);
     const holder = caller.policies.includes(policy) ? 'a holder' : 'a created token';
-    const isAdmitted = (gap) => caller.creator && gap.includes('created');
+    const isAdmitted = (gap) =>
+      (caller.creator || scenario.target !== policy.namespace) && /created|descendant/.test(gap);
     if (replayed)
       check(
         replayed.rowsOf(request).length > 0 || replayed.gaps.some(isAdmitted),
@@ -90,8 +95,12 @@ export async function checkEdit(original, before) {
       );
     // A preview finds only stored tokens.
     if (caller.isBatch) continue;
-    check(warns(adding, 'lost'), `preview: misses what ${holder} loses by ${kind}`, adding(request));
-    check(warns(removing, 'gained'), `preview: misses what ${holder} gains without ${kind}`, removing(request));
+    check(warns(adding, 'lost'), `preview: misses what ${holder} loses by ${kind}`, adding.changesOf(request));
+    check(
+      warns(removing, 'gained'),
+      `preview: misses what ${holder} gains without ${kind}`,
+      removing.changesOf(request),
+    );
   }
   for (const probe of scenario.probes.filter((each) => bearsOn(rule, requestsOf(each)))) {
     const isReached = await checkProbe(scenario, probe);

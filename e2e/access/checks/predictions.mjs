@@ -44,7 +44,7 @@ async function checkCapabilities(scenario, requests) {
   const { data } = await sender.write(`${namespace}sys/${route}`, { paths, ...subject });
   for (const [at, request] of requests.entries()) {
     const { effect, reason = effect } = decide(caller, request);
-    if (['parameters', 'wrapping'].includes(reason)) continue;
+    if (['parameters', 'wrapping'].includes(reason) || (effect === 'conditional' && !caller.entity)) continue;
     const got = data[paths[at]];
     const agrees = got.includes(request.operation) === ['permit', 'conditional'].includes(effect);
     report.check(agrees, `capabilities: wrong for ${reason}`, { scenario, requests: [request], got });
@@ -69,7 +69,7 @@ async function checkEvaluation(scenario, requests) {
   }));
   const { data } = await root.write('sys/import-evaluate', { requests: recorded });
   for (const [at, request] of requests.entries()) {
-    const decision = decide({ policies: caller.policies }, request);
+    const decision = decide({ ...caller, creator: undefined }, request);
     const { effect } = decision;
     const conditional = canPass(scenario, { entity: caller.entity }, decision) ? 'unknown' : 'deny';
     const expected = { permit: 'allow', conditional }[effect] ?? 'deny';
@@ -85,7 +85,7 @@ async function checkEvaluation(scenario, requests) {
 /** The tools are compared with the model, as the real responses to the same requests are. @param {Scenario} scenario */
 export async function checkPredictions(scenario) {
   const { caller, direct, isEnrolled } = scenario;
-  const needed = [caller, { policies: caller.policies }].flatMap((each) =>
+  const needed = [caller, { ...caller, creator: undefined }].flatMap((each) =>
     direct.flatMap((request) => decide(each, request).mfa),
   );
   for (const method of METHODS)

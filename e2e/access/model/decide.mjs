@@ -8,6 +8,7 @@ import { has, ranked, rulesFor, spellings } from './rules.mjs';
  * @typedef {{namespace: string, name: string, rules: Rule[]}} Policy
  *
  * @typedef {object} Caller
+ * @property {string} namespace of its token
  * @property {Policy[]} policies of its token, entity and groups
  * @property {Caller} [creator] the token that created it
  * @property {boolean} [isWithdrawn]
@@ -53,7 +54,7 @@ function resultOf(merged, namespace, request, asVault) {
 function inNamespace(namespace, rules, request, asVault) {
   // A list also needs the methods of its other spelling.
   const exact = rules.filter(({ path }) => spellings(request).includes(path));
-  const mfa = [...mfaOf(exact), ...mfaOf(rulesFor(rules, request.path)[0])];
+  const mfa = mfaOf(exact.length > 0 ? exact : rulesFor(rules, request.path)[0]);
   for (const [rank, merged] of ranked(rules, request, asVault).entries()) {
     const result = resultOf(merged, namespace, request, asVault);
     if (result !== NOT_APPLICABLE) return { applies: rank === 0, result: all([result, grant(mfa)]) };
@@ -63,12 +64,12 @@ function inNamespace(namespace, rules, request, asVault) {
 }
 
 /** Namespaces from the token's down: the first that applies decides, under the restrictions of those above it. */
-function acrossNamespaces(policies, request, asVault) {
+function acrossNamespaces(policies, request, asVault, evaluate = inNamespace) {
   const passed = [];
   for (const namespace of new Set(policies.map((policy) => policy.namespace).sort())) {
     if (!request.path.startsWith(namespace)) continue;
     const rules = policies.flatMap((policy) => (policy.namespace === namespace ? policy.rules : []));
-    const { applies, result } = inNamespace(namespace, rules, request, asVault);
+    const { applies, result } = evaluate(namespace, rules, request, asVault);
     if (applies)
       return { applies, result: all(passed).approvals.length > 0 ? deny('approval') : all([...passed, result]) };
     passed.push(result);
@@ -76,21 +77,27 @@ function acrossNamespaces(policies, request, asVault) {
   return { applies: false, result: all(passed) };
 }
 
-/** A created token keeps the MFA, approval and CIDR conditions of all its creators, and nothing else of their rules. */
-function inherited({ creator }, request) {
-  if (!creator) return [];
-  const conditionsOnly = (rules) =>
-    rules
-      .filter((rule) => rule.capabilities.length > 0 && !has([rule], 'deny'))
-      .map(({ path, capabilities, mfa, approval, cidr }) => ({ path, capabilities, mfa, approval, cidr }));
-  const policies = creator.policies.map((policy) => ({ ...policy, rules: conditionsOnly(policy.rules) }));
-  return [acrossNamespaces(policies, request, {}).result, ...inherited(creator, request)];
+/** As `inNamespace`, with only the MFA, approval and CIDR conditions. Only a grant ends the search for them. */
+function conditionsIn(namespace, rules, request) {
+  const { applies, result } = inNamespace(namespace, rules, request, {});
+  const conditions = rules
+    .filter((rule) => rule.capabilities.length > 0 && !has([rule], 'deny'))
+    .map(({ path, capabilities, mfa, approval, cidr }) => ({ path, capabilities, mfa, approval, cidr }));
+  return {
+    applies: applies && result.effect !== 'deny',
+    result: inNamespace(namespace, conditions, request, {}).result,
+  };
 }
+
+/** A created token keeps the conditions of all its creators. */
+const inherited = ({ creator }, request) =>
+  creator ? [acrossNamespaces(creator.policies, request, {}, conditionsIn).result, ...inherited(creator, request)] : [];
 
 /** What holds for a request that needs no grant. @param {Caller} caller @param {Request} request @returns {Decision} */
 export function restrictions(caller, request, asVault = {}) {
   if (caller.isWithdrawn) return deny('withdrawn');
-  return all([acrossNamespaces(caller.policies, request, asVault).result, ...inherited(caller, request)]);
+  const result = all([acrossNamespaces(caller.policies, request, asVault).result, ...inherited(caller, request)]);
+  return result.approvals.every((namespace) => namespace.startsWith(caller.namespace)) ? result : deny('approval');
 }
 
 /** @param {Caller} caller @param {Request} request @returns {Decision} */

@@ -1,12 +1,29 @@
-/** Reports from the audit log. */
+/** Reports from the audit log, and the response to an incident. */
 import { list, read, update } from '../client.mjs';
 import { permits } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { MARKERS, SECRET } from '../site.mjs';
 import { regardlessOf, returns, runsHandler } from './observe.mjs';
 
-/** @returns {import('./index.mjs').Probe[]} */
-export function reportProbes({ target, isAudited }) {
+function responseProbe(target) {
+  const [request, revocation] = ['sys/incidents/respond', 'auth/token/revoke-accessor'].map((path) =>
+    update(target + path, { accessor: 'ACCESSOR' }),
+  );
+  return {
+    route: 'sys/incidents/respond update',
+    request,
+    ordinary: [revocation],
+    async reaches({ root, client }) {
+      const { accessor } = (await root.write(`${target}auth/token/create`, { policies: ['default'] })).auth;
+      await client.send({ ...request, data: { accessor } });
+      const { status } = await root.send(update('auth/token/lookup-accessor', { accessor }));
+      if (status === 200) await root.must({ ...revocation, data: { accessor } });
+      return status !== 200;
+    },
+  };
+}
+
+function usageProbes(target) {
   const report = (name, data) => update(`${target}sys/internal/audit/${name}`, data);
   const search = report('search');
   const policy = read(`${target}sys/policies/acl/marked/one`);
@@ -47,7 +64,9 @@ export function reportProbes({ target, isAudited }) {
   ].map((probe) => ({
     ...probe,
     route: `sys/internal/audit/${probe.route} update`,
-    applies: isAudited,
-    mayFail: true,
   }));
 }
+
+/** @returns {import('./index.mjs').Probe[]} */
+export const reportProbes = ({ target, isAudited }) =>
+  [...usageProbes(target), responseProbe(target)].map((probe) => ({ ...probe, applies: isAudited, mayFail: true }));

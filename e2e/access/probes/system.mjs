@@ -1,5 +1,5 @@
 /** Other ways to policies, tokens, mounts and namespaces. */
-import { Client, list, read, remove, update } from '../client.mjs';
+import { Client, list, read, remove, scan, update } from '../client.mjs';
 import { isUnrestricted, permits } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { matches } from '../model/rules.mjs';
@@ -121,6 +121,13 @@ export function systemProbes({ home, target, login }) {
     ...policyProbes(target),
     ...overviewProbes(target),
     revokeBatchProbe(target),
+    {
+      route: 'sys/namespaces scan',
+      applies: home === '',
+      mayFail: true,
+      ...byOwnRule(scan('sys/namespaces/'), list('a/sys/namespaces/')),
+      reaches: returns(ENGINES),
+    },
     {
       route: 'sys/rotate/batch-token-key/retire update',
       applies: home === '',
