@@ -1,6 +1,6 @@
 /** Routes that show the names or metadata of many secrets: search, scans, detailed lists and events. */
 import { list, read, scan } from '../client.mjs';
-import { decide, isUnrestricted, permits, restrictions } from '../model/decide.mjs';
+import { decide, isUnrestricted, permits, restrictions, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { CONTENT, MARKERS, SECRET } from '../site.mjs';
 import { byOwnRule, returns } from './observe.mjs';
@@ -41,7 +41,7 @@ function eventProbe({ target, login }) {
     ordinary: [secret, subscribe],
     exception: [
       EXCEPTIONS.ownRule,
-      ({ caller }) => permits(caller, request, subscribe) && !hasCondition(decide(caller, secret)),
+      ({ caller }) => permits(caller, request, subscribe) && !hasCondition(decide(via(caller, subscribe), secret)),
     ],
     reaches: receivesEvent,
   };
@@ -51,14 +51,14 @@ function scanProbe(target, area, ordinaryArea = area) {
   const request = scan(`${target}${area}/`);
   const [folder, entry] = [list(`${target}${ordinaryArea}/hr/`), read(`${target}${ordinaryArea}/${SECRET}`)];
   const isShown = (caller) =>
-    permits(caller, request) && !['deny', 'no-capabilities', 'cidr'].includes(restrictions(caller, entry).reason);
+    permits(caller, request) && !['deny', 'no-capabilities', 'cidr'].includes(restrictions(via(caller, request), entry).reason);
   return {
     route: `${area}/:path* scan`,
     mayFail: true,
     request,
     ordinary: [folder, entry],
     allowed: ({ caller }) => isShown(caller) && permits(caller, folder),
-    exception: [EXCEPTIONS.ownRule, ({ caller }) => isShown(caller) && isUnrestricted(caller, folder)],
+    exception: [EXCEPTIONS.ownRule, ({ caller }) => isShown(caller) && isUnrestricted(via(caller, request), folder)],
     reaches: returns(MARKERS.name),
   };
 }

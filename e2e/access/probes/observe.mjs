@@ -1,7 +1,7 @@
 /** Ways for a probe to tell whether its request reached the marker. */
 import { isDeepStrictEqual } from 'node:util';
 import { outcomeOf } from '../client.mjs';
-import { isUnrestricted, permits } from '../model/decide.mjs';
+import { isUnrestricted, permits, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 
 /** @import {Request} from '../model/rules.mjs' */
@@ -34,7 +34,7 @@ export const runsHandler = {
 export const byOwnRule = (request, ...ordinary) => ({
   request,
   ordinary,
-  exception: [EXCEPTIONS.ownRule, ({ caller }) => permits(caller, request) && isUnrestricted(caller, ...ordinary)],
+  exception: [EXCEPTIONS.ownRule, ({ caller }) => permits(caller, request) && isUnrestricted(via(caller, request), ...ordinary)],
 });
 
 /** For a route that the rules of its ordinary path do not affect. */

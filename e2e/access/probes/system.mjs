@@ -1,6 +1,6 @@
 /** Other ways to policies, tokens, mounts and namespaces. */
 import { Client, list, read, remove, scan, update } from '../client.mjs';
-import { isUnrestricted, permits } from '../model/decide.mjs';
+import { isUnrestricted, permits, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { matches } from '../model/rules.mjs';
 import { ENGINES, MARKERS } from '../site.mjs';
@@ -73,7 +73,7 @@ function revokeBatchProbe(target) {
     request,
     ordinary,
     allowed: byEither(permits),
-    exception: [EXCEPTIONS.ownRule, byEither(isUnrestricted)],
+    exception: [EXCEPTIONS.ownRule, byEither((caller, each) => isUnrestricted(via(caller, request), each))],
     async reaches({ root, client }) {
       const data = { type: 'batch', entity_alias: 'job', policies: ['default'] };
       const { auth } = await root.write(`${target}auth/token/create/job`, data);

@@ -1,6 +1,6 @@
 /** Copying, moving, recovering and importing a KV secret. */
 import { read, remove, update } from '../client.mjs';
-import { isUnrestricted, permits } from '../model/decide.mjs';
+import { isUnrestricted, permits, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { CONTENT, SECRET } from '../site.mjs';
 import { changes } from './observe.mjs';
@@ -30,7 +30,7 @@ function transferProbe(target, mount, action) {
     exception: [
       EXCEPTIONS.sudoTransfer,
       ({ caller, hasSudo }) =>
-        hasSudo && permits(caller, request, to.write, from.remove) && isUnrestricted(caller, from.read),
+        hasSudo && permits(caller, request, to.write, from.remove) && isUnrestricted(via(caller, request), from.read),
     ],
     async reaches(scenario) {
       if (action !== 'recover') return arrives(scenario, request);
