@@ -114,9 +114,11 @@ export const isUnrestricted = (caller, ...requests) =>
 
 /** The caller without its policies below the namespace that grants a route. @param {Caller} caller @param {Request} route */
 export function via(caller, route) {
-const above = ({ namespace }) => caller.policies.filter((policy) => policy.namespace.length < namespace.length);
-const policies = caller.policies.filter((policy) => !permits({ namespace: caller.namespace, policies: above(policy) }, route));
-return { ...caller, policies, creator: caller.creator && via(caller.creator, route) };
+  const above = ({ namespace }) => caller.policies.filter((policy) => policy.namespace.length < namespace.length);
+  const policies = caller.policies.filter(
+    (policy) => !permits({ namespace: caller.namespace, policies: above(policy) }, route),
+  );
+  return { ...caller, policies, creator: caller.creator && via(caller.creator, route) };
 }
 
 /** @param {Caller | undefined} caller @param {string} method @returns {boolean} whether any of its rules requires it */

@@ -51,7 +51,8 @@ function scanProbe(target, area, ordinaryArea = area) {
   const request = scan(`${target}${area}/`);
   const [folder, entry] = [list(`${target}${ordinaryArea}/hr/`), read(`${target}${ordinaryArea}/${SECRET}`)];
   const isShown = (caller) =>
-    permits(caller, request) && !['deny', 'no-capabilities', 'cidr'].includes(restrictions(via(caller, request), entry).reason);
+    permits(caller, request) &&
+    !['deny', 'no-capabilities', 'cidr'].includes(restrictions(via(caller, request), entry).reason);
   return {
     route: `${area}/:path* scan`,
     mayFail: true,

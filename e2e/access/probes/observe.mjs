@@ -34,7 +34,10 @@ export const runsHandler = {
 export const byOwnRule = (request, ...ordinary) => ({
   request,
   ordinary,
-  exception: [EXCEPTIONS.ownRule, ({ caller }) => permits(caller, request) && isUnrestricted(via(caller, request), ...ordinary)],
+  exception: [
+    EXCEPTIONS.ownRule,
+    ({ caller }) => permits(caller, request) && isUnrestricted(via(caller, request), ...ordinary),
+  ],
 });
 
 /** For a route that the rules of its ordinary path do not affect. */
