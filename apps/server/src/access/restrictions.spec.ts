@@ -121,6 +121,16 @@ describe('a created token', () => {
     expect((await sender(held.token)('sys/wrapping/unwrap', {})).text).toContain('hidden');
   });
 
+  it("has the capabilities of a rule with approval and wrapping above a tenant's grant", async () => {
+    const path = `pay/${SECRET}`;
+    const { token, name } = await user(rule(path, 'read', `${APPROVAL} max_wrapping_ttl = 60`));
+    const send = sender(await created(token, 'auth/token/create', { policies: [name] }));
+    expect(await dataOf(send('sys/capabilities-self', { path }))).toHaveProperty(
+      'capabilities',
+      expect.arrayContaining(['read']),
+    );
+  });
+
   it('for an application needs no MFA that its creation passed', async () => {
     const { send, enroll } = await user(rule(SECRET, 'read', MFA) + rule('auth/token/create-orphan', 'update', MFA));
     const { text } = await send('auth/token/create-orphan', { policies: ['base'] }, await enroll());

@@ -1,6 +1,6 @@
 /* What the rules of one namespace that match a path say of a request. */
 import type { Access, Capability, Decision, Denial, Grant } from '@coffer/core-api';
-import { deny, withConditions } from '@coffer/core-authorizer';
+import { deny, isForbidden, withConditions } from '@coffer/core-authorizer';
 import { matchesAny } from '@coffer/glob';
 import type { Fields, Operation } from '@coffer/sdk';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
@@ -76,7 +76,7 @@ export function restrictionsOf(
 /** Whether less specific rules, and the rules of descendant namespaces, are irrelevant. */
 export const isFinal = (decision: Decision, { only }: Access): boolean =>
   decision.effect === 'deny'
-    ? only !== 'conditions' || decision.cause === 'client-address'
+    ? only !== 'conditions' || decision.cause === 'client-address' || !isForbidden(decision)
     : decision.effect !== 'not-applicable';
 
 function capabilityDenial(rule: Permission, access: TracedAccess): Denial | undefined {
