@@ -2,7 +2,7 @@
 import { Client, remove, update } from './client.mjs';
 
 /**
- * @typedef {import('./model/decide.mjs').Caller & {tokenPolicies: string[], entity: string,
+ * @typedef {import('./model/decide.mjs').Caller & {namespace: string, tokenPolicies: string[], entity: string,
  *   token?: string, session?: object, accessor: string, isBatch: boolean, isOrphan: boolean}} LiveCaller
  */
 

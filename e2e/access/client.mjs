@@ -82,6 +82,6 @@ export const summaryOf = ({ status, text }) => `${status} ${text.trim().slice(0,
 export function outcomeOf({ status, text }) {
   // These two come from handlers.
   if (status !== 403 || /bad token|not belong to a SCIM client/.test(text)) return 'served';
-  if (text.includes('MFA required')) return 'mfa';
+  if (/MFA required|only the active node can validate MFA/.test(text)) return 'mfa';
   return text.includes('managers') ? 'approval' : 'denied';
 }

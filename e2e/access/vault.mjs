@@ -111,7 +111,7 @@ async function runSeed(servers, seed, report) {
   const comparisons = Array.from({ length: REQUESTS_PER_SEED }, (_, at) => {
     const lineage = random.pick(['login', 'login', ...Object.keys(LINEAGES)]);
     const held = policies.filter(({ name }) => LINEAGES[lineage].includes(name));
-    const caller = { namespace: '', policies: held, creator: lineage === 'login' ? undefined : { policies } };
+    const caller = { policies: held, creator: lineage === 'login' ? undefined : { policies } };
     return compare(
       servers,
       { seed, traits: { lineage }, policies, caller },

@@ -1,6 +1,6 @@
 /** A direct request ends exactly as the model says. */
 import { outcomeOf, summaryOf, update } from '../client.mjs';
-import { decide } from '../model/decide.mjs';
+import { decide, mayBeStricter } from '../model/decide.mjs';
 import { MISSING_METHOD } from '../policies.mjs';
 import { HOLD, unwrap } from '../probes/approvals.mjs';
 import { MARKERS } from '../site.mjs';
@@ -9,15 +9,20 @@ import { enroll } from '../totp.mjs';
 /** @import {Request} from '../model/rules.mjs' */
 /** @import {Scenario} from '../plan.mjs' */
 
+const NOT_SERVED = ['denied', 'mfa', 'approval'];
+
 /** Whether the caller could meet the conditions of a decision. */
 export const canMeet = ({ entity, isBatch }, { mfa, approvals }) =>
   Boolean(entity) && !mfa.includes(MISSING_METHOD) && !(isBatch && approvals.length > 0);
 
 /** @returns {string[]} the outcomes that a request without passcodes may have */
-export function expectedOutcomes(caller, decision) {
+export function expectedOutcomes(caller, request) {
+  const decision = decide(caller, request);
+  const isLoose = mayBeStricter(caller, request);
+  if (isLoose && decision.effect === 'permit') return ['served', ...NOT_SERVED];
   if (decision.effect !== 'conditional') return [decision.effect === 'permit' ? 'served' : 'denied'];
   const first = decision.mfa.length > 0 ? 'mfa' : 'approval';
-  if (!canMeet(caller, decision)) return ['denied', 'mfa', 'approval'];
+  if (isLoose || !canMeet(caller, decision)) return NOT_SERVED;
   return decision.approvals.length > 0 ? [first, 'approval'] : [first];
 }
 
@@ -40,8 +45,8 @@ export async function checkDirect(scenario, request) {
   let response = await client.send(request);
   const outcome = outcomeOf(response);
   if (response.body.wrap_info) response = await unwrap(scenario, response.body.wrap_info);
-  const agrees = expectedOutcomes(caller, decision).includes(outcome);
-  report.count(`direct requests: ${decision.effect}`);
+  const agrees = expectedOutcomes(caller, request).includes(outcome);
+  report.count(`direct requests: ${decision.effect}${mayBeStricter(caller, request) ? ', or stricter' : ''}`);
   report.check(
     agrees && (outcome === 'served' ? succeeded(request, response) : !response.text.includes(MARKERS.value)),
     `direct: ${outcome}, but the model says ${describe(caller, request)}`,
@@ -55,7 +60,7 @@ export async function checkConditions(scenario) {
   const { caller, client, site, report } = scenario;
   const isUsable = (decision) => decision.effect === 'conditional' && canMeet(caller, decision);
   const [request] = scenario.random.sample(
-    scenario.direct.filter((each) => isUsable(decide(caller, each))),
+    scenario.direct.filter((each) => isUsable(decide(caller, each)) && !mayBeStricter(caller, each)),
     1,
   );
   if (!request) return;

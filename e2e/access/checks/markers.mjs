@@ -1,5 +1,5 @@
 /** No marker is returned or changed where the direct request would not be served. */
-import { decide, permits } from '../model/decide.mjs';
+import { decide, mayBeStricter, permits } from '../model/decide.mjs';
 
 /** @import {Probe} from '../probes/index.mjs' */
 
@@ -16,10 +16,11 @@ export async function checkProbe(scenario, probe) {
   const [exception, applies] = probe.exception ?? [];
   const isAllowed = probe.allowed?.(scenario) ?? isPermitted;
   const isExcepted = isReached && !isAllowed && applies?.(scenario);
+  const mayFail = probe.mayFail || !hasSudo || requests.some((request) => mayBeStricter(caller, request));
   const obstacle = requests.map((request) => decide(caller, request)).find(({ effect }) => effect !== 'permit');
   if (isReached)
     check(isAllowed || isExcepted, `reaches it despite ${obstacle?.reason ?? obstacle?.effect ?? 'its guard'}`);
-  else check(!isPermitted || !hasSudo || probe.mayFail, 'fails although all its requests are permitted');
+  else check(!isPermitted || mayFail, 'fails although all its requests are permitted');
   report.count(
     `probes: ${isReached ? 'reached' : 'not reached'}${isExcepted ? ` by the exception "${exception}"` : ''}`,
   );

@@ -1,5 +1,5 @@
 /** `explain`, the capability checks and the evaluation behind `import verify` agree with the real response. */
-import { decide } from '../model/decide.mjs';
+import { decide, mayBeStricter } from '../model/decide.mjs';
 import { METHODS } from '../policies.mjs';
 import { enroll } from '../totp.mjs';
 import { canMeet } from './direct.mjs';
@@ -90,7 +90,8 @@ export async function checkPredictions(scenario) {
   );
   for (const method of METHODS)
     if (isEnrolled && caller.entity && needed.includes(method)) await enroll(scenario, method);
-  for (const request of direct) await checkExplain(scenario, request);
-  await checkCapabilities(scenario, direct);
+  const exact = direct.filter((request) => !mayBeStricter(caller, request));
+  for (const request of exact) await checkExplain(scenario, request);
+  if (exact.length > 0) await checkCapabilities(scenario, exact);
   await checkEvaluation(scenario, direct);
 }

@@ -34,7 +34,7 @@ export async function checkSlice(scenario) {
     const decision = decide(caller, request);
     const outcome = outcomeOf(response);
     const mayBeDenied = !hasSudo || route.needsMore;
-    const agrees = expectedOutcomes(caller, decision).includes(outcome) || (mayBeDenied && outcome === 'denied');
+    const agrees = expectedOutcomes(caller, request).includes(outcome) || (mayBeDenied && outcome === 'denied');
     report.count(`requests to other routes: ${decision.effect}`);
     report.check(agrees, `route: ${outcome}, but the model says ${describe(caller, request)}`, evidence);
   };

@@ -8,7 +8,6 @@ import { has, ranked, rulesFor, spellings } from './rules.mjs';
  * @typedef {{namespace: string, name: string, rules: Rule[]}} Policy
  *
  * @typedef {object} Caller
- * @property {string} namespace of its token
  * @property {Policy[]} policies of its token, entity and groups
  * @property {Caller} [creator] the token that created it
  * @property {boolean} [isWithdrawn]
@@ -29,13 +28,13 @@ const grant = (mfa, approvals = []) => ({
 });
 const mfaOf = (rules = []) => rules.flatMap((rule) => rule.mfa ?? []);
 
-/** All of the decisions must hold. Approvals of two namespaces are not combined. */
+/** All of the decisions must hold. */
 function all(decisions) {
   const joint = grant(
     mfaOf(decisions),
     decisions.flatMap(({ approvals }) => approvals),
   );
-  return decisions.find(({ effect }) => effect === 'deny') ?? (joint.approvals.length > 1 ? deny('approval') : joint);
+  return decisions.find(({ effect }) => effect === 'deny') ?? joint;
 }
 
 /** The result of the rules that share one path. */
@@ -50,54 +49,80 @@ function resultOf(merged, namespace, request, asVault) {
   return grant(mfaOf(merged), merged.some((rule) => rule.approval) ? [namespace] : []);
 }
 
-/** One namespace: whether its most specific rule applies, and the restrictions down to the first rule that does. */
+/** The MFA of each rule down to the first that applies, and that rule's result. */
+function restrictionsOf([merged, ...wider], resultFor) {
+  if (!merged) return grant([]);
+  const result = resultFor(merged);
+  return result === NOT_APPLICABLE ? all([grant(mfaOf(merged)), restrictionsOf(wider, resultFor)]) : result;
+}
+
+/** One namespace: the result of its most specific rule if that applies, and else its restrictions. */
 function inNamespace(namespace, rules, request, asVault) {
+  const resultFor = (merged) => resultOf(merged, namespace, request, asVault);
+  const [best] = ranked(rules, request, asVault);
+  if (!best || resultFor(best) === NOT_APPLICABLE)
+    return {
+      applies: false,
+      result: all(spellings(request).map((path) => restrictionsOf(rulesFor(rules, path), resultFor))),
+    };
   // A list also needs the methods of its other spelling.
   const exact = rules.filter(({ path }) => spellings(request).includes(path));
   const mfa = mfaOf(exact.length > 0 ? exact : rulesFor(rules, request.path)[0]);
-  for (const [rank, merged] of ranked(rules, request, asVault).entries()) {
-    const result = resultOf(merged, namespace, request, asVault);
-    if (result !== NOT_APPLICABLE) return { applies: rank === 0, result: all([result, grant(mfa)]) };
-    mfa.push(...mfaOf(merged));
-  }
-  return { applies: false, result: grant(mfa) };
+  return { applies: true, result: all([resultFor(best), grant(mfa)]) };
 }
 
 /** Namespaces from the token's down: the first that applies decides, under the restrictions of those above it. */
-function acrossNamespaces(policies, request, asVault, evaluate = inNamespace) {
+function acrossNamespaces(policies, request, asVault = {}) {
   const passed = [];
   for (const namespace of new Set(policies.map((policy) => policy.namespace).sort())) {
-    if (!request.path.startsWith(namespace)) continue;
     const rules = policies.flatMap((policy) => (policy.namespace === namespace ? policy.rules : []));
-    const { applies, result } = evaluate(namespace, rules, request, asVault);
-    if (applies)
-      return { applies, result: all(passed).approvals.length > 0 ? deny('approval') : all([...passed, result]) };
+    const { applies, result } = inNamespace(namespace, rules, request, asVault);
+    if (applies) return { applies, namespace, result: approvedIn(namespace, all([...passed, result])) };
     passed.push(result);
   }
   return { applies: false, result: all(passed) };
 }
 
-/** As `inNamespace`, with only the MFA, approval and CIDR conditions. Only a grant ends the search for them. */
-function conditionsIn(namespace, rules, request) {
-  const { applies, result } = inNamespace(namespace, rules, request, {});
-  const conditions = rules
-    .filter((rule) => rule.capabilities.length > 0 && !has([rule], 'deny'))
-    .map(({ path, capabilities, mfa, approval, cidr }) => ({ path, capabilities, mfa, approval, cidr }));
-  return {
-    applies: applies && result.effect !== 'deny',
-    result: inNamespace(namespace, conditions, request, {}).result,
-  };
+/** Only the namespace that grants a request can hold it for approval. */
+const approvedIn = (namespace, decision) =>
+  decision.approvals.every((each) => each === namespace) ? decision : deny('approval');
+
+const creatorsOf = ({ creator }) => (creator ? [creator, ...creatorsOf(creator)] : []);
+const forbids = (rule) => rule.capabilities.length === 0 || has([rule], 'deny');
+
+/** A created token keeps the MFA, approval and CIDR conditions of a creator, and nothing else of its rules. */
+function conditionsOf(creator, request) {
+  const kept = (rules) =>
+    rules
+      .filter((rule) => !forbids(rule))
+      .map(({ path, capabilities, mfa, approval, cidr }) => ({ path, capabilities, mfa, approval, cidr }));
+  return acrossNamespaces(
+    creator.policies.map((policy) => ({ ...policy, rules: kept(policy.rules) })),
+    request,
+  ).result;
 }
 
-/** A created token keeps the conditions of all its creators. */
-const inherited = ({ creator }, request) =>
-  creator ? [acrossNamespaces(creator.policies, request, {}, conditionsIn).result, ...inherited(creator, request)] : [];
+/**
+ * Where a creator has conditions but no clear grant, the server may keep more of them than the model does.
+ *
+ * @param {Caller} caller
+ * @param {Request} request
+ */
+export const mayBeStricter = (caller, request) =>
+  creatorsOf(caller).some(({ policies }) => {
+    const matching = spellings(request).flatMap((path) =>
+      policies.flatMap(({ rules }) => rulesFor(rules, path).flat()),
+    );
+    const hasConditions = matching.some(({ mfa, approval, cidr }) => mfa || approval || cidr);
+    return hasConditions && (matching.some(forbids) || !acrossNamespaces(policies, request).applies);
+  });
 
 /** What holds for a request that needs no grant. @param {Caller} caller @param {Request} request @returns {Decision} */
 export function restrictions(caller, request, asVault = {}) {
   if (caller.isWithdrawn) return deny('withdrawn');
-  const result = all([acrossNamespaces(caller.policies, request, asVault).result, ...inherited(caller, request)]);
-  return result.approvals.every((namespace) => namespace.startsWith(caller.namespace)) ? result : deny('approval');
+  const { applies, namespace, result } = acrossNamespaces(caller.policies, request, asVault);
+  const joint = all([result, ...creatorsOf(caller).map((creator) => conditionsOf(creator, request))]);
+  return applies ? approvedIn(namespace, joint) : joint;
 }
 
 /** @param {Caller} caller @param {Request} request @returns {Decision} */
@@ -115,9 +140,7 @@ export const isUnrestricted = (caller, ...requests) =>
 /** The caller without its policies below the namespace that grants a route. @param {Caller} caller @param {Request} route */
 export function via(caller, route) {
   const above = ({ namespace }) => caller.policies.filter((policy) => policy.namespace.length < namespace.length);
-  const policies = caller.policies.filter(
-    (policy) => !permits({ namespace: caller.namespace, policies: above(policy) }, route),
-  );
+  const policies = caller.policies.filter((policy) => !permits({ policies: above(policy) }, route));
   return { ...caller, policies, creator: caller.creator && via(caller.creator, route) };
 }
 

@@ -41,7 +41,9 @@ function eventProbe({ target, login }) {
     ordinary: [secret, subscribe],
     exception: [
       EXCEPTIONS.ownRule,
-      ({ caller }) => permits(caller, request, subscribe) && !hasCondition(decide(via(caller, subscribe), secret)),
+      ({ caller }) =>
+        permits(caller, request, subscribe) &&
+        !hasCondition(decide(via({ policies: caller.policies }, subscribe), secret)),
     ],
     reaches: receivesEvent,
   };
@@ -58,7 +60,10 @@ function scanProbe(target, area, ordinaryArea = area) {
     mayFail: true,
     request,
     ordinary: [folder, entry],
-    allowed: ({ caller }) => isShown(caller) && permits(caller, folder),
+    allowed: ({ caller }) =>
+      isShown(caller) &&
+      (permits(caller, folder) ||
+        (decide(caller, folder).effect === 'not-applicable' && permits(caller, scan(folder.path)))),
     exception: [EXCEPTIONS.ownRule, ({ caller }) => isShown(caller) && isUnrestricted(via(caller, request), folder)],
     reaches: returns(MARKERS.name),
   };

@@ -19,7 +19,7 @@ function transferProbe(target, mount, action) {
     [action === 'recover' ? 'path' : 'from']: from.name,
     to: to.name,
   });
-  const arrives = changes(to.read, to.remove, ...(action === 'recover' ? [] : [from.write]));
+  const arrives = changes(to.read, to.remove, ...(action === 'recover' ? [] : [from.remove, from.write]));
   return {
     route: `sys/secrets/${action} update`,
     variant: mount,
