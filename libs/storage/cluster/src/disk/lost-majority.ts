@@ -1,5 +1,6 @@
 import { NOBODY } from 'raft-ts';
-import type { Entry, HardState, LogIndex } from 'raft-ts';
+import type { Entry, HardState, LogIndex, Message } from 'raft-ts';
+import type { Recovery } from './identity.ts';
 import type { LogBatch, LogStore } from './log-store.ts';
 
 /**
@@ -20,6 +21,16 @@ export function dropMemberChanges(log: LogStore, from: LogIndex, batch: LogBatch
   const entries = log.entries(from, log.lastIndex() + 1, Number.MAX_SAFE_INTEGER) ?? [];
   const first = entries.findIndex((entry) => entry.kind === 'membership');
   if (first >= 0) log.append(entries.slice(first).map(withoutChange), batch);
+}
+
+/** The same for entries from before a recovery, which a survivor that was behind receives after it. */
+export function withoutFormerChanges(message: Message, recovery: Recovery | undefined): Message {
+  if (!recovery || message.kind !== 'append') return message;
+  const firstTerm = recovery.lastTerm + TERMS_SKIPPED;
+  return {
+    ...message,
+    entries: message.entries.map((entry) => (entry.term < firstTerm ? withoutChange(entry) : entry)),
+  };
 }
 
 /** The same place in the log, without effect. */

@@ -15,6 +15,7 @@ import type {
 } from 'raft-ts';
 import type { WriteOp } from '@coffer/storage';
 import type { LevelDisk } from '../../disk/level-disk.ts';
+import { withoutFormerChanges } from '../../disk/lost-majority.ts';
 import type { Members } from '../../disk/members.ts';
 import type { OpenRestore } from '../../disk/restore.codec.ts';
 import { CommitFlow } from './commit-flow.ts';
@@ -191,7 +192,7 @@ export class RaftDriver {
   hear(message: Message): void {
     if (this.#heard >= HEARD_MAX) return;
     this.#heard += 1;
-    this.act(() => this.#raft.step(message));
+    this.act(() => this.#raft.step(withoutFormerChanges(message, this.#disk.identity?.recovery)));
   }
 
   /** Looks at raft in this turn of the event loop, after what else is to be read in it. */

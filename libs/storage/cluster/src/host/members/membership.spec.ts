@@ -329,6 +329,23 @@ describe('raft/peers.json', () => {
     await until(() => b.get('k') !== undefined);
   });
 
+  it('holds on a survivor that had not received the last change of members', async () => {
+    await cluster.of('a', 'b', 'c');
+    cluster.network.isolate('b');
+    await cluster.elected(...['a', 'c'].map((name) => cluster.nodes.get(name)?.node as RaftNode));
+    await cluster.join('d');
+    for (const name of ['a', 'b', 'c', 'd']) await cluster.close(name);
+    cluster.network.heal();
+    const peers = ['a', 'b'].map((id) => ({ id, address: `${id}:8201` }));
+    for (const name of ['a', 'b']) await place(name, peers);
+    const [a, b] = [await cluster.restart('a'), await cluster.restart('b')];
+    const { logLastIndex } = a.status();
+    await until(() => b.appliedIndex() >= logLastIndex);
+    expect(voters(b)).toEqual(['a', 'b']);
+    await put(await cluster.elected(a, b), 'k', 'v');
+    expect(await readAt(b, 'k')).toBe('v');
+  });
+
   it('takes effect over a change of members that was not committed', async () => {
     await cluster.of('a', 'b', 'c');
     const leader = cluster.leader();
