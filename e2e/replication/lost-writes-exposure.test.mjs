@@ -42,6 +42,11 @@ describe('credentials from access whose withdrawal was lost', () => {
     await post(a, 'sys/namespaces/team');
     await post(a, 'team/sys/auth/people', { type: 'userpass' });
     await post(a, 'team/auth/people/users/ann', { ...LOGIN, token_type: 'batch' });
+    await post(a, 'sys/namespaces/ci');
+    await post(a, 'ci/sys/auth/approle', { type: 'approle' });
+    await post(a, 'ci/auth/approle/role/job', { role_id: 'job', secret_id_num_uses: 1 });
+    await post(a, 'ci/sys/policies/acl/broker', grant('auth/approle/role/job/secret-id'));
+    tokens.broker = (await post(a, 'ci/auth/token/create', { policies: ['broker'] })).auth;
     await post(a, 'sys/mounts/pki', { type: 'pki' });
     await post(a, 'pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
     await post(a, 'pki/roles/any', { allow_any_name: true, key_type: 'ec', ttl: '10h', generate_lease: true });
@@ -55,7 +60,8 @@ describe('credentials from access whose withdrawal was lost', () => {
     for (const role of Object.keys(secretIds)) await destroy(a, role);
     for (const path of ['team/auth/people/users/ann', 'sys/policies/acl/issuer', 'sys/policies/acl/harmless'])
       await a.must('DELETE', path);
-    await post(a, 'auth/token/revoke-accessor', { accessor: tokens.orphans.accessor });
+    for (const { accessor } of [tokens.orphans, tokens.broker])
+      await post(a, 'auth/token/revoke-accessor', { accessor });
     await a.kill();
 
     await b.restart();
@@ -69,6 +75,8 @@ describe('credentials from access whose withdrawal was lost', () => {
     tokens.untraced = (await post(b, 'auth/token/create-orphan', {}, ended)).auth;
     await post(b, 'auth/token/revoke-self', {}, ended);
     certificate = await post(b, 'pki/issue/any', { common_name: 'one' }, tokens.issuer);
+    const { secret_id } = (await post(b, 'ci/auth/approle/role/job/secret-id', {}, tokens.broker)).data;
+    tokens.job = (await post(b, 'ci/auth/approle/login', { role_id: 'job', secret_id })).auth;
     await a.restart();
     await a.until('it is fenced', ({ fenced }) => fenced);
     await post(a, `${DR}/secondary/update-primary`);
@@ -83,6 +91,12 @@ describe('credentials from access whose withdrawal was lost', () => {
       assert.equal(await isValid(tokens[name]), false, name);
     for (const name of ['batch', 'both', 'untraced', 'issuer']) assert.equal(await isValid(tokens[name]), true, name);
     assert.equal((await find('ann')).status, 'resolved');
+  });
+
+  it('include the login with a secret ID that a token created and used up', async () => {
+    const { status, details } = await find(tokens.broker.accessor);
+    assert.equal(status, 'changed');
+    assert.ok(String(details.commands).includes(tokens.job.accessor));
   });
 
   it('include the leases and certificates that a deleted policy allowed', async () => {
@@ -107,6 +121,9 @@ describe('credentials from access whose withdrawal was lost', () => {
     });
 
   it('exclude what is issued after everything was resolved', async () => {
+    const broker = await find(tokens.broker.accessor);
+    if (broker.status !== 'resolved') await runCommands(broker);
+    assert.equal(await isValid(tokens.job), false);
     await post(b, 'auth/approle/role/batch/secret-id');
     const { code, stdout } = await repeat();
     assert.equal(code, 0, stdout);

@@ -4,4 +4,4 @@ export * from './part-sequence.ts';
 export { lostCoreRecords } from './lost-writes/core-records.ts';
 export { entitiesByAlias } from '@coffer/core-identity';
 export { tokenRecords } from '@coffer/core-tokens';
-export { policyDeletionCheck } from '@coffer/core-policies';
+export { policyDeletionCheck, writablePrefixes } from '@coffer/core-policies';

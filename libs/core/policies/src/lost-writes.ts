@@ -1,9 +1,10 @@
+import type { StoredPolicy } from '@coffer/core-api';
 import { isRecordOf, keyPages, placeOf } from '@coffer/core-records';
 import { loopShare, withoutEndSlashes } from '@coffer/kernel';
 import { lostAccessRecord } from '@coffer/sdk';
 import type { LostRecordDescribers, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
-import { builtIn, parseLoaded } from './loaded-policy.ts';
+import { builtIn, load, parseLoaded } from './loaded-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
 import { POLICY_RECORDS } from './policy-service.ts';
 import { isDeny } from './rule.ts';
@@ -42,6 +43,14 @@ function mayHide(rule: PathRule, other: PathRule): boolean {
     (rule.path.includes('{{') && theirs.startsWith(own))
   );
 }
+
+/** The prefixes of all paths that a policy may let anybody write to. */
+export const writablePrefixes = (policy: StoredPolicy): readonly string[] =>
+  load(policy)
+    .parsed.rules.filter(({ capabilities }) =>
+      (['create', 'update', 'patch'] as const).some((one) => capabilities.has(one)),
+    )
+    .map(({ path }) => path.split(WILDCARD, 1).join());
 
 /** Why a token could do more without this policy; undefined if none could. */
 export function whyDeletionMayGrant(policy: ParsedPolicy, all: Iterable<ParsedPolicy>): string | undefined {

@@ -1,4 +1,4 @@
-/* Finds the withdrawals that a restore undoes: to the present state, a snapshot is like a new primary that lacks them. */
+/* Finds the withdrawals that a restore undoes: a snapshot is like a new primary that lacks them. */
 import type { OtherKeyring } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { leaseRecords } from '@coffer/core-leases';

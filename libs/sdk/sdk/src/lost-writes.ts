@@ -68,6 +68,8 @@ export interface LostObject {
         readonly serviceRoleKey?: string | undefined;
       }
     | undefined;
+  /** Of a token or login credential: its policies, and the token's entity. Left out: it may have had any. */
+  readonly rights?: { readonly policies: readonly string[]; readonly entityId?: string } | undefined;
   /** Of a policy: the prefixes of all paths that it grants. They are not shown. */
   readonly paths?: readonly string[] | undefined;
   /** From this wall-clock time on, the loss does not matter. */
@@ -80,7 +82,7 @@ export type LostRecordDescriber = (record: LostRecord) => MaybePromise<LostObjec
 /** By storage prefix; the longest one counts. Null: an index or other derived data, which is not reported. */
 export type LostRecordDescribers = Readonly<Record<string, LostRecordDescriber | null>>;
 
-/** Names the valid credentials that a record of the new primary stands for, if they may date from after the failover. */
+/** Names the valid credentials that a record of the new primary stands for, if they may postdate the failover. */
 export type CredentialFinder = (record: {
   /** The key without the prefix that the finder is declared for. */
   readonly name: string;

@@ -29,13 +29,14 @@ async function revokedToken(
   { current }: LostRecord,
   checks: RevocationChecks,
 ): Promise<LostObject> {
-  const details = tokenDetails(await current.getParsed(tokenKey(saltedId), parseToken));
+  const token = await current.getParsed(tokenKey(saltedId), parseToken);
   const object = {
     type: 'token',
     name: accessor,
     change: 'revoked',
     impact: 'access',
-    details,
+    details: tokenDetails(token),
+    rights: token && { policies: token.policies, entityId: token.entityId },
     saltedTokenId: saltedId,
   } as const;
   if (await checks.tokenMayHaveExpired(saltedId)) return { ...object, remedy: MAY_HAVE_EXPIRED };

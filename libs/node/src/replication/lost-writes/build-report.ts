@@ -124,7 +124,7 @@ async function compare(
     list.add({
       ...object,
       // An earlier version may have granted more.
-      ...(current && termOf(current) > sharedTerm && { paths: undefined, login: undefined }),
+      ...(current && termOf(current) > sharedTerm && { paths: undefined, login: undefined, rights: undefined }),
       ...saved,
       ...(await describer.locate(key)),
       id,
@@ -145,10 +145,8 @@ async function compare(
     for (const object of await describe(key, difference))
       await add(withSafeRequest(object, difference, fork.written.has(key)), key, difference.current);
   }
-  for await (const [key, object] of endedOnBoth(raft, fork, differences, {
-    describe,
-    hasMount: (uuid) => describer.hasMount(uuid),
-  }))
+  const hasMount = (uuid: string): boolean => describer.hasMount(uuid);
+  for await (const [key, object] of endedOnBoth(raft, fork, differences, { describe, hasMount }))
     await add({ ...object, isGone: true }, key, undefined);
   for (const object of revokedSites(parseSet(await barrier.get(SET_KEY)), set)) await add(object, SET_KEY, found.set);
   const { created, ended } = await listLeases(fork, differences);

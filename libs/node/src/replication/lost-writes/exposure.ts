@@ -5,6 +5,7 @@ import { accessKindOf, attribute } from './attribution.ts';
 import type { Obtained, Withdrawal } from './attribution.ts';
 import { batchFindings } from './batch-exposure.ts';
 import { DerivedTokens } from './derived-tokens.ts';
+import { Escalation } from './escalation.ts';
 import { leaseFinding, tokenFinding } from './finding.ts';
 import type { Finding } from './finding.ts';
 import { inTurns } from './in-turns.ts';
@@ -29,6 +30,7 @@ function cached<K, V>(cache: Map<K, V>, key: K, make: () => V): V {
 export class Exposure {
   readonly #deps: ReplicationDeps;
   readonly #state: PresentState;
+  readonly #escalation: Escalation;
   readonly #endMs: number;
   readonly #derived = new Map<number, Promise<DerivedTokens>>();
   readonly #revokedLeases = new Map<number, Promise<Obtained['leases']>>();
@@ -37,6 +39,7 @@ export class Exposure {
   constructor(deps: ReplicationDeps, state: PresentState) {
     this.#deps = deps;
     this.#state = state;
+    this.#escalation = new Escalation(deps, state);
     this.#endMs = deps.clock.monotonicMs() + CHECK_MS_MAX;
   }
 
@@ -47,11 +50,15 @@ export class Exposure {
     nowMs: number,
   ): Promise<{ readonly findings: readonly Finding[]; readonly progress: Progress | undefined }> {
     const kind = accessKindOf(object);
-    if (!kind || before?.isResolved || this.#isUnusedCertificate(object)) return { findings: [], progress: before };
+    if (!kind || before?.isResolved || (await this.#isUnusedCertificate(object)))
+      return { findings: [], progress: before };
     if (this.#deps.clock.monotonicMs() > this.#endMs) return { findings: [UNCHECKED], progress: before };
     const reaches = this.#reachOf(object);
     const logins = kind === 'issuing' ? [] : await this.#inMounts(object, 'auth', reaches);
-    const isEscalated = before?.isEscalated === true || logins.length > 0;
+    const isEscalated =
+      before?.isEscalated === true ||
+      logins.length > 0 ||
+      (kind !== 'issuing' && (await this.#escalation.isPossible(object)));
     const untilMs = before?.withdrawnMs ?? nowMs;
     const [mount, entityIds] = [this.#state.mountOf(object.key), await this.#entityIds(object)];
     const withdrawal = { object, kind, mount, untilMs, isEscalated, reaches, entityIds };
@@ -73,10 +80,12 @@ export class Exposure {
     };
   }
 
-  #isUnusedCertificate({ type }: StoredObject): boolean {
-    const acceptsCertificates = (entry: MountEntry): boolean =>
-      entry.table === 'auth' && ['cert', 'spiffe'].includes(entry.type);
-    return type === 'certificate' && !this.#state.mounts.values().some(acceptsCertificates);
+  async #isUnusedCertificate({ type }: StoredObject): Promise<boolean> {
+    if (type !== 'certificate') return false;
+    for (const entry of this.#state.mounts.values().filter(({ table }) => table === 'auth'))
+      if ((await this.#state.typeOf(entry))?.paths.some(({ clientCertificates }) => clientCertificates) ?? true)
+        return false;
+    return true;
   }
 
   #reachOf({ type, name, key, namespace, paths }: StoredObject): Withdrawal['reaches'] {

@@ -16,10 +16,12 @@ async function roleOf(view: ComparedView, name: string): Promise<string | undefi
   return namesBySalt.get(view)?.get(name.slice(0, name.indexOf('/')));
 }
 
-async function secretIdLogin(view: ComparedView, roleName: string): Promise<LostObject['login']> {
+const rightsOf = (role: Role | undefined): LostObject['rights'] => role && { policies: role.parameters.policies };
+
+async function secretIdLogin(view: ComparedView, roleName: string): Promise<Pick<LostObject, 'login' | 'rights'>> {
   const role = await view.getJson<Role>(roles.key(roleName));
   const serviceRoleKey = role?.parameters.type.includes('batch') ? undefined : roles.key(roleName);
-  return role && { alias: role.roleId, isShared: true, serviceRoleKey };
+  return { login: role && { alias: role.roleId, isShared: true, serviceRoleKey }, rights: rightsOf(role) };
 }
 
 async function lostAccessor({ name, change, former, current }: LostRecord): Promise<LostObject> {
@@ -33,7 +35,7 @@ async function lostAccessor({ name, change, former, current }: LostRecord): Prom
     ...object,
     change: 'revoked',
     impact: 'access',
-    login: role === undefined ? undefined : await secretIdLogin(current, role),
+    ...(role !== undefined && (await secretIdLogin(current, role))),
     remedy: 'It was destroyed or used up. Destroy it by its accessor.',
     repeat: role === undefined ? undefined : { method: 'POST', path: `role/${role}/secret-id-accessor/destroy`, body },
   };
@@ -50,7 +52,12 @@ async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
 async function lostRole(record: LostRecord): Promise<LostObject> {
   const [former, current] = await lostVersions<Role>(record);
   const contents = current && !former ? [secretIdAccessors.key(`${current.secretIdSalt}/`)] : [];
-  return { ...lostAccessRecord('role', 'role/')(record), contents, login: current && { alias: current.roleId } };
+  return {
+    ...lostAccessRecord('role', 'role/')(record),
+    contents,
+    login: current && { alias: current.roleId },
+    rights: rightsOf(current),
+  };
 }
 
 /** See `EngineType.lostWrites`. */

@@ -1,14 +1,16 @@
-import { lostAccessRecord } from '@coffer/sdk';
+import { lostAccessRecord, lostVersions } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
+import type { User } from './user.ts';
 import { importedUserPath, userPasswordPath, userPath, userPoliciesPath, usersPath } from './users.path.ts';
 
-const lostUser = (record: LostRecord): LostObject => ({
-  ...lostAccessRecord('user', 'users/')(record),
-  login: { alias: record.name },
-});
+async function lostUser(record: LostRecord): Promise<LostObject> {
+  const [, user] = await lostVersions<User>(record);
+  const rights = user && { policies: user.parameters.policies };
+  return { ...lostAccessRecord('user', 'users/')(record), login: { alias: record.name }, rights };
+}
 
 /** Users with passwords, kept here. */
 @AuthMethod()
