@@ -240,7 +240,7 @@ export default tseslint.config(
     // These run outside a server, or stamp what an outside collector receives.
     ignores: [
       '**/*.{spec,fixture}.ts',
-      'apps/server/src/{main,settings/{runtime,listener-tls},{diagnose,migrate}/*,telemetry/{send-figures,otlp/*}}.ts',
+      'apps/server/src/{main,settings/{runtime,listener-tls},{diagnose,migrate,upgrade}/*,telemetry/{send-figures,otlp/*}}.ts',
     ],
     rules: {
       'no-restricted-imports': [

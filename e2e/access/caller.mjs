@@ -1,5 +1,6 @@
 /** Creates a plan's caller on the server: policies, logins, groups, a merge and a lineage of tokens. */
 import { Client, remove, update } from './client.mjs';
+import { via } from './model/decide.mjs';
 
 /**
  * @typedef {import('./model/decide.mjs').Caller & {namespace: string, tokenPolicies: string[], entity: string,
@@ -47,11 +48,16 @@ async function createToken(site, { home, target, policies }, creator, kind) {
   const isHeld = (policy) =>
     (policy.namespace === namespace && policy.name === name) ||
     (policy.name === 'team' && entity && namespace === home);
+  const granting = via(creator, { operation: 'update', path: `${namespace}auth/token/${path}` }).policies;
   return {
     ...credentialOf(auth),
     namespace,
     entity,
     creator,
+    restricting: [...new Set(granting.map((policy) => policy.namespace))]
+      .filter((one) => namespace.startsWith(one))
+      .sort()
+      .slice(0, -1),
     tokenPolicies: [name],
     policies: policies.filter(isHeld),
   };

@@ -10,6 +10,7 @@ import { has, ranked, rulesFor, spellings } from './rules.mjs';
  * @typedef {object} Caller
  * @property {Policy[]} policies of its token, entity and groups
  * @property {Caller} [creator] the token that created it
+ * @property {string[]} [restricting] the namespaces above the one that granted its creation
  * @property {boolean} [isWithdrawn]
  *
  * @typedef {object} Decision
@@ -114,14 +115,19 @@ export const mayBeStricter = (caller, request) =>
       policies.flatMap(({ rules }) => rulesFor(rules, path).flat()),
     );
     const hasConditions = matching.some(({ mfa, approval, cidr }) => mfa || approval || cidr);
-    return hasConditions && (matching.some(forbids) || !acrossNamespaces(policies, request).applies);
+    const { applies, result } = acrossNamespaces(policies, request);
+    return hasConditions && (matching.some(forbids) || !applies || ['wrapping', 'parameters'].includes(result.reason));
   });
 
 /** What holds for a request that needs no grant. @param {Caller} caller @param {Request} request @returns {Decision} */
 export function restrictions(caller, request, asVault = {}) {
   if (caller.isWithdrawn) return deny('withdrawn');
   const { applies, namespace, result } = acrossNamespaces(caller.policies, request, asVault);
-  const joint = all([result, ...creatorsOf(caller).map((creator) => conditionsOf(creator, request))]);
+  const inherited = [caller, ...creatorsOf(caller)].flatMap(({ creator, restricting = [] }) => {
+    const above = creator?.policies.filter((policy) => restricting.includes(policy.namespace));
+    return creator ? [conditionsOf(creator, request), acrossNamespaces(above, request).result] : [];
+  });
+  const joint = all([result, ...inherited]);
   return applies ? approvedIn(namespace, joint) : joint;
 }
 

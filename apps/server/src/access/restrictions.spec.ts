@@ -65,6 +65,11 @@ describe("a tenant's grant", () => {
     expect((await send(`pay/${SECRET}`, undefined, await enroll())).text).toContain('hidden');
   });
 
+  it('does not add sudo past a deny that a rule without it hides', async () => {
+    const { send } = await user(rule('pay/*', 'deny') + rule('pay/sys/auth/*', 'update'));
+    expect((await send('pay/sys/auth/users', { type: 'userpass' })).status).toBe(403);
+  });
+
   it('is not among the capabilities where the root forbids it', async () => {
     const { send } = await user(rule('pay/*', 'deny') + rule('pay/kv/*', 'list'));
     const found = await dataOf(send('sys/capabilities-self', { path: `pay/${SECRET}` }));
@@ -131,10 +136,46 @@ describe('a created token', () => {
     );
   });
 
-  it('for an application needs no MFA that its creation passed', async () => {
-    const { send, enroll } = await user(rule(SECRET, 'read', MFA) + rule('auth/token/create-orphan', 'update', MFA));
-    const { text } = await send('auth/token/create-orphan', { policies: ['base'] }, await enroll());
-    expect((await sender(/hvs\.\w+/.exec(text)?.[0] ?? '')(SECRET)).status).toBe(200);
+  it.each(['auth/token/create-orphan', 'auth/token/create/user'])(
+    'needs no MFA that was passed at %s',
+    async (path) => {
+      const { send, enroll } = await user(rule(SECRET, 'read', MFA) + rule(path, 'update', MFA));
+      const { text } = await send(path, { policies: ['base'] }, await enroll());
+      expect((await sender(/hvs\.\w+/.exec(text)?.[0] ?? '')(SECRET)).status).toBe(200);
+    },
+  );
+
+  it.each(['kv/data/prod/*', 'kv/data/{{identity.entity.metadata.team}}/*'])(
+    "keeps the condition on %s after its creator's entity is deleted",
+    async (path) => {
+      const { token, id, name } = await user(CREATE);
+      await server.write(`sys/policies/acl/${name}-guard`, { policy: rule(path, 'read', CIDR) });
+      await server.write(`identity/entity/id/${id}`, { policies: [`${name}-guard`], metadata: { team: 'prod' } });
+      const send = sender(await created(token, 'auth/token/create-orphan'));
+      await server.must({ method: 'DELETE', path: `identity/entity/id/${id}` });
+      expect((await send(SECRET)).status).toBe(403);
+    },
+  );
+
+  it('keeps a condition behind an exception that the request does not meet', async () => {
+    const { token } = await user(
+      rule('kv/data/*', 'read', MFA) + rule(SECRET, 'read', 'required_parameters = ["version"]'),
+    );
+    const send = sender(await created(token));
+    expect([(await send(SECRET)).status, (await send(`${SECRET}?version=1`)).status]).toEqual([403, 200]);
+  });
+
+  it.each(['service', 'batch'])("keeps the root's deny if a tenant let it be created: %s", async (type) => {
+    const { token } = await user(rule('pay/kv/data/*', 'deny'));
+    const send = sender(await created(token, 'pay/auth/token/create', { type }));
+    expect([(await send(`pay/${SECRET}`)).status, (await send('pay/kv/metadata/prod/db')).status]).toEqual([403, 200]);
+  });
+
+  it('is no longer as a batch token, if its creator has no conditions', async () => {
+    const { token } = await user(CREATE);
+    const make = (by: string) => created(by, 'auth/token/create-orphan', { type: 'batch', ttl: 60 });
+    const { auth } = await server.write('auth/token/create/user', { entity_alias: 'plain', policies: ['base'] });
+    expect(await make(token)).toHaveLength((await make(auth.client_token)).length);
   });
 
   it('may create and update one secret concurrently', async () => {
@@ -193,6 +234,16 @@ describe("a caller's own second factor", () => {
     expect((await send(`${METHOD}/admin-destroy`, { entity_id: id }, code)).status).toBe(204);
   });
 
+  it('is not replaced by a merge', async () => {
+    const { send, id, enroll } = await user(policy + rule('identity/*', ALL));
+    const [code, merge] = [
+      await enroll(),
+      { from_entity_ids: [id], to_entity_id: (await server.write('identity/entity')).data.id },
+    ];
+    expect((await send('identity/entity/merge', merge)).status).toBe(403);
+    expect((await send('identity/entity/merge', merge, code)).status).toBe(204);
+  });
+
   it('is not supplied by a new push method of the required name', async () => {
     const { send } = await user(rule(SECRET, 'read', 'mfa_methods = ["later"]') + rule('sys/*', ALL));
     const { accessor } = (await server.must({ path: 'sys/auth/token' })).data;
@@ -211,6 +262,21 @@ describe("a caller's own second factor", () => {
 });
 
 describe('a mount', () => {
+  it("cannot claim a future key's name through another type", async () => {
+    const { send } = await user(rule('sys/mounts/*', ALL) + rule('sys/managed-keys/awskms/*', ALL));
+    const enable = () => send('sys/mounts/claim', { type: 'kv', config: { allowed_managed_keys: ['next'] } });
+    expect((await enable()).status).toBe(403);
+    await send('sys/managed-keys/awskms/next', {
+      kms_key: 'k',
+      key_type: 'RSA',
+      access_key: 'a',
+      secret_key: 's',
+      region: 'eu-west-1',
+    });
+    expect((await enable()).status).toBe(204);
+    expect((await send('sys/managed-keys/awskms/next', undefined, '', 'DELETE')).status).toBe(403);
+  });
+
   it('gets a managed key only from a caller who may update that key', async () => {
     const KEY = 'sys/managed-keys/awskms/ca';
     await server.write(KEY, { kms_key: 'ca', key_type: 'RSA', access_key: 'a', secret_key: 's', region: 'eu-west-1' });
@@ -228,12 +294,15 @@ describe('a mount', () => {
   });
 
   it.each([
-    ['denied_parameters = { audit_non_hmac_response_keys = [] }', []],
+    ['denied_parameters = { audit_non_hmac_response_keys = [], default_lease_ttl = [] }', []],
     ['allowed_parameters = { type = [], config = [], audit_non_hmac_response_keys = ["name"] }', ['name']],
   ])('obeys %s in config', async (constraint, allowed) => {
     const { send, name } = await user(rule('sys/mounts/*', ALL, constraint));
     const enable = (keys: unknown) =>
-      send(`sys/mounts/${name}`, { type: 'kv', config: { audit_non_hmac_response_keys: keys, max_lease_ttl: '1h' } });
+      send(`sys/mounts/${name}`, {
+        type: 'kv',
+        config: { audit_non_hmac_response_keys: keys, max_lease_ttl: '1h', default_lease_ttl: '0s' },
+      });
     expect([(await enable('name,password')).status, (await enable(allowed)).status]).toEqual([403, 204]);
   });
 });
@@ -259,4 +328,15 @@ describe('a prediction', () => {
       results: [{ decision: evaluated }],
     });
   });
+});
+
+it('releases a held write to a quota whose count has changed', async () => {
+  const path = 'sys/quotas/lease-count/all';
+  await server.write(path, { max_leases: 10_000 });
+  const held = (await server.write(path, { max_leases: 20_000 }, (await user(rule(path, ALL, APPROVAL))).token))
+    .wrap_info;
+  const { send, id } = await user(rule('sys/control-group/authorize', 'update'));
+  await server.write('identity/group/name/managers', { member_entity_ids: [id] });
+  await send('sys/control-group/authorize', { accessor: held.accessor });
+  expect((await sender(held.token)('sys/wrapping/unwrap', {})).status).toBe(204);
 });

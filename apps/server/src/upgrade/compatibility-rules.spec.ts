@@ -261,7 +261,10 @@ describe.each(Object.entries(CASES))('the compatibility rule %s', (_, expected) 
 
 it('documents each rule as the code describes it', () => {
   const page = readFileSync(new URL('../../../../docs/operations/compatibility-setting.md', import.meta.url), 'utf8');
-  const rows = page.split('\n').filter((line) => /^\| `\w+-[\w-]+` /.test(line));
+  const rows = page
+    .slice(0, page.indexOf('## Turning it off'))
+    .split('\n')
+    .filter((line) => /^\| `\w+-[\w-]+` /.test(line));
   expect(
     rows.map((row) =>
       row

@@ -9,7 +9,11 @@ export interface NamespaceContents {
   readonly path: string;
   readonly policies: readonly ParsedPolicy[];
   /** Paths of mounts, from the root. */
-  readonly mounts: Readonly<Record<'kv1' | 'kv2' | 'pki', readonly string[]>>;
+  readonly mounts: {
+    readonly kv1: readonly string[];
+    readonly kv2: readonly string[];
+    readonly pki: readonly string[];
+  };
   /** Also true if that is unknown. */
   readonly hasGroups: boolean;
   /** As `TYPE/NAME`. A type that could not be listed has one key. */

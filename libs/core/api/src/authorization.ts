@@ -27,17 +27,19 @@ export interface Access extends Located {
   readonly authorizations?: readonly Authorization[] | undefined;
   /** The MFA methods that the request has passed. What needs others is denied. */
   readonly verifiedMfa?: readonly RequiredMfa[] | undefined;
+  /** For reports: its parameters, wrapping TTL and event type are taken to be allowed. */
+  readonly anyInput?: boolean;
   /** It needs `sudo`, whatever its route declares. */
   readonly sudo?: boolean | undefined;
   /** A `read` that receives an event of this type about the path: it needs `subscribe` instead. */
   readonly eventType?: string | undefined;
   /**
-   * It is granted elsewhere, and needs no capability. `restrictions`: whatever forbids or limits it holds. `conditions`:
-   * MFA, approvals and CIDR blocks do.
+   * It is granted elsewhere, and needs no capability. `restrictions`: whatever forbids or limits it holds.
+   * `conditions`: MFA, approvals and CIDR blocks do.
    */
   readonly only?: 'restrictions' | 'conditions' | undefined;
   /** The namespace that granted the request which stands for it. The policies of its descendants do not count. */
-  readonly grantedIn?: NamespaceRef | undefined;
+  readonly grantedIn?: Pick<NamespaceRef, 'path'> | undefined;
 }
 
 /** An authenticated client with its policies of one moment. Do not keep it across a wait: authorize again. */

@@ -26,8 +26,8 @@ export interface Acl {
   decide(access: Access): Decision;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
-  /** The methods that any of its rules requires. */
-  mfaMethods(): readonly RequiredMfa[];
+  /** For each of its rules with an MFA, approval or CIDR condition, the MFA methods. */
+  conditions(): readonly (readonly RequiredMfa[])[];
   /** Whether any rule could grant anything below a prefix (`sys/internal/ui/mounts`). */
   touches(namespace: NamespaceRef, prefix: string): boolean;
   /** For `sys/internal/ui/resultant-acl`. */

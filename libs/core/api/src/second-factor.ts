@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { LoginAuth, NamespaceRef, Request } from '@coffer/sdk';
+import type { LoginAuth, NamespaceRef, Request, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginOrigin } from './tokens.ts';
 
@@ -67,6 +67,8 @@ export interface SecondFactor {
   ): MaybePromise<SecondFactorDemand | undefined>;
   /** Ids of the methods of which an entity has a key. @param ids also of those that were merged into it */
   enrolledMethods(tx: Transaction, namespace: NamespaceRef, ids: readonly string[]): MaybePromise<readonly string[]>;
+  /** A merge can replace the caller's own secrets. @throws RequestError `permission-denied` without their passcodes */
+  authorizeMerge(context: RequestContext, entityIds: readonly string[]): MaybePromise<void>;
   /** Removes the keys of an entity that is gone. @param ids also of those that were merged into it */
   forget(tx: Transaction, namespaceId: string, ids: readonly string[]): MaybePromise<void>;
   /** Removes the keys that the entities of a namespace, which is gone, had of methods above it. */

@@ -2,6 +2,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { Asker, LoginAuth, NamespaceRef, Response, TokenAuth } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
+import type { NamespacePolicies } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
 
 /** What a login said of its alias. */
@@ -19,11 +20,16 @@ export type TokenLimit = { readonly entityId: string } & (
 export type PolicyHolder = Pick<
   TokenEntry,
   'namespace' | 'policies' | 'entityId' | 'loginAlias' | 'noIdentityPolicies'
->;
+> & {
+  /** In the place of those that its entity has now. */
+  readonly descendantPolicies?: readonly NamespacePolicies[];
+};
 
 /** A token's creator, whose MFA, approval and CIDR conditions the token keeps. */
 export interface Creator extends PolicyHolder {
-  /** The methods that it passed to create a token for another entity, or for none. That token does not need them. */
+  /** If a descendant namespace granted the creation: its parent's path. Down to there, a `deny` holds too. */
+  readonly restrictedDownTo?: string;
+  /** The methods that it passed to create a token for somebody else, which does not need them. */
   readonly verifiedMfa?: readonly RequiredMfa[];
 }
 

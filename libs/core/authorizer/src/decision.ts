@@ -7,7 +7,7 @@ export const isGrant = (decision: Decision): decision is Grant =>
   decision.effect === 'permit' || decision.effect === 'conditional';
 
 /** Whether other parameters, or another wrapping TTL, could change a denial. */
-export const dependsOnInput = ({ cause }: Denial): boolean =>
+const dependsOnInput = ({ cause }: Denial): boolean =>
   cause === 'wrapping-time' || cause === 'required-parameter' || cause === 'parameter-not-allowed';
 
 /** Whether a rule forbids the operation, whatever is sent. */

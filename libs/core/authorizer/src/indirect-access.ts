@@ -31,7 +31,7 @@ export function requireAccess(
 }
 
 /**
- * The MFA that ordinary requests need, for `CoreRequestContext.stepUp`. Each one with `only` is granted by the one before.
+ * The MFA that ordinary requests need, for `stepUp`. Each one with `only` is granted by the one before.
  *
  * @returns undefined if MFA is not enough
  */
@@ -46,7 +46,7 @@ export function mfaFor(requester: Requester, ...accesses: readonly Access[]): re
   return required;
 }
 
-/** Whether a scan omits a folder (`list`), whose restrictions all hold, or an entry, of which it shows only the name. */
+/** Whether a scan omits a folder (`list`), whose restrictions all hold, or an entry, of which it shows the name. */
 export function isHiddenFromScan(requester: Requester, access: Access): boolean {
   const { principal, decision, verifiedMfa, authorizations } = requester;
   const own = {

@@ -1,7 +1,7 @@
 /* What a caller's policies mention. None of this authorizes a request. */
 import type { Access, Acl, Capability, Principal, RequiredMfa } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
-import { dependsOnInput, isGrant } from './decision.ts';
+import { isGrant } from './decision.ts';
 
 /** Whether the caller may know of a mount or namespace: as in Vault, if any rule grants anything below it. */
 export const isVisible = (principal: Principal | undefined, namespace: NamespaceRef, prefix: string): boolean =>
@@ -9,8 +9,8 @@ export const isVisible = (principal: Principal | undefined, namespace: Namespace
 
 /** Whether a request could be served with some parameters, MFA and approvals. */
 export function hasCapability(principal: Principal | undefined, access: Access): boolean {
-  const decision = principal?.acl.decide(access);
-  return decision !== undefined && (isGrant(decision) || dependsOnInput(decision));
+  const decision = principal?.acl.decide({ ...access, anyInput: true });
+  return decision !== undefined && isGrant(decision);
 }
 
 export const capabilitiesOf = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly Capability[] =>
@@ -20,4 +20,6 @@ export const resultantAclOf = ({ acl }: Principal): ReturnType<Acl['describe']> 
 
 /** The methods that the caller needs for any path. */
 export const mfaMethodsOf = (principal: Principal | undefined): readonly RequiredMfa[] =>
-  principal?.acl.mfaMethods() ?? [];
+  principal?.acl.conditions().flat() ?? [];
+
+export const hasConditions = ({ acl }: Principal): boolean => acl.conditions().length > 0;

@@ -128,18 +128,21 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   ];
 }
 
+const createPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
+  definePath('entity', {
+    fields: { ...entityFields, create_only: createOnlyField },
+    help: { synopsis: 'Creates or updates an entity.' },
+    target: (_: null, sent, context) => findEntity(sent, context),
+    update: {
+      summary: 'Create or update an entity',
+      response: savedEntityResponse,
+      handler: (_: null, sent, context) => saveEntity(deps, sent, context),
+    },
+  });
+
 export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('entity', {
-      fields: { ...entityFields, create_only: createOnlyField },
-      help: { synopsis: 'Creates or updates an entity.' },
-      target: (_: null, sent, context) => findEntity(sent, context),
-      update: {
-        summary: 'Create or update an entity',
-        response: savedEntityResponse,
-        handler: (_: null, sent, context) => saveEntity(deps, sent, context),
-      },
-    }),
+    createPath(deps),
     ...listPaths(deps),
     definePath('entity/id/:id', {
       fields: { ...entityFields, id: field.name('ID of the entity.') },

@@ -62,7 +62,7 @@ import type { AncestorMembersDeps } from './group/ancestor-members.ts';
 export interface IdentityServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
-  readonly secondFactor: () => Pick<SecondFactor, 'forget' | 'enrolledMethods'>;
+  readonly secondFactor: () => Pick<SecondFactor, 'authorizeMerge' | 'forget' | 'enrolledMethods'>;
   readonly router: () => Router;
   readonly namespaces: AncestorMembersDeps['namespaces'];
   readonly clock: Clock;
@@ -353,6 +353,10 @@ export class IdentityService implements Identity {
 
   removeAncestorMembers(namespace: NamespaceRef): Promise<void> {
     return this.ancestorMembers.removeAll(namespace);
+  }
+
+  get secondFactor(): IdentityServiceDeps['secondFactor'] {
+    return this.#deps.secondFactor;
   }
 
   get namespaces(): IdentityServiceDeps['namespaces'] {

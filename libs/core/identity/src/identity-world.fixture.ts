@@ -54,6 +54,7 @@ export function world() {
   const service = new IdentityService({
     secondFactor: () => ({
       forget: (_, __, ids) => void forgotten.push(...ids),
+      authorizeMerge: () => undefined,
       enrolledMethods: (_, __, ids) => ids.flatMap((id) => enrolled.get(id) ?? []),
     }),
     namespaces: () => ({ byId: () => undefined, lineage: () => Promise.resolve([]), refuseEnding: () => undefined }),

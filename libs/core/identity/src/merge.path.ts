@@ -63,6 +63,9 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
           refuseOwned(entity, 'the entity to merge from');
           from.push(entity);
         }
+        await service()
+          .secondFactor()
+          .authorizeMerge(context, [to.id, ...fromIds]);
         if (!sent.force && !context.isLegacy?.('identity-writes'))
           await refuseMfaConflict(service(), [to, ...from], context);
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });

@@ -1,8 +1,8 @@
 import { MountView } from '@coffer/core-records';
-import type { ManagedKeyRegistry, MountEntry, PartContext } from '@coffer/core-api';
-import { coreContext, permits } from '@coffer/core-authorizer';
+import type { ManagedKeyRegistry, MountEntry, Mounts, PartContext } from '@coffer/core-api';
+import { coreContext, requireAccess } from '@coffer/core-authorizer';
 import type { ParsingReader } from '@coffer/core-records';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
 import type {
   BoundManagedKey,
   ManagedKeyRef,
@@ -18,15 +18,17 @@ import { KeyReadiness } from './key-readiness.ts';
 import { allKeys, findUse, keys, readRegistry, uses, writeRegistry } from './records.ts';
 import type { KeyRecord, KeyUse, PinnedKey } from './records.ts';
 
+type Context = PartContext & { readonly mounts: () => Pick<Mounts, 'list'> };
+type KeyName = Readonly<Record<'type' | 'name', string>>;
 type Usage = 'sign' | 'verify';
 
 /** Decides what each mount may do with the managed keys of its namespace. */
 export class ManagedKeyService implements ManagedKeyRegistry {
-  readonly context: PartContext;
+  readonly context: Context;
   readonly operations: KeyOperations;
   readonly readiness: KeyReadiness;
 
-  constructor(context: PartContext) {
+  constructor(context: Context) {
     this.context = context;
     this.operations = new KeyOperations(context);
     this.readiness = new KeyReadiness(context, this.operations);
@@ -56,20 +58,18 @@ export class ManagedKeyService implements ManagedKeyRegistry {
   }
 
   async authorizeGrant(context: RequestContext, granted: readonly string[]): Promise<void> {
-    const { namespace } = context.request;
-    const all = await allKeys(readRegistry(this.context.barrier, namespace));
-    const mayUpdate = ({ type, name }: Record<'type' | 'name', string>): boolean =>
-      permits(coreContext(context), { namespace, path: `sys/managed-keys/${type}/${name}`, operation: 'update' });
+    const all = await allKeys(readRegistry(this.context.barrier, context.request.namespace));
     for (const name of granted) {
       const named = all.filter((key) => key.name === name || key.id === name);
-      if (
-        named.length > 0 ? !named.every(mayUpdate) : !Object.keys(KEY_TYPES).some((type) => mayUpdate({ type, name }))
-      )
-        throw new RequestError(
-          'permission-denied',
-          `permission denied: allowed_managed_keys: "${name}" requires update on sys/managed-keys/TYPE/NAME`,
-        );
+      requireUpdate(context, name, named.length > 0 ? named : anyKey(name));
     }
+  }
+
+  /** A mount that lists the name would get the next key that has it. @throws RequestError `permission-denied` */
+  authorizeDelete(context: RequestContext, name: string): void {
+    const mounts = this.context.mounts().list('secret', context.request.namespace);
+    if (mounts.some(({ tuning }) => tuning.allowedManagedKeys?.includes(name)))
+      requireUpdate(context, name, anyKey(name));
   }
 
   async #bind(
@@ -100,6 +100,18 @@ export class ManagedKeyService implements ManagedKeyRegistry {
     if (key?.id !== id) throw badRequest(`managed key "${name}" does not exist in this namespace`);
     authorize(key, mount, usage);
     return { ...key, pinned };
+  }
+}
+
+const anyKey = (name: string): readonly KeyName[] => Object.keys(KEY_TYPES).map((type) => ({ type, name }));
+
+function requireUpdate(context: RequestContext, listed: string, candidates: readonly KeyName[]): void {
+  const message =
+    `permission denied: allowed_managed_keys: "${listed}" requires update on sys/managed-keys/TYPE/NAME, ` +
+    'and for every type if a mount lists it while no key has that name';
+  for (const { type, name } of candidates) {
+    const path = `sys/managed-keys/${type}/${name}`;
+    requireAccess(coreContext(context), { namespace: context.request.namespace, path, operation: 'update' }, message);
   }
 }
 

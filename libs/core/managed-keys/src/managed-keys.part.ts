@@ -6,6 +6,7 @@ import { managedKeyPaths } from './managed-keys.path.ts';
 export const managedKeys = definePart({
   name: 'managedKeys',
   needs: [],
+  uses: ['mounts'],
   create: (context) => new ManagedKeyService({ ...context, log: context.log.named('managed-keys') }),
   stop: (service) => service.operations.close(),
   paths: managedKeyPaths,

@@ -92,11 +92,12 @@ const keyPath = (type: ManagedKeyType): Path =>
     delete: {
       summary: 'Delete an unused managed key; the key stays in the HSM or KMS',
       response: returns.empty,
-      handler: async (_: ManagedKeyService, sent, context): Promise<undefined> => {
+      handler: async (service: ManagedKeyService, sent, context): Promise<undefined> => {
         const key = await lookUp(type, sent.name, context);
         if (!key) return;
         const use = await findUse(coreContext(context).transaction, key);
         if (use) throw badRequest(`managed key "${key.name}" is ${describeUse(use)}`);
+        service.authorizeDelete(context, key.name);
         const view = registryOf(context);
         for (const former of await uses.list(view, `${key.id}/`)) uses.delete(view, `${key.id}/${former}`);
         keys.delete(view, key.name);

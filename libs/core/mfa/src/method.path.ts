@@ -80,7 +80,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}`, {
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
-      ...(type !== 'totp' && { sinceFormat: 4 }),
+      ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
       target: (_: MfaService, { method_name: name }, context) => name && configOf(context),
       list: {
         summary: 'Methods',
@@ -96,7 +96,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}/:method_id`, {
       fields: { ...fields, method_id: idField },
       help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
-      ...(type !== 'totp' && { sinceFormat: 4 }),
+      ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
       read: {
         summary: `Read ${one} method`,
         response: methodResponse,

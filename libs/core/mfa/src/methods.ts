@@ -32,7 +32,7 @@ export async function putMethod(
 ): Promise<void> {
   if (before) await passIfRequired(service, before, context);
   const { transaction, request } = coreContext(context);
-  // Nobody is enrolled in a new TOTP method. Any other may take over a name that policies use.
+  // A new TOTP method has no secrets. Any other may take over a name that policies use.
   const isHarmless =
     !before && isTotp(sent) && !nearestMethod(await service.inForce(transaction, request.namespace), sent.name);
   const method = before?.isStepUp ? { ...sent, isStepUp: true } : sent;

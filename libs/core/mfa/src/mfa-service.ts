@@ -26,6 +26,7 @@ import type { FactorCheckDeps } from './factor-check.ts';
 import { Guesses } from './guesses.ts';
 import { configInForce, parentOf } from './in-force.ts';
 import { loginNow } from './login-now.ts';
+import { authorizeMerge } from './own-factor.ts';
 import { providerOf } from './providers/providers.ts';
 import { Verifier } from './providers/verifier.ts';
 import type { User } from './providers/verifier.ts';
@@ -147,6 +148,10 @@ export class MfaService implements SecondFactor, StepUpMfa {
           return `the entity is not enrolled in the MFA method ${labelOf(method)}`;
       return undefined;
     });
+  }
+
+  authorizeMerge(context: RequestContext, entityIds: readonly string[]): Promise<void> {
+    return authorizeMerge(this, entityIds, context);
   }
 
   /** After merges. */

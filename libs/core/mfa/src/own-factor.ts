@@ -1,14 +1,20 @@
 /* A token alone must not replace the second factor that its policies require. */
 import type { RequiredMfa } from '@coffer/core-api';
 import { coreContext, isGrantedByName, mfaMethodsOf } from '@coffer/core-authorizer';
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
-import type { MfaService } from './mfa-service.ts';
-import type { Method } from './records.ts';
+import type { NamespaceRef, RequestContext } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { Method, MfaConfig } from './records.ts';
 import { nearestMethod } from './step-up.ts';
 
+interface Service {
+  inForce(tx: Transaction, namespace: NamespaceRef): MaybePromise<MfaConfig>;
+  currentEntityId(entityId: string): Promise<string>;
+}
+
 /** The entries of the caller's policies that name a method, as the request's transaction sees it. */
-async function naming(service: MfaService, { id }: Method, context: RequestContext): Promise<readonly RequiredMfa[]> {
+async function naming(service: Service, { id }: Method, context: RequestContext): Promise<readonly RequiredMfa[]> {
   const { principal, transaction } = coreContext(context);
   const found: RequiredMfa[] = [];
   for (const entry of mfaMethodsOf(principal))
@@ -17,15 +23,24 @@ async function naming(service: MfaService, { id }: Method, context: RequestConte
 }
 
 /** The entities, after merges, of the caller's token and of those who created it. */
-async function entitiesOf(service: MfaService, context: RequestContext): Promise<readonly string[]> {
+async function entitiesOf(service: Service, context: RequestContext): Promise<readonly string[]> {
   const { token } = coreContext(context);
   const ids = [token?.entityId, token?.makerId, ...(token?.laterMakerIds ?? [])].filter((id) => id !== undefined);
   return [...new Set(await Promise.all(ids.map((id) => service.currentEntityId(id))))];
 }
 
 /** Validates a method if the caller's policies require it anywhere. @throws RequestError `permission-denied` */
-export async function passIfRequired(service: MfaService, method: Method, context: RequestContext): Promise<void> {
-  const required = await naming(service, method, context);
+export async function passIfRequired(service: Service, method: Method, context: RequestContext): Promise<void> {
+  await pass(service, await naming(service, method, context), context);
+}
+
+/** See `SecondFactor.authorizeMerge`. */
+export async function authorizeMerge(service: Service, ids: readonly string[], context: RequestContext): Promise<void> {
+  if ((await entitiesOf(service, context)).some((id) => ids.includes(id)))
+    await pass(service, mfaMethodsOf(coreContext(context).principal), context);
+}
+
+async function pass(service: Service, required: readonly RequiredMfa[], context: RequestContext): Promise<void> {
   if (required.length === 0) return;
   if ((await entitiesOf(service, context)).length > 1)
     throw new RequestError('permission-denied', "permission denied: this requires MFA by the token's creator");
@@ -34,7 +49,7 @@ export async function passIfRequired(service: MfaService, method: Method, contex
 
 /** Whether an entity's secret is one that the caller's policies require. */
 async function isOwnFactor(
-  service: MfaService,
+  service: Service,
   method: Method,
   entityId: string,
   context: RequestContext,

@@ -48,7 +48,7 @@ export function usable(
     if (capability === 'sudo') return isUsable('update') || isUsable('read');
     const use =
       capability === 'subscribe' ? ({ operation: 'read', eventType: '*' } as const) : { operation: capability };
-    return !isForbidden(acl.decide({ namespace, path: path.replace(/^\//, ''), ...use }));
+    return !isForbidden(acl.decide({ namespace, path: path.replace(/^\//, ''), anyInput: true, ...use }));
   };
   const found = [...new Set(granted)].filter(isUsable).sort();
   return found.length > 0 ? found : ['deny'];

@@ -1,4 +1,4 @@
-import type { Access, Acl, Capability, Decision, RequiredMfa, Router } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision, Router } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, NamespaceRef, Operation } from '@coffer/sdk';
@@ -8,7 +8,7 @@ import { ruleBytes } from './rule-bytes.ts';
 import { UNRESTRICTED, decideByRules, isFinal, restrictionsOf } from './rule-decision.ts';
 import { RuleTable } from './rule-table.ts';
 import type { PathRule, Permission, PlacedRule } from './rule.ts';
-import { requiredMfaOf } from './rule.ts';
+import { isConditional, requiredMfaOf } from './rule.ts';
 import { mayLieBelow } from './segment-rule.ts';
 
 /** A policy as it applies to one caller: templates are filled. */
@@ -240,6 +240,8 @@ export class CompiledAcl implements Acl {
     const [full, table] = this.#spelled(namespace, path);
     const spellings = full.endsWith('/') ? [full, full.slice(0, -1)] : [full];
     const restrictions = spellings.flatMap((one) => restrictionsOf(table.findAll(one), access, fields));
+    // An event shows a part of what a read returns.
+    if (access.eventType) restrictions.push(this.decide({ ...access, eventType: undefined }));
     return restrictedBy(UNRESTRICTED, restrictions, access);
   }
 
@@ -251,9 +253,10 @@ export class CompiledAcl implements Acl {
     return [...permission.capabilities].sort();
   }
 
-  mfaMethods(): readonly RequiredMfa[] {
+  conditions(): ReturnType<Acl['conditions']> {
     this.#refresh();
-    return [...(this.#base?.mfaMethods() ?? []), ...requiredMfaOf(this.#rules)];
+    const own = this.#rules.filter(({ rule }) => isConditional(rule)).map((rule) => requiredMfaOf([rule]));
+    return [...(this.#base?.conditions() ?? []), ...own];
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {

@@ -5,7 +5,7 @@ import { deny } from '@coffer/core-authorizer';
 export const ROOT_ACL: Acl = {
   decide: () => ROOT_DECISION,
   capabilities: () => ['root'],
-  mfaMethods: () => [],
+  conditions: () => [],
   touches: () => true,
   describe: () => ({ root: true, exactPaths: {}, globPaths: {} }),
 };
@@ -14,7 +14,7 @@ export const ROOT_ACL: Acl = {
 export const BARRED_ACL: Acl = {
   decide: () => deny('entity-disabled', 'the entity of the token is disabled or deleted'),
   capabilities: () => ['deny'],
-  mfaMethods: () => [],
+  conditions: () => [],
   touches: () => false,
   describe: () => ({ root: false, exactPaths: {}, globPaths: {} }),
 };

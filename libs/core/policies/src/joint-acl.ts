@@ -1,4 +1,4 @@
-import type { Access, Acl, Capability, Creator, Decision, RequiredMfa } from '@coffer/core-api';
+import type { Access, Acl, Capability, Creator, Decision } from '@coffer/core-api';
 import { deny, isGrant, missingMfa, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decidedIn, denyApproval, restrictedBy, usable } from './combine.ts';
@@ -27,20 +27,29 @@ export class JointAcl implements Acl {
   decide(access: Access): Decision {
     const own = this.own.decide(access);
     const limits = this.#limits.map((acl) => acl.decide(access));
-    const creators = own.effect === 'not-applicable' ? [] : this.#creators;
-    const inherited = creators.map((creator) =>
-      decidedIn(conditionsOf(creator, access, own.policyNamespace ?? this.#home), own.policyNamespace),
-    );
+    const inherited = own.effect === 'not-applicable' ? [] : this.#inherited(access, own);
     const decision = restrictedBy(own, [...limits, ...inherited], access);
-    if (!isGrant(decision) || limits.length === 0) return decision;
+    if (!isGrant(decision)) return decision;
     const grants = [own, ...limits].filter(isGrant);
     return {
       ...decision,
-      sudo: grants.every(({ sudo }) => sudo),
+      // A handler may use `sudo` where its route needs none.
+      sudo:
+        grants.every(({ sudo }) => sudo) &&
+        this.#inherited({ ...access, sudo: true }, own).every(({ effect }, at) => effect === inherited[at]?.effect),
       root: grants.every(({ root }) => root),
       grantingPolicies: grants.flatMap(({ grantingPolicies }) => grantingPolicies),
       reason: grants.map(({ reason }) => reason).join('; '),
     };
+  }
+
+  #inherited(access: Access, { policyNamespace }: Decision): readonly Decision[] {
+    return this.#creators.flatMap((creator) => {
+      const above = creator.restrictedDownTo;
+      const kept: Access[] = [{ ...access, only: 'conditions' }];
+      if (above !== undefined) kept.push({ ...access, only: 'restrictions', grantedIn: { path: above } });
+      return kept.map((one) => decidedIn(conditionsOf(creator, one, policyNamespace ?? this.#home), policyNamespace));
+    });
   }
 
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[] {
@@ -50,8 +59,8 @@ export class JointAcl implements Acl {
     return usable(this, namespace, path, common);
   }
 
-  mfaMethods(): readonly RequiredMfa[] {
-    return [this.own, ...this.#limits, ...this.#creators.map(({ acl }) => acl)].flatMap((acl) => acl.mfaMethods());
+  conditions(): ReturnType<Acl['conditions']> {
+    return [this.own, ...this.#limits, ...this.#creators.map(({ acl }) => acl)].flatMap((acl) => acl.conditions());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
@@ -65,7 +74,7 @@ export class JointAcl implements Acl {
 
 /** @param grantedIn the namespace that grants the created token's request */
 function conditionsOf(creator: CreatorRules, access: Access, grantedIn: NamespaceRef): Decision {
-  const decision = creator.acl.decide({ ...access, only: 'conditions' });
+  const decision = creator.acl.decide(access);
   if (!isGrant(decision)) return { ...decision, reason: `in the policies of the token's creator, ${decision.reason}` };
   if (decision.effect === 'permit') return decision;
   const mfaMethods = missingMfa(decision.mfaMethods, creator.verifiedMfa);

@@ -1,4 +1,4 @@
-import type { Access, Acl, Capability, Decision, NamespacePolicies, RequiredMfa } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision, NamespacePolicies } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
 import { assert } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -97,8 +97,8 @@ export class LayeredAcl implements Acl {
     return usable(this, namespace, asked, granted);
   }
 
-  mfaMethods(): readonly RequiredMfa[] {
-    return [this.#home, ...this.#below.values()].flatMap(({ acl }) => acl.mfaMethods());
+  conditions(): ReturnType<Acl['conditions']> {
+    return [this.#home, ...this.#below.values()].flatMap(({ acl }) => acl.conditions());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {

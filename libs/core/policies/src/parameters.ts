@@ -79,7 +79,10 @@ function sentParameters(data: JsonObject, fields: Fields): readonly SentParamete
 const membersOf = (map: SentParameter): readonly SentParameter[] =>
   Object.entries(map.declared?.members ?? {})
     .map(([name, declared]) => ({ name, thing: name, declared, value: memberOf(map.declared, map.value, name) }))
-    .filter(({ value }) => !isLeftOut(value, undefined));
+    .filter(
+      ({ declared, value }) =>
+        !isLeftOut(value, declared.spelling === 'duration' ? '0s' : undefined) && value !== undefined,
+    );
 
 /** The values that a rule denies, for a parameter that is the same thing: none stands for all. */
 function valuesFor(

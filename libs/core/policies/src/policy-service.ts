@@ -7,6 +7,7 @@ import { timed } from '@coffer/metrics';
 import { BarrierError } from '@coffer/barrier';
 import type {
   Acl,
+  Creator,
   Identity,
   Meter,
   NamespacePolicies,
@@ -39,6 +40,7 @@ import { lintPolicy } from './trial/lint-rules.ts';
 import type { Finding } from './trial/lint-rules.ts';
 import { LayeredAcl } from './layered-acl.ts';
 import type { Layer, Layers } from './layered-acl.ts';
+import { isConditional } from './rule.ts';
 
 /** Policies of a namespace lie below this and its id. */
 export const POLICY_RECORDS = 'sys/policy/';
@@ -237,7 +239,7 @@ export class PolicyService implements PolicyStore {
       const theirs = await this.#entityOf(creator);
       return {
         ...creator,
-        acl: await this.#rulesOf(creator, theirs, address, edit),
+        acl: await this.#creatorRules(creator, theirs, address, edit),
         isSameEntity: theirs.id === entity.id,
       };
     });
@@ -245,7 +247,17 @@ export class PolicyService implements PolicyStore {
   }
 
   #entityOf(holder: PolicyHolder): MaybePromise<ResolvedEntity> {
-    return holder.entityId === '' ? NO_ENTITY : this.#deps.identity.resolve(holder);
+    const { entityId, descendantPolicies } = holder;
+    const entity = entityId === '' ? NO_ENTITY : this.#deps.identity.resolve(holder);
+    return descendantPolicies ? whenReady(entity, (now) => ({ ...now, descendantPolicies })) : entity;
+  }
+
+  /** Without its entity, nobody can tell the paths of a creator's templated conditions. */
+  async #creatorRules(creator: Creator, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
+    for (const { namespace, policies } of entity.isDisabled ? [creator, ...entity.descendantPolicies] : [])
+      if ((await this.#loadAll(namespace, policies)).some((one) => one?.templatedRules.some(isConditional)))
+        return BARRED_ACL;
+    return this.#rulesOf(creator, entity, address, edit);
   }
 
   async #rulesOf(holder: PolicyHolder, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {

@@ -3,8 +3,13 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { CompiledAcl } from './compiled-acl.ts';
 import { load, loadChanged, newPolicy } from './loaded-policy.ts';
 
-function effectOf(constraints: readonly string[], access: Partial<Access>, isOld = false) {
-  const text = constraints.map((more) => `path "a" {\ncapabilities = ["read", "subscribe"]\n${more}\n}`).join('\n');
+function effectOf(
+  constraints: readonly string[],
+  access: Partial<Access>,
+  isOld = false,
+  granted = '"read", "subscribe"',
+) {
+  const text = constraints.map((more) => `path "a" {\ncapabilities = [${granted}]\n${more}\n}`).join('\n');
   const stored = newPolicy('root', 'p');
   const { rules } = (isOld ? load({ ...stored, text }) : loadChanged(stored, text)).parsed;
   const router = { route: () => undefined, foldsNames: () => false };
@@ -41,4 +46,10 @@ it.each([
   ],
 ])('decides an event under %s', (constraint, effect) => {
   expect(effectOf(['subscribe_event_types = ["kv*"]', constraint], { eventType: 'kv-v2/data-write' })).toBe(effect);
+});
+
+it.each(['conditions', 'restrictions'] as const)("holds a read's %s for an event that is granted elsewhere", (only) => {
+  expect(effectOf(['allowed_client_cidrs = ["192.0.2.0/24"]'], { eventType: 'kv', only }, false, '"read"')).toBe(
+    'deny',
+  );
 });

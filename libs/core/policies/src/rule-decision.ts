@@ -1,6 +1,6 @@
 /* What the rules of one namespace that match a path say of a request. */
 import type { Access, Capability, Decision, Denial, Grant } from '@coffer/core-api';
-import { deny, isForbidden, withConditions } from '@coffer/core-authorizer';
+import { deny, withConditions } from '@coffer/core-authorizer';
 import { matchesAny } from '@coffer/glob';
 import type { Fields, Operation } from '@coffer/sdk';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
@@ -48,7 +48,7 @@ export function decideByRules(rules: readonly Permission[], access: Access, fiel
     reason: `granted by the rule for "${first.path}"`,
     onlyAs: onlyWrite(rules, access),
   });
-  if (!access.sudo || access.only || grant.sudo) return traced(grant, rules, access);
+  if (!access.sudo || grant.sudo) return traced(grant, rules, access);
   const effect = grant.effect === 'permit' ? 'not-applicable' : 'deny';
   return { effect, cause: 'sudo', reason: 'the path needs the capability "sudo"' };
 }
@@ -68,7 +68,11 @@ export function restrictionsOf(
     const decision = decideByRules(rule.everywhere ? [rule, rule.everywhere] : [rule], access, fields);
     if (isFinal(decision, access)) return [...found, decision];
     const conditions = { mfaMethods: rule.requiredMfa ?? [], controlGroup: undefined };
-    found.push(rule.denied ? withConditionsOf([rule], access, UNRESTRICTED) : withConditions(UNRESTRICTED, conditions));
+    found.push(
+      decision.effect === 'deny'
+        ? withConditionsOf([rule], access, UNRESTRICTED)
+        : withConditions(UNRESTRICTED, conditions),
+    );
   }
   return found;
 }
@@ -76,7 +80,7 @@ export function restrictionsOf(
 /** Whether less specific rules, and the rules of descendant namespaces, are irrelevant. */
 export const isFinal = (decision: Decision, { only }: Access): boolean =>
   decision.effect === 'deny'
-    ? only !== 'conditions' || decision.cause === 'client-address' || !isForbidden(decision)
+    ? only !== 'conditions' || decision.cause === 'client-address'
     : decision.effect !== 'not-applicable';
 
 function capabilityDenial(rule: Permission, access: TracedAccess): Denial | undefined {
@@ -93,8 +97,8 @@ function capabilityDenial(rule: Permission, access: TracedAccess): Denial | unde
 }
 
 function inputDenial(rule: Permission, access: TracedAccess, fields: () => Fields): Denial | undefined {
-  const { operation, data, wrapTtlSeconds: ttl, eventType, only } = access;
-  if (only === 'conditions' || access[TRACE]) return undefined;
+  const { operation, data, wrapTtlSeconds: ttl, eventType } = access;
+  if (access.anyInput || access[TRACE]) return undefined;
   const { path, minWrappingTtlSeconds: min = 0, maxWrappingTtlSeconds: max = 0 } = rule;
   if (max > 0 && (ttl ?? Infinity) > max) return wrappingDenial(path, `at most ${String(max)}`);
   if ((ttl ?? 0) < min) return wrappingDenial(path, `at least ${String(min)}`);

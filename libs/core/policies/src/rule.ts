@@ -56,6 +56,10 @@ export const DENY: ReadonlySet<Capability> = new Set(['deny']);
 /** Whether a rule is there to take rights away: one without capabilities hides what others grant, too. */
 export const isDeny = ({ capabilities }: PathRule): boolean => capabilities.size === 0 || capabilities.has('deny');
 
+/** Whether a rule has a condition that created tokens keep. */
+export const isConditional = (rule: PathRule): boolean =>
+  Boolean(rule.mfaMethods ?? rule.controlGroup ?? rule.clientCidrs);
+
 /** The policy that a rule is of. */
 export type RuleSource = Grant['grantingPolicies'][number];
 

@@ -73,6 +73,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
         'If inheritable is omitted, the quota of a namespace also covers the namespaces that its own tokens create.',
     },
     onFullDisk: 'reserve',
+    target: (quotas: QuotaService, { name }, context) => quotas.leaseLimits.get(coreContext(context).transaction, name),
     read: {
       summary: 'Read a quota and its current lease count',
       response: returns.data(leaseCountShape),

@@ -28,10 +28,10 @@ it('records a creator once, and at most 64', async () => {
     let last = token('first');
     for (let depth = 0; depth < 65; depth++) {
       const next = token(policiesAt(depth), { role: 'app' }) as unknown as NewToken;
-      last = (await withCreators(tokens, next, last, [])) as unknown as TokenEntry;
+      last = (await withCreators(tokens, next, last, {})) as unknown as TokenEntry;
     }
     return last.creators;
   };
   expect(await chain(() => 'same')).toHaveLength(2);
-  await expect(chain(String)).rejects.toThrow('at most 64 times');
+  await expect(chain(String)).rejects.toThrow('at most 64 sets');
 });

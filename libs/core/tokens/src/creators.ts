@@ -1,6 +1,8 @@
 /* A token keeps the MFA, approval and CIDR conditions of the tokens that it was created through. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Creator, NewToken, RequiredMfa, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { Creator, NewToken, ResolvedEntity, TokenEntry, TokenStore } from '@coffer/core-api';
+import { hasConditions } from '@coffer/core-authorizer';
+import type { Requester } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
 import { ANCESTORS_MAX } from './ancestors.ts';
 
@@ -16,12 +18,20 @@ const hasAllOf = (one: Created, other: Created): boolean =>
 const narrows = (token: Created, creator: Created): boolean => token.role === '' && hasAllOf(creator, token);
 
 /** Nothing where the token's own policies have all conditions of its creator's. */
-function asCreator(token: Created, creator: TokenEntry, verifiedMfa: readonly RequiredMfa[] = []): readonly Creator[] {
+function asCreator(token: Created, creator: TokenEntry): readonly Creator[] {
   const { namespace, policies, entityId, loginAlias, noIdentityPolicies } = creator;
-  const isSameEntity = entityId === token.entityId;
-  if (policies.includes('root') || (isSameEntity && narrows(token, creator) && hasAllOf(token, creator))) return [];
-  const passed = !isSameEntity && verifiedMfa.length > 0 && { verifiedMfa };
-  return [{ namespace, policies, entityId, noIdentityPolicies, ...(loginAlias && { loginAlias }), ...passed }];
+  const isAlike = entityId === token.entityId && narrows(token, creator) && hasAllOf(token, creator);
+  if (isAlike || policies.includes('root')) return [];
+  return [{ namespace, policies, entityId, noIdentityPolicies, ...(loginAlias && { loginAlias }) }];
+}
+
+/** With the policies that its entity has now, for a token that does not lose access when that entity does. */
+function withIdentityPolicies(creator: Creator, { policies, descendantPolicies }: ResolvedEntity): readonly Creator[] {
+  if (policies.length + descendantPolicies.length === 0) return [];
+  const below = descendantPolicies.map((one) => ({ namespace: one.namespace, policies: one.policies, groups: [] }));
+  return [
+    { ...creator, policies: [...creator.policies, ...policies], noIdentityPolicies: true, descendantPolicies: below },
+  ];
 }
 
 /** See `TokenStore.creatorsOf`. */
@@ -46,15 +56,26 @@ export async function withCreators(
   tokens: Pick<TokenStore, 'bySaltedId'>,
   token: NewToken,
   creator: TokenEntry,
-  verifiedMfa: readonly RequiredMfa[] | undefined,
+  { principal, decision, verifiedMfa = [] }: Requester,
 ): Promise<NewToken> {
-  // It ends with its parent, where they are found, and would get longer.
-  if (token.type === 'batch' && token.parent && narrows(token, creator)) return token;
   const earlier = await findCreators(tokens, creator);
-  const added = asCreator(token, creator, verifiedMfa).filter(
-    (one) => !earlier.some((known) => isDeepStrictEqual(known, one)),
-  );
+  const below = decision?.policyNamespace?.path;
+  const restrictedDownTo = below?.slice(0, below.slice(0, -1).lastIndexOf('/') + 1);
+  const isRestricted = below !== undefined || earlier.some((one) => one.restrictedDownTo !== undefined);
+  // A batch token would get longer.
+  if (token.type === 'batch' && !isRestricted && principal && !hasConditions(principal)) return token;
+  const keepsEntity = token.entityId === creator.entityId && token.namespace.id === creator.namespace.id;
+  const more = {
+    ...(verifiedMfa.length > 0 && !(keepsEntity && narrows(token, creator)) && { verifiedMfa }),
+    ...(restrictedDownTo !== undefined && { restrictedDownTo }),
+  };
+  const added = asCreator(token, creator)
+    .flatMap((one) => [one, ...(keepsEntity || !principal ? [] : withIdentityPolicies(one, principal.entity))])
+    .map((one) => ({ ...one, ...more }))
+    .filter((one) => !earlier.some((known) => isDeepStrictEqual(known, one)));
   if (earlier.length + added.length > CREATORS_MAX)
-    throw badRequest(`policies: a chain of tokens can change them at most ${String(CREATORS_MAX)} times: log in again`);
+    throw badRequest(
+      `policies: a token can keep the conditions of at most ${String(CREATORS_MAX)} sets of policies: log in again`,
+    );
   return { ...token, creators: [...earlier, ...added] };
 }

@@ -145,6 +145,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
   };
   const secondFactor: SecondFactor = {
     judge: () => undefined,
+    authorizeMerge: () => undefined,
     enrolledMethods: () => [],
     forget: () => undefined,
     forgetNamespace: () => undefined,

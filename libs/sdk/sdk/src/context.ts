@@ -20,7 +20,7 @@ export interface Caller {
   /** An agent that acts for the entity, below a ceiling: it is not to get what proves to be that entity. */
   readonly actsForAnother?: boolean;
   /**
-   * Whether a response that names many paths must omit this one: the caller's policies forbid it, or restrict its `list`.
+   * Whether a response that names many paths must omit this one: a policy forbids it, or restricts its `list`.
    *
    * @param path below the mount
    */

@@ -129,7 +129,7 @@ const givesToken = (events: Events): boolean => events.has('token-issued') || ev
 function obtainedBy(entry: LogEntry, events: Events): readonly LoggedToken[] {
   const { response } = entry;
   const wrap = response?.wrap_info;
-  // Whoever unwraps a renewal sees the token in it.
+  // An unwrapped renewal shows its token.
   if (!givesToken(events) && !(events.has('contains-renewal') && wrap === undefined)) return [];
   const place = events.has('token-issued') && creationOf(entry, events);
   // The caller of a wrapped login is the token in it.

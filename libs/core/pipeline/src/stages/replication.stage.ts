@@ -10,7 +10,7 @@ const UNCONFIRMED =
   'this DR primary may have been replaced: it serves no clients until its secondaries respond ' +
   '(require_confirmation). If no other cluster is the primary, write sys/replication/dr/resume';
 
-/** Nobody can log in to an unconfirmed primary, so key holders must be able to generate a token. */
+/** An unconfirmed primary serves no login, so key holders must be able to generate a token. */
 const isAboutSite = ({ aboutNode, path, request }: UnsealedRun): boolean =>
   aboutNode || path?.onSecondary === 'serve' || request.path.startsWith('sys/generate-root');
 

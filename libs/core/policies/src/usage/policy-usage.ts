@@ -9,6 +9,7 @@ import { load, loadChanged } from '../loaded-policy.ts';
 import type { LoadedPolicy } from '../loaded-policy.ts';
 import { PolicySet } from '../policy-set.ts';
 import type { PathRule } from '../rule.ts';
+import { isConditional } from '../rule.ts';
 import { narrowRules } from './narrow-rules.ts';
 import type { Narrowed } from './narrow-rules.ts';
 import { replay } from './replay.ts';
@@ -124,9 +125,7 @@ export class PolicyUsage {
   /** Whether another text has a new rule with a condition that created tokens keep. */
   addsConditions(text: string): boolean {
     const conditional = ({ parsed }: LoadedPolicy): readonly string[] =>
-      parsed.rules
-        .filter((rule) => rule.mfaMethods ?? rule.controlGroup ?? rule.clientCidrs)
-        .map((rule) => writeRule({ ...rule, expiresMs: 0 }));
+      parsed.rules.filter(isConditional).map((rule) => writeRule({ ...rule, expiresMs: 0 }));
     const { policy } = this.#uses;
     const known = new Set(conditional(policy));
     return conditional(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));

@@ -70,8 +70,8 @@ function compare(
       return { decision: 'unknown', reason: 'the rule restricts parameters that the audit log does not show' };
     if (!isGrant(now)) return { decision: 'deny', reason: now.reason };
   }
-  const passed = conditionsOf(before.decide({ ...access, only: 'conditions' }));
-  if (conditionsOf(after.decide({ ...access, only: 'conditions' })).some((condition) => !passed.includes(condition)))
+  const passed = conditionsOf(before.decide({ ...access, anyInput: true }));
+  if (conditionsOf(after.decide({ ...access, anyInput: true })).some((condition) => !passed.includes(condition)))
     return { decision: 'unknown', reason: 'the request would need another approval or MFA' };
   if (hasSudo(had) && !hasSudo(has) && mayNeedSudo(router.route(namespace, path), request))
     return { decision: 'unknown', reason: 'the request loses "sudo", which some parameters need' };

@@ -70,22 +70,24 @@ export async function hostInfo(nowMs: number): Promise<Record<string, unknown>> 
   };
 }
 
+const hostInfoPath = definePath('host-info', {
+  fields: {},
+  help: { synopsis: "Returns information about this node's host." },
+  onSecondary: 'serve',
+  read: {
+    summary: 'Read host information',
+    runs: 'local',
+    handler: async (_: unknown, _fields, { nowMs }): Promise<Response> => ({ data: await hostInfo(nowMs) }),
+  },
+});
+
 /**
  * What operators look at: `sys/host-info`, `sys/in-flight-req`, `sys/config/state/sanitized`, `sys/metrics`,
  * `sys/config/reload`, `sys/tasks/failing`.
  */
 export function introspectionPaths(node: Introspection): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('host-info', {
-      fields: {},
-      help: { synopsis: "Returns information about this node's host." },
-      onSecondary: 'serve',
-      read: {
-        summary: 'Read host information',
-        runs: 'local',
-        handler: async (_: unknown, _fields, { nowMs }): Promise<Response> => ({ data: await hostInfo(nowMs) }),
-      },
-    }),
+    hostInfoPath,
     definePath('in-flight-req', {
       fields: {},
       help: { synopsis: 'Lists the requests in flight on this node.' },

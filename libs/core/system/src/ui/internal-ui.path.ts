@@ -38,6 +38,29 @@ const resultantAclPath = definePath('internal/ui/resultant-acl', {
   },
 });
 
+const namespacesPath = (deps: InternalUiDeps): PathDeclaration<unknown> =>
+  definePath('internal/ui/namespaces', {
+    fields: {},
+    help: { synopsis: 'Lists the child namespaces that the caller may see.' },
+    rootNamespaceOnly: false,
+    harmless: 'reads',
+    ...forAnybody,
+    read: {
+      summary: 'List visible namespaces',
+      response: returns.keys,
+      handler: async (_: unknown, _fields, context) => {
+        const { principal, request } = coreContext(context);
+        if (!principal) throw new RequestError('missing-token');
+        const { namespace } = request;
+        const names = await deps.namespaces().childNames(namespace);
+        const isShown = (name: string): boolean => isVisible(principal, namespace, `${name}/`);
+        // The empty path is the namespace itself.
+        const own = context.isLegacy?.('response-values') ? [] : [''];
+        return { data: { keys: [...own, ...names.filter(isShown).map((name) => `${name}/`)] } };
+      },
+    },
+  });
+
 /** `sys/internal/ui/…`: what the caller may see; the CLI asks here before every KV access. */
 export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<unknown>[] {
   return [
@@ -92,27 +115,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
       },
     }),
     resultantAclPath,
-    definePath('internal/ui/namespaces', {
-      fields: {},
-      help: { synopsis: 'Lists the child namespaces that the caller may see.' },
-      rootNamespaceOnly: false,
-      harmless: 'reads',
-      ...forAnybody,
-      read: {
-        summary: 'List visible namespaces',
-        response: returns.keys,
-        handler: async (_: unknown, _fields, context) => {
-          const { principal, request } = coreContext(context);
-          if (!principal) throw new RequestError('missing-token');
-          const { namespace } = request;
-          const names = await deps.namespaces().childNames(namespace);
-          const isShown = (name: string): boolean => isVisible(principal, namespace, `${name}/`);
-          // The empty path is the namespace itself.
-          const own = context.isLegacy?.('response-values') ? [] : [''];
-          return { data: { keys: [...own, ...names.filter(isShown).map((name) => `${name}/`)] } };
-        },
-      },
-    }),
+    namespacesPath(deps),
   ];
 }
 

@@ -13,7 +13,7 @@ import {
   sameTokenTypes,
 } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
-import { coreContext, hasSudo } from '@coffer/core-authorizer';
+import { coreContext, sudoDecision } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
 import { withCreators } from '../creators.ts';
@@ -275,7 +275,7 @@ function entityOf(
 
 async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<ResponseWith> {
   const { context, sent } = asked;
-  const { transaction, verifiedMfa } = coreContext(context);
+  const { transaction } = coreContext(context);
   const tokens = deps.tokens();
   const caller = callerOf(context);
   if (caller.type === 'batch') throw badRequest('batch tokens cannot create more tokens');
@@ -283,7 +283,8 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
   const parent = await tokens.inTransaction(transaction, caller.saltedId);
   if (!parent) throw new RequestError('invalid-token');
   if (parent.numUses !== 0) throw badRequest('restricted use token cannot generate child tokens');
-  const token = await newToken(deps, { ...asked, parent, sudo: hasSudo(context) });
+  const sudo = sudoDecision(context);
+  const token = await newToken(deps, { ...asked, parent, sudo: sudo !== undefined });
   if (sent.id !== '') {
     context.warn('Supplying a custom ID for the token makes it only as hard to guess as that ID is.');
     if (token.id !== undefined) {
@@ -291,7 +292,10 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
       if (await tokens.isTaken(transaction, token.id)) throw badRequest('cannot create a token with a duplicate ID');
     }
   }
-  const created = await tokens.create(transaction, await withCreators(tokens, token, parent, verifiedMfa));
+  const created = await tokens.create(
+    transaction,
+    await withCreators(tokens, token, parent, { ...coreContext(context), decision: sudo }),
+  );
   for (const name of token.policies) {
     if (name !== 'root' && !(await deps.policies().get(token.namespace, name)))
       context.warn(`Policy "${name}" does not exist`);

@@ -82,7 +82,7 @@ export interface FieldOptions<D> {
    * there, too.
    */
   readonly alsoIn?: string;
-  /** Of a map: members that are parameters of another path. A policy that names such a parameter restricts them, too. */
+  /** Of a map: members that are parameters of another path. A policy that names one restricts it here, too. */
   readonly members?: Fields;
   /**
    * The text is a JSON object, such as a key file, and the handler reads keys only from its members. The check of PEM
