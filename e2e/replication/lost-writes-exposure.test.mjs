@@ -4,6 +4,8 @@ import { after, before, describe, it } from 'node:test';
 import { DR, Site, caughtUp, link } from '../harness/sites.mjs';
 
 const LOGIN = { password: 'a-user-password' };
+/** Policies that lead to a secret ID. The new primary deletes the second. */
+const BROKERS = { broker: 'auth/approle/role/job/secret-id', deleted: 'auth/approle/*', role: 'auth/token/create/any' };
 const grant = (path) => ({ policy: `path "${path}" { capabilities = ["update"] }` });
 
 describe('credentials from access whose withdrawal was lost', () => {
@@ -45,8 +47,10 @@ describe('credentials from access whose withdrawal was lost', () => {
     await post(a, 'sys/namespaces/ci');
     await post(a, 'ci/sys/auth/approle', { type: 'approle' });
     await post(a, 'ci/auth/approle/role/job', { role_id: 'job', secret_id_num_uses: 1 });
-    await post(a, 'ci/sys/policies/acl/broker', grant('auth/approle/role/job/secret-id'));
-    tokens.broker = (await post(a, 'ci/auth/token/create', { policies: ['broker'] })).auth;
+    for (const [name, path] of Object.entries(BROKERS)) {
+      await post(a, `ci/sys/policies/acl/${name}`, grant(path));
+      tokens[name] = (await post(a, 'ci/auth/token/create', { policies: [name] })).auth;
+    }
     await post(a, 'sys/mounts/pki', { type: 'pki' });
     await post(a, 'pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
     await post(a, 'pki/roles/any', { allow_any_name: true, key_type: 'ec', ttl: '10h', generate_lease: true });
@@ -60,7 +64,7 @@ describe('credentials from access whose withdrawal was lost', () => {
     for (const role of Object.keys(secretIds)) await destroy(a, role);
     for (const path of ['team/auth/people/users/ann', 'sys/policies/acl/issuer', 'sys/policies/acl/harmless'])
       await a.must('DELETE', path);
-    for (const { accessor } of [tokens.orphans, tokens.broker])
+    for (const { accessor } of ['orphans', ...Object.keys(BROKERS)].map((name) => tokens[name]))
       await post(a, 'auth/token/revoke-accessor', { accessor });
     await a.kill();
 
@@ -77,6 +81,7 @@ describe('credentials from access whose withdrawal was lost', () => {
     certificate = await post(b, 'pki/issue/any', { common_name: 'one' }, tokens.issuer);
     const { secret_id } = (await post(b, 'ci/auth/approle/role/job/secret-id', {}, tokens.broker)).data;
     tokens.job = (await post(b, 'ci/auth/approle/login', { role_id: 'job', secret_id })).auth;
+    await b.must('DELETE', 'ci/sys/policies/acl/deleted');
     await a.restart();
     await a.until('it is fenced', ({ fenced }) => fenced);
     await post(a, `${DR}/secondary/update-primary`);
@@ -93,11 +98,12 @@ describe('credentials from access whose withdrawal was lost', () => {
     assert.equal((await find('ann')).status, 'resolved');
   });
 
-  it('include the login with a secret ID that a token created and used up', async () => {
-    const { status, details } = await find(tokens.broker.accessor);
-    assert.equal(status, 'changed');
-    assert.ok(String(details.commands).includes(tokens.job.accessor));
-  });
+  for (const name of Object.keys(BROKERS))
+    it(`include the login with a used-up secret ID that a token could create: ${name}`, async () => {
+      const { status, details } = await find(tokens[name].accessor);
+      assert.equal(status, 'changed');
+      assert.ok(String(details.commands).includes(tokens.job.accessor));
+    });
 
   it('include the leases and certificates that a deleted policy allowed', async () => {
     const object = await find('issuer');

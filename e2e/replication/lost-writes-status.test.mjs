@@ -62,7 +62,10 @@ describe('the status of lost writes', () => {
     await post(a, 'sys/auth/approle', { type: 'approle' });
     await post(a, 'auth/approle/role/app', { role_id: 'app' });
     const { secret_id } = (await post(a, 'auth/approle/role/app/secret-id')).data;
-    const token = (await post(a, 'auth/token/create')).auth.client_token;
+    await post(a, 'sys/policies/acl/orphans', {
+      policy: 'path "auth/token/create-orphan" { capabilities = ["update"] }',
+    });
+    const token = (await post(a, 'auth/token/create', { policies: ['orphans'] })).auth.client_token;
     await link(a, b, 'b');
 
     await cut();

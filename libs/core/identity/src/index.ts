@@ -1,5 +1,6 @@
 export * from './identity-engine.ts';
 export * from './identity-service.ts';
 export * from './identity.part.ts';
-export { entitiesByAlias } from './entities.ts';
+export { entitiesByAlias, entityOfToken } from './entities.ts';
+export { groupKey } from './group/records.ts';
 export * from './lost-writes.ts';

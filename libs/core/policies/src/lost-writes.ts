@@ -4,9 +4,10 @@ import { loopShare, withoutEndSlashes } from '@coffer/kernel';
 import { lostAccessRecord } from '@coffer/sdk';
 import type { LostRecordDescribers, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
+import { historyKey } from './history/policy-history.ts';
 import { builtIn, load, parseLoaded } from './loaded-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
-import { POLICY_RECORDS } from './policy-service.ts';
+import { POLICY_RECORDS, recordKey } from './policy-service.ts';
 import { isDeny } from './rule.ts';
 import type { PathRule } from './rule.ts';
 
@@ -44,13 +45,19 @@ function mayHide(rule: PathRule, other: PathRule): boolean {
   );
 }
 
-/** The prefixes of all paths that a policy may let anybody write to. */
+/** The prefixes of the paths that a policy may let anybody write to. An exact path without `sudo` ends with a space. */
 export const writablePrefixes = (policy: StoredPolicy): readonly string[] =>
   load(policy)
     .parsed.rules.filter(({ capabilities }) =>
       (['create', 'update', 'patch'] as const).some((one) => capabilities.has(one)),
     )
-    .map(({ path }) => path.split(WILDCARD, 1).join());
+    .map(({ path, capabilities }) => (capabilities.has('sudo') ? path : `${path} `).split(WILDCARD, 1).join());
+
+/** The records that a write or a deletion of a policy changes. */
+export const policyKeys = (namespaceId: string, name: string): readonly string[] => [
+  recordKey(namespaceId, name),
+  historyKey(namespaceId, name),
+];
 
 /** Why a token could do more without this policy; undefined if none could. */
 export function whyDeletionMayGrant(policy: ParsedPolicy, all: Iterable<ParsedPolicy>): string | undefined {

@@ -19,6 +19,10 @@ export interface Revision {
 }
 
 const HISTORY_FORMAT = 5;
+
+/** Hashed, since a name may be as long as a key. */
+export const historyKey = (namespaceId: string, name: string): string =>
+  placeOf(namespaceId) + POLICY_HISTORY + hash('sha256', name, 'hex');
 const REVISIONS_MAX = 20;
 /** For each namespace: some programs create and delete a policy for each job. */
 const DELETED_MAX = 100;
@@ -49,8 +53,7 @@ export class PolicyHistory {
     this.#context = context;
     this.#name = name;
     this.#folder = placeOf(context.request.namespace.id) + POLICY_HISTORY;
-    // Hashed, since a name may be as long as a key.
-    this.#listKey = this.#folder + hash('sha256', name, 'hex');
+    this.#listKey = historyKey(context.request.namespace.id, name);
   }
 
   /** The oldest first. */

@@ -1,5 +1,6 @@
+import { termOf } from '@coffer/barrier';
 import type { NamespacePolicies } from '@coffer/core-api';
-import { entitiesByAlias, writablePrefixes } from '@coffer/core-parts';
+import { entitiesByAlias, entityOfToken, groupKey, policyKeys, writablePrefixes } from '@coffer/core-parts';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
@@ -7,7 +8,17 @@ import type { PresentState } from './present-state.ts';
 import type { StoredObject } from './stored-report.ts';
 
 /** Access below these can be turned into a login credential, like access to an auth method. */
-const ADMINISTRATION = ['sys/auth/', 'sys/policy/', 'sys/policies/acl/', 'identity/group/', `${TOKEN_MOUNT}roles/`];
+const ADMINISTRATION = [
+  'sys/auth/',
+  'sys/policy/',
+  'sys/policies/acl/',
+  'identity/entity/',
+  'identity/entity-alias',
+  'identity/group',
+  ...['roles/', 'create/', 'create-orphan/'].map((path) => TOKEN_MOUNT + path),
+];
+
+type Policies = readonly Omit<NamespacePolicies, 'groups'>[];
 
 /** Tells whether withdrawn access could create a login credential. One that is used up or deleted leaves no record. */
 export class Escalation {
@@ -15,6 +26,7 @@ export class Escalation {
   readonly #state: PresentState;
   /** From the root namespace. */
   readonly #prefixes: readonly string[];
+  readonly #byNamespace = new Map<string, Promise<Policies>>();
   readonly #byPolicy = new Map<string, boolean>();
 
   constructor(deps: ReplicationDeps, state: PresentState) {
@@ -28,43 +40,77 @@ export class Escalation {
   }
 
   async isPossible(object: StoredObject): Promise<boolean> {
-    if (object.paths) return this.#overlaps(object.namespace, object.paths);
-    for await (const { namespace, policies } of this.#policiesOf(object))
-      for (const name of policies) if (await this.#escalates(namespace, name)) return true;
+    const { paths, namespace: home, sharedTerm } = object;
+    if (paths) return this.#overlaps(home, paths);
+    for (const { namespace, policies } of (await this.#heldPolicies(object)) ?? (await this.#allPolicies(home)))
+      for (const name of policies) if (await this.#escalates(namespace, name, sharedTerm)) return true;
     return false;
   }
 
-  async *#policiesOf({
-    key,
-    namespace: path,
-    rights,
-    login,
-  }: StoredObject): AsyncGenerator<Omit<NamespacePolicies, 'groups'>> {
+  #allPolicies(home: string): Promise<Policies> {
     const { namespaces, services } = this.#state;
-    const mount = this.#state.mountOf(key);
-    const home = mount?.namespace ?? namespaces.find((one) => one.path === path);
-    if (!rights || !home) {
-      for (const namespace of namespaces.filter((one) => one.path.startsWith(path)))
-        yield { namespace, policies: (await services.policies.list(namespace)).filter((name) => name !== 'root') };
-      return;
-    }
-    yield { namespace: home, policies: ['default', ...rights.policies] };
-    const entities =
-      login && mount && (await entitiesByAlias(this.#deps.barrier, home.id, mount.accessor, login.alias));
-    for (const entityId of entities?.map(({ id }) => id) ?? [rights.entityId ?? '']) {
-      const entity = await services.identity.resolve({ entityId, namespace: home, noIdentityPolicies: false });
-      yield* [{ namespace: home, policies: entity.policies }, ...entity.descendantPolicies];
-    }
+    const listed = async (namespace: NamespaceRef): Promise<Policies[number]> => ({
+      namespace,
+      policies: (await services.policies.list(namespace)).filter((name) => name !== 'root'),
+    });
+    const all =
+      this.#byNamespace.get(home) ??
+      Array.fromAsync(
+        namespaces.filter(({ path }) => path.startsWith(home)),
+        listed,
+      );
+    this.#byNamespace.set(home, all);
+    return all;
   }
 
-  async #escalates(namespace: NamespaceRef, name: string): Promise<boolean> {
-    const key = `${namespace.id}/${name}`;
+  /** Undefined if they are not known, as after a change of its entity or groups. */
+  async #heldPolicies({
+    key,
+    namespace,
+    rights,
+    login,
+    promotedMs,
+    sharedTerm,
+  }: StoredObject): Promise<Policies | undefined> {
+    const [{ barrier }, { identity }] = [this.#deps, this.#state.services];
+    const mount = this.#state.mountOf(key);
+    const home = mount?.namespace ?? this.#state.namespaces.find(({ path }) => path === namespace);
+    if (!rights || !home) return undefined;
+    const held: Policies[number][] = [{ namespace: home, policies: ['default', ...rights.policies] }];
+    const ofLogin = login && mount ? await entitiesByAlias(barrier, home.id, mount.accessor, login.alias) : [];
+    for (const entity of rights.entityId ? [await entityOfToken(barrier, rights.entityId)] : ofLogin) {
+      if (!entity || entity.updatedMs > Math.max(promotedMs, entity.createdMs)) return undefined;
+      const groups = (await identity.entity(entity.id))?.groups ?? [];
+      if (
+        await this.#isChanged(
+          groups.map(({ id }) => groupKey(id)),
+          sharedTerm,
+        )
+      )
+        return undefined;
+      const now = await identity.resolve({ entityId: entity.id, namespace: home, noIdentityPolicies: false });
+      held.push({ namespace: home, policies: now.policies }, ...now.descendantPolicies);
+    }
+    return held;
+  }
+
+  /** A policy that the new primary has written or deleted may have granted anything. */
+  async #escalates(namespace: NamespaceRef, name: string, sharedTerm: number): Promise<boolean> {
+    const key = JSON.stringify([namespace.id, name, sharedTerm]);
     const known = this.#byPolicy.get(key);
     if (known !== undefined) return known;
     const policy = await this.#state.services.policies.get(namespace, name);
-    const found = name === 'root' || this.#overlaps(namespace.path, policy ? writablePrefixes(policy) : []);
+    const found =
+      name === 'root' ||
+      (await this.#isChanged(policyKeys(namespace.id, name), sharedTerm)) ||
+      this.#overlaps(namespace.path, policy ? writablePrefixes(policy) : []);
     this.#byPolicy.set(key, found);
     return found;
+  }
+
+  async #isChanged(keys: readonly string[], sharedTerm: number): Promise<boolean> {
+    const records = await Promise.all(keys.map(async (key) => this.#deps.raft.get(key)));
+    return records.some((ciphertext) => ciphertext !== undefined && termOf(ciphertext) > sharedTerm);
   }
 
   #overlaps(home: string, paths: readonly string[]): boolean {
