@@ -115,6 +115,13 @@ const grantsNear = (
 
 export function* createdTokens(index: PolicyIndex): Affected {
   const routes = ['auth/token/create', 'auth/token/create-orphan', 'auth/token/create/+'];
+  for (const namespace of index.namespaces.filter(({ hasGroups }) => hasGroups)) {
+    const grants = routes
+      .flatMap((route) => index.granting(namespace.path + route, 'sudo'))
+      .filter(({ rule }) => rule.policy.namespace === namespace);
+    for (const { rule } of OPERATIONS.flatMap((capability) => restricting(index, `${namespace.path}*`, capability)))
+      if (homeOf(rule).length < namespace.path.length) for (const grant of grants) yield [rule, grant.rule];
+  }
   for (const rule of index.rules.filter((one) => one.mfaMethods ?? one.controlGroup ?? one.clientCidrs))
     for (const grant of grantsNear(index, rule, routes, 'update')) yield [rule, grant];
 }
@@ -155,6 +162,10 @@ export function* detailedLists(index: PolicyIndex): Affected {
           for (const form of [route, route.replace(/[^/]*$/, ''), route.replace(/\/[^/]*$/, '')])
             yield* bypassing(index, rule, form, 'list');
         }
+    for (const { rule, path } of overlooked(index, `${home}sys/policies/acl/*`, 'read'))
+      for (const grant of index.granting(path.replace('sys/policies/acl/', 'sys/policies/trial/acl/'), 'update'))
+        if (!permitTogether([rule, grant.rule], path, 'read') && permitTogether([rule, grant.rule], path, 'update'))
+          yield [grant.rule, rule];
     for (const mount of mounts.pki)
       for (const { rule } of ['certs', 'certs/'].flatMap((list) => overlooked(index, mount + list, 'list')))
         yield* bypassing(index, rule, `${mount}certs/detailed*`, 'list');
@@ -251,7 +262,12 @@ export function* ownEnrollment(index: PolicyIndex): Affected {
 
 export function* ownMethod(index: PolicyIndex): Affected {
   for (const [rule, name] of requiredMethods(index)) {
-    const routes = [`sys/mfa/method/+/${name}`, `sys/mfa/method/totp/${name}/admin-destroy`, 'identity/mfa/method/+/+'];
+    const routes = [
+      `sys/mfa/method/+/${name}`,
+      `sys/mfa/method/totp/${name}/admin-destroy`,
+      'identity/mfa/method/+/+',
+      'identity/entity/merge',
+    ];
     for (const capability of ['update', 'delete'] as const)
       for (const grant of grantsNear(index, rule, routes, capability))
         if (!/(generate|self-enroll)$/.test(grant.path)) yield [grant, rule];
@@ -261,6 +277,9 @@ export function* ownMethod(index: PolicyIndex): Affected {
 const mountPaths = (home: string): readonly string[] => [`${home}sys/mounts/*`, `${home}sys/auth/*`];
 
 export function* managedKeys(index: PolicyIndex): Affected {
+  for (const { path: home, managedKeys: keys } of index.namespaces)
+    for (const { rule } of keys.flatMap((key) => index.granting(`${home}sys/managed-keys/${key}`, 'delete')))
+      if (!rule.policy.table.find(`${home}sys/managed-keys/+/+`, false)?.capabilities.has('sudo')) yield [rule];
   for (const { path: home, managedKeys: keys } of index.namespaces)
     for (const { rule } of index.granting(`${home}sys/mounts/*`, 'update')) {
       const mayGive = (key: string): boolean => {

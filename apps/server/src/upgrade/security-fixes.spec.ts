@@ -44,6 +44,9 @@ describe('policies that security fixes affect', () => {
     ['a+pay/member ancestor-restrictions', { ...MEMBER, a: rule('pay/*', 'list', MFA) }],
     ['a approver-restrictions', { a: rule('sys/control-group/*', 'deny'), b: rule('db/x', 'read', APPROVAL) }],
     ['a+b created-tokens', { a: rule('db/x', 'read', MFA), b: rule('auth/token/create/ci', 'update') }],
+    ['a+pay/b created-tokens', { a: rule('pay/kv/*', 'deny'), 'pay/b': rule('auth/token/create', 'update sudo') }],
+    ['a own-mfa-method', { a: rule('identity/entity/merge', 'update') + rule('db/x', 'read', MFA) }],
+    ['a detailed-lists', { a: rule('sys/*', 'deny') + rule('sys/policies/*', 'update') }],
     ['a+b sudo-copy', { a: rule('sys/*', 'update sudo') + rule('secret/*', 'delete'), b: rule('secret/data/x', '') }],
     [
       'a sudo-copy',
@@ -95,6 +98,7 @@ describe('policies that security fixes affect', () => {
     const a = rule('sys/mounts/*', 'update');
     const keys = { 'sys/managed-keys/awskms/': { keys: ['ca'] } };
     expect(await found({ a })).toEqual([]);
+    expect(await found({ a: rule('sys/managed-keys/awskms/*', 'delete') }, keys)).toEqual(['a managed-keys']);
     expect(await found({ a }, keys)).toEqual(['a managed-keys']);
     expect(await found({ a }, { 'sys/managed-keys/pkcs11/': null })).toEqual(['a managed-keys']);
     expect(await found({ a: a + rule('sys/managed-keys/awskms/ca', 'update') }, keys)).toEqual([]);

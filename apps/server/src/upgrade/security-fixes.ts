@@ -34,7 +34,8 @@ const FIXES: readonly SecurityFix[] = [
   {
     fix: 'created-tokens',
     find: affected.createdTokens,
-    change: "Tokens that a holder creates keep the rule's MFA, approval and CIDR conditions",
+    change:
+      "Tokens that a holder creates keep the rule's MFA, approval and CIDR conditions, and by a descendant's grant all its restrictions",
     remedy: 'Let applications log in, or create their tokens with a token that lacks this policy',
   },
   {
@@ -46,7 +47,7 @@ const FIXES: readonly SecurityFix[] = [
   {
     fix: 'detailed-lists',
     find: affected.detailedLists,
-    change: 'Detailed lists obey all restrictions on the ordinary list and read',
+    change: 'Detailed lists and policy previews obey all restrictions on the ordinary list and read',
     remedy: 'Grant the ordinary list and read to clients that need the details',
   },
   {
@@ -82,13 +83,15 @@ const FIXES: readonly SecurityFix[] = [
   {
     fix: 'own-mfa-method',
     find: affected.ownMethod,
-    change: "Changing a method that one's policies require, or destroying one's own secret, needs that method",
+    change:
+      "Changing a method that one's policies require, destroying one's own secret or merging one's entity, needs that method",
     remedy: 'Send X-Vault-MFA, or have another administrator do it',
   },
   {
     fix: 'managed-keys',
     find: affected.managedKeys,
-    change: 'Adding a managed key to a mount needs update on the key, and sudo for a PKCS#11 key',
+    change:
+      'Adding a managed key to a mount needs update on the key, and sudo for a PKCS#11 key. Deleting a listed key needs that for all types',
     remedy: 'Grant that on sys/managed-keys/TYPE/NAME if the holders assign keys',
   },
   {
