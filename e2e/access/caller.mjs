@@ -89,6 +89,9 @@ export async function withCaller(site, plan, work) {
     // A token that the scenario has revoked gives an error here.
     for (let each = caller; each; each = each.creator)
       if (each.accessor) await root.send(update('auth/token/revoke-accessor', { accessor: each.accessor }));
+    // The slice of routes may have created one, which later previews would find.
+    for (const namespace of new Set([home, plan.target]))
+      await root.must(update(`${namespace}sys/leases/revoke-prefix/auth/token/create-orphan`, { sync: true }));
     await root.must(remove(`${home}identity/group/name/team`));
     await root.must(remove(`${home}identity/entity/id/${entity}`));
   }

@@ -1,6 +1,6 @@
 /* A restriction holds in every namespace, for every token that is created, and on every route. */
 import { decodeBase32, passcodeAt, stepAt } from '@coffer/totp';
-import { TestServer } from './test-server.fixture.ts';
+import { ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
 
 const server = await TestServer.start();
 afterAll(() => server.stop());
@@ -139,21 +139,23 @@ describe('a created token', () => {
   it.each(['auth/token/create-orphan', 'auth/token/create/user'])(
     'needs no MFA that was passed at %s',
     async (path) => {
-      const { send, enroll } = await user(rule(SECRET, 'read', MFA) + rule(path, 'update', MFA));
-      const { text } = await send(path, { policies: ['base'] }, await enroll());
+      const { token, enroll } = await user(rule(SECRET, 'read', MFA) + rule(path, 'update', MFA));
+      const { text } = await sender(await created(token))(path, { policies: ['base'] }, await enroll());
       expect((await sender(/hvs\.\w+/.exec(text)?.[0] ?? '')(SECRET)).status).toBe(200);
     },
   );
 
   it.each(['kv/data/prod/*', 'kv/data/{{identity.entity.metadata.team}}/*'])(
-    "keeps the condition on %s after its creator's entity is deleted",
+    "keeps the condition on %s after its creator's entity is changed or deleted",
     async (path) => {
       const { token, id, name } = await user(CREATE);
       await server.write(`sys/policies/acl/${name}-guard`, { policy: rule(path, 'read', CIDR) });
       await server.write(`identity/entity/id/${id}`, { policies: [`${name}-guard`], metadata: { team: 'prod' } });
       const send = sender(await created(token, 'auth/token/create-orphan'));
-      await server.must({ method: 'DELETE', path: `identity/entity/id/${id}` });
+      await server.write(`identity/entity/id/${id}`, { metadata: { team: 'other' } });
       expect((await send(SECRET)).status).toBe(403);
+      await server.must({ method: 'DELETE', path: `identity/entity/id/${id}` });
+      expect([(await send(SECRET)).status, (await send('kv/metadata/prod/db')).status]).toEqual([403, 200]);
     },
   );
 
@@ -275,6 +277,7 @@ describe('a mount', () => {
     });
     expect((await enable()).status).toBe(204);
     expect((await send('sys/managed-keys/awskms/next', undefined, '', 'DELETE')).status).toBe(403);
+    expect((await sender(ROOT_TOKEN)('sys/remount', { from: 'claim', to: 'pay/claim' })).status).toBe(400);
   });
 
   it('gets a managed key only from a caller who may update that key', async () => {
@@ -308,6 +311,17 @@ describe('a mount', () => {
 });
 
 describe('a prediction', () => {
+  it("says that it leaves out an agent's ceiling", async () => {
+    const { id, name } = await user(CREATE);
+    await server.write('identity/agent-registry/register', {
+      display_name: name,
+      entity_id: id,
+      ceiling_policies: [name],
+    });
+    const { data } = await server.write(`sys/policies/trial/acl/${name}`, { policy: '' });
+    expect(String(data.unknown)).toContain('agent');
+  });
+
   it('reads a list with its trailing slash', async () => {
     const { send } = await user(rule('kv/metadata/prod/*', 'deny'));
     const explained = await dataOf(send('sys/internal/explain', { path: 'kv/metadata/prod', operation: 'list' }));

@@ -76,6 +76,8 @@ export interface Identity {
    * @throws RequestError `permission-denied` for one that is good, and lets nobody in
    */
   agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined>;
+  /** Whether a policy limits any registered agent. */
+  isAgentCeiling(namespace: NamespaceRef, policy: string): MaybePromise<boolean>;
   /** With its groups of all namespaces, whose names may clash: templates and claims take `entityOf`. */
   entity(entityId: string): MaybePromise<EntityView | undefined>;
   /** With the groups of its own namespace and what the transaction has written, as of a login. */

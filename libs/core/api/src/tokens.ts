@@ -1,5 +1,5 @@
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { Asker, LoginAuth, NamespaceRef, Response, TokenAuth } from '@coffer/sdk';
+import type { Asker, EntityView, LoginAuth, NamespaceRef, Response, TokenAuth } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
 import type { NamespacePolicies } from './services.ts';
@@ -23,6 +23,8 @@ export type PolicyHolder = Pick<
 > & {
   /** In the place of those that its entity has now. */
   readonly descendantPolicies?: readonly NamespacePolicies[];
+  /** By namespace ID: what fills templates there, in the place of its entity as it is now. */
+  readonly entityViews?: Readonly<Record<string, EntityView>>;
 };
 
 /** A token's creator, whose MFA, approval and CIDR conditions the token keeps. */

@@ -20,7 +20,7 @@ import type {
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
-import { issuerProfiles } from './agents/records.ts';
+import { agents, ceilingOf, issuerProfiles } from './agents/records.ts';
 import type { IssuerProfile } from './agents/records.ts';
 import {
   deleteEntity,
@@ -345,6 +345,10 @@ export class IdentityService implements Identity {
     }
     const { policies } = membership.policies.length === 0 ? entity : membership;
     return { id, isDisabled, policies, descendantPolicies };
+  }
+
+  async isAgentCeiling({ id }: NamespaceRef, policy: string): Promise<boolean> {
+    return (await agents.all(this.#deps.backend, id)).some(([, agent]) => ceilingOf(agent).includes(policy));
   }
 
   memberNamespaces(namespace: NamespaceRef): Promise<readonly NamespaceRef[]> {

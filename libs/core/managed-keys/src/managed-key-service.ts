@@ -51,10 +51,8 @@ export class ManagedKeyService implements ManagedKeyRegistry {
       if (await findUse(barrier, key, uuid))
         throw badRequest(`the mount uses the managed key "${key.name}", so it cannot leave its namespace`);
     // The list was written by the administrators of another namespace, for its keys.
-    const { allowedManagedKeys = [] } = tuning;
-    for (const { id, name } of await allKeys(readRegistry(barrier, to)))
-      if (allowedManagedKeys.includes(name) || allowedManagedKeys.includes(id))
-        throw badRequest(`allowed_managed_keys: remove "${name}" first: it is a key of the destination namespace`);
+    if (tuning.allowedManagedKeys?.length)
+      throw badRequest('allowed_managed_keys: empty it first: its names would mean keys of the destination namespace');
   }
 
   async authorizeGrant(context: RequestContext, granted: readonly string[]): Promise<void> {

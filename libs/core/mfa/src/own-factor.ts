@@ -6,6 +6,7 @@ import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Method, MfaConfig } from './records.ts';
+import { allMethods } from './records.ts';
 import { nearestMethod } from './step-up.ts';
 
 interface Service {
@@ -36,8 +37,9 @@ export async function passIfRequired(service: Service, method: Method, context: 
 
 /** See `SecondFactor.authorizeMerge`. */
 export async function authorizeMerge(service: Service, ids: readonly string[], context: RequestContext): Promise<void> {
-  if ((await entitiesOf(service, context)).some((id) => ids.includes(id)))
-    await pass(service, mfaMethodsOf(coreContext(context).principal), context);
+  if (!(await entitiesOf(service, context)).some((id) => ids.includes(id))) return;
+  const methods = allMethods(await service.inForce(coreContext(context).transaction, context.request.namespace));
+  await pass(service, (await Promise.all(methods.map((one) => naming(service, one, context)))).flat(), context);
 }
 
 async function pass(service: Service, required: readonly RequiredMfa[], context: RequestContext): Promise<void> {

@@ -1,13 +1,12 @@
 import { BoundedCache, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import { BarrierError } from '@coffer/barrier';
 import type {
   Acl,
-  Creator,
   Identity,
   Meter,
   NamespacePolicies,
@@ -239,7 +238,7 @@ export class PolicyService implements PolicyStore {
       const theirs = await this.#entityOf(creator);
       return {
         ...creator,
-        acl: await this.#creatorRules(creator, theirs, address, edit),
+        acl: await this.#rulesOf(creator, theirs, address, edit),
         isSameEntity: theirs.id === entity.id,
       };
     });
@@ -252,12 +251,22 @@ export class PolicyService implements PolicyStore {
     return descendantPolicies ? whenReady(entity, (now) => ({ ...now, descendantPolicies })) : entity;
   }
 
-  /** Without its entity, nobody can tell the paths of a creator's templated conditions. */
-  async #creatorRules(creator: Creator, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
-    for (const { namespace, policies } of entity.isDisabled ? [creator, ...entity.descendantPolicies] : [])
-      if ((await this.#loadAll(namespace, policies)).some((one) => one?.templatedRules.some(isConditional)))
-        return BARRED_ACL;
-    return this.#rulesOf(creator, entity, address, edit);
+  async snapshotOf(holder: PolicyHolder): Promise<PolicyHolder | undefined> {
+    const entity = await this.#entityOf(holder);
+    const own = { ...holder, policies: [...holder.policies, ...entity.policies], noIdentityPolicies: true };
+    const descendantPolicies = entity.descendantPolicies.map(({ namespace, policies }) => ({
+      namespace,
+      policies,
+      groups: [],
+    }));
+    const entityViews: Record<string, EntityView> = {};
+    for (const { namespace, policies } of [own, ...descendantPolicies]) {
+      const isUsed = (await this.#loadAll(namespace, policies)).some((one) => one?.templatedRules.some(isConditional));
+      const view = isUsed && (await this.#deps.identity.entityOf(holder, namespace));
+      if (view) entityViews[namespace.id] = view;
+    }
+    const count = entity.policies.length + descendantPolicies.length + Object.keys(entityViews).length;
+    return count > 0 ? { ...own, descendantPolicies, entityViews } : undefined;
   }
 
   async #rulesOf(holder: PolicyHolder, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {

@@ -1,6 +1,6 @@
 import { BoundedCache, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import type { Identity, StoredPolicy, TokenIdentity } from '@coffer/core-api';
+import type { Identity, PolicyHolder, StoredPolicy, TokenIdentity } from '@coffer/core-api';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from './compiled-acl.ts';
 import type { AppliedPolicy, NameRouter } from './compiled-acl.ts';
@@ -57,11 +57,15 @@ export class PolicySet {
     return 2 * this.key.length + this.#shared.bytes + this.#byEntity.size;
   }
 
-  aclFor(token: TokenIdentity): MaybePromise<CompiledAcl> {
+  aclFor(token: TokenIdentity & Pick<PolicyHolder, 'entityViews'>): MaybePromise<CompiledAcl> {
     if (this.#templated.length === 0) return this.#shared;
     this.#releaseExpired();
     const { entityId, loginAlias } = token;
-    if (entityId === '') return this.#cached('') ?? this.#compile('', undefined);
+    const view = token.entityViews?.[this.namespace.id];
+    if (view || entityId === '') {
+      const key = view ? JSON.stringify(view) : '';
+      return this.#cached(key) ?? this.#compile(key, view);
+    }
     const { identity } = this.#deps;
     return whenReady(identity.versionOf(entityId, this.namespace), (version) => {
       const key = JSON.stringify([entityId, version, loginAlias]);

@@ -28,7 +28,13 @@ it('records a creator once, and at most 64', async () => {
     let last = token('first');
     for (let depth = 0; depth < 65; depth++) {
       const next = token(policiesAt(depth), { role: 'app' }) as unknown as NewToken;
-      last = (await withCreators(tokens, next, last, {})) as unknown as TokenEntry;
+      last = (await withCreators(
+        tokens,
+        { snapshotOf: () => Promise.resolve(undefined) },
+        next,
+        last,
+        {},
+      )) as unknown as TokenEntry;
     }
     return last.creators;
   };

@@ -1,6 +1,6 @@
 /* A token keeps the MFA, approval and CIDR conditions of the tokens that it was created through. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Creator, NewToken, ResolvedEntity, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { Creator, NewToken, PolicyStore, TokenEntry, TokenStore } from '@coffer/core-api';
 import { hasConditions } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
@@ -25,15 +25,6 @@ function asCreator(token: Created, creator: TokenEntry): readonly Creator[] {
   return [{ namespace, policies, entityId, noIdentityPolicies, ...(loginAlias && { loginAlias }) }];
 }
 
-/** With the policies that its entity has now, for a token that does not lose access when that entity does. */
-function withIdentityPolicies(creator: Creator, { policies, descendantPolicies }: ResolvedEntity): readonly Creator[] {
-  if (policies.length + descendantPolicies.length === 0) return [];
-  const below = descendantPolicies.map((one) => ({ namespace: one.namespace, policies: one.policies, groups: [] }));
-  return [
-    { ...creator, policies: [...creator.policies, ...policies], noIdentityPolicies: true, descendantPolicies: below },
-  ];
-}
-
 /** See `TokenStore.creatorsOf`. */
 export async function findCreators(
   tokens: Pick<TokenStore, 'bySaltedId'>,
@@ -54,6 +45,7 @@ export async function findCreators(
 /** A new token with its creators. @throws RequestError `bad-request` for too many */
 export async function withCreators(
   tokens: Pick<TokenStore, 'bySaltedId'>,
+  policies: Pick<PolicyStore, 'snapshotOf'>,
   token: NewToken,
   creator: TokenEntry,
   { principal, decision, verifiedMfa = [] }: Requester,
@@ -65,17 +57,24 @@ export async function withCreators(
   // A batch token would get longer.
   if (token.type === 'batch' && !isRestricted && principal && !hasConditions(principal)) return token;
   const keepsEntity = token.entityId === creator.entityId && token.namespace.id === creator.namespace.id;
-  const more = {
-    ...(verifiedMfa.length > 0 && !(keepsEntity && narrows(token, creator)) && { verifiedMfa }),
-    ...(restrictedDownTo !== undefined && { restrictedDownTo }),
-  };
-  const added = asCreator(token, creator)
-    .flatMap((one) => [one, ...(keepsEntity || !principal ? [] : withIdentityPolicies(one, principal.entity))])
-    .map((one) => ({ ...one, ...more }))
-    .filter((one) => !earlier.some((known) => isDeepStrictEqual(known, one)));
-  if (earlier.length + added.length > CREATORS_MAX)
+  const [own] = asCreator(token, creator);
+  const live = [...earlier, ...(own ? [own] : [])].filter(
+    (one) => one.entityId !== '' && one.entityId === creator.entityId && !one.entityViews,
+  );
+  // Such a token keeps its access when the creator's entity loses a group, or is deleted.
+  const snapshots = keepsEntity ? [] : await Promise.all(live.map((one) => policies.snapshotOf(one)));
+  const added = [own, ...snapshots].flatMap((one) =>
+    one ? { ...one, ...(restrictedDownTo !== undefined && { restrictedDownTo }) } : [],
+  );
+  const passed = keepsEntity && narrows(token, creator) ? [] : verifiedMfa;
+  const creators = [...earlier, ...added]
+    .map((one: Creator) =>
+      passed.length > 0 && one.entityId === creator.entityId ? { verifiedMfa: passed, ...one } : one,
+    )
+    .filter((one, at, all) => all.findIndex((other) => isDeepStrictEqual(one, other)) === at);
+  if (creators.length > CREATORS_MAX)
     throw badRequest(
       `policies: a token can keep the conditions of at most ${String(CREATORS_MAX)} sets of policies: log in again`,
     );
-  return { ...token, creators: [...earlier, ...added] };
+  return { ...token, creators };
 }

@@ -1,4 +1,4 @@
-import type { Acl, Capability, Located } from '@coffer/core-api';
+import type { Access, Acl, Capability, Located } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import type { Infer, NamespaceRef } from '@coffer/sdk';
@@ -67,9 +67,12 @@ function changedConditions(
     };
     const [was, is] = [before.decide(access), after.decide(access)];
     if (isGrant(was) && isGrant(is)) {
+      const differences = [...CONDITIONS, ...GRANT_LIMITS].flatMap((differ) => differ(was, is, capability));
       add(
         false,
-        [...CONDITIONS, ...GRANT_LIMITS].flatMap((differ) => differ(was, is, capability)),
+        differences.length > 0 || capability !== access.operation
+          ? differences
+          : changedWithoutInput(before, after, { ...at, operation: capability }),
       );
       continue;
     }
@@ -85,6 +88,19 @@ function changedConditions(
   }
   if (found.loosened.size + found.tightened.size === 0) return undefined;
   return { restrictions: true, loosened: [...found.loosened.values()], tightened: [...found.tightened.values()] };
+}
+
+/** A request that does not meet the constraints of a creator's rule is under the conditions of its wider rules. */
+function changedWithoutInput(before: Acl, after: Acl, access: Access): readonly Difference[] {
+  const [was, is] = [before.decide(access), after.decide(access)];
+  if (isGrant(was) === isGrant(is)) return CONDITIONS.flatMap((differ) => differ(was, is, 'read'));
+  return [
+    [
+      isGrant(is) ? 'loosened' : 'tightened',
+      'deny',
+      `${isGrant(is) ? '' : 'no longer '}without parameters or wrapping`,
+    ],
+  ];
 }
 
 /** For a request that is granted elsewhere. */

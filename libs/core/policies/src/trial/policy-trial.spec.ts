@@ -43,6 +43,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
       policies: ['dev'],
       descendantPolicies: [],
     }),
+    isAgentCeiling: () => false,
     memberNamespaces: () => [],
     versionOf: () => '1',
   };

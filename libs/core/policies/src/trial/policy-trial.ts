@@ -24,7 +24,7 @@ import { PolicyEdit } from './policy-edit.ts';
 export interface PolicyTrialDeps {
   readonly policies: Pick<PolicyStore, 'get' | 'aclFor' | 'ifChanged' | 'namesOf'>;
   readonly tokens: Pick<TokenStore, 'all' | 'creatorsOf'>;
-  readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'memberNamespaces'>;
+  readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'isAgentCeiling' | 'memberNamespaces'>;
   readonly namespaces: Pick<NamespaceTree, 'below'>;
   readonly router: NameRouter;
   readonly clock: Clock;
@@ -108,6 +108,8 @@ export class PolicyTrial {
     const findings = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
     const stored = (await policies.get(namespace, name)) ?? newPolicy(namespace.id, name);
     const edit = new PolicyEdit(stored, text, clock.nowMs());
+    if (await identity.isAgentCeiling(namespace, name))
+      edit.unknown.add("The policy limits an agent's token. That effect was not evaluated.");
     const asked = paths.map((path): Place => ({ name: path, path, isEdited: edit.editedPaths.size > 0 }));
     const after = await policies.ifChanged(namespace, name, text);
     let looked = 0;
@@ -119,12 +121,14 @@ export class PolicyTrial {
     };
     const known = new Map<string, Compared>();
     const changesFor: ChangesFor = async (entry, chain) => {
-      const { entityId, loginAlias, noIdentityPolicies, limits } = entry;
-      const own = [entry.namespace.id, entry.policies, entityId, loginAlias, noIdentityPolicies, limits];
+      const { entityId, loginAlias, noIdentityPolicies } = entry;
+      const own = [entry.namespace.id, entry.policies, entityId, loginAlias, noIdentityPolicies];
       const key = JSON.stringify([own, chain.slice(1)]);
       if (known.has(key) || looked > PLACES_MAX) return known.get(key);
       const entities = await Promise.all(
-        chain.map((one) => (one.entityId ? identity.entityOf(one, namespace) : undefined)),
+        chain.map(
+          (one) => one.entityViews?.[namespace.id] ?? (one.entityId ? identity.entityOf(one, namespace) : undefined),
+        ),
       );
       known.set(key, await compareFor(await policies.aclFor(entry, address), await after(entry, address), entities));
       return known.get(key);
@@ -171,8 +175,6 @@ export class PolicyTrial {
       await loopShare();
       if (++seen > TOKENS_MAX) return result(false);
       const isHome = entry.namespace.id === namespace.id;
-      if (isHome && entry.limits?.some((limit) => limit.text === undefined && limit.policies.includes(name)))
-        edit.unknown.add("The policy limits an agent's token. That effect was not evaluated.");
       const chain = [entry, ...(await tokens.creatorsOf(entry))];
       const has = await Promise.all(chain.map(async (one) => (await policies.namesOf(one, namespace)).includes(name)));
       if (!has.includes(true)) continue;

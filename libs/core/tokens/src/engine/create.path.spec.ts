@@ -18,7 +18,10 @@ function engineWorld() {
     wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
-    policies: () => ({ get: (namespace, name) => (name === 'missing' ? undefined : ({ namespace, name } as never)) }),
+    policies: () => ({
+      snapshotOf: () => Promise.resolve(undefined),
+      get: (namespace, name) => (name === 'missing' ? undefined : ({ namespace, name } as never)),
+    }),
     identity: () => w.identity,
     router: () => w.router,
     log: silentLog,

@@ -294,7 +294,7 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
   }
   const created = await tokens.create(
     transaction,
-    await withCreators(tokens, token, parent, { ...coreContext(context), decision: sudo }),
+    await withCreators(tokens, deps.policies(), token, parent, { ...coreContext(context), decision: sudo }),
   );
   for (const name of token.policies) {
     if (name !== 'root' && !(await deps.policies().get(token.namespace, name)))

@@ -19,7 +19,7 @@ function renewalWorld() {
     wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
-    policies: () => ({ get: () => undefined }),
+    policies: () => ({ snapshotOf: () => Promise.resolve(undefined), get: () => undefined }),
     identity: () => w.identity,
     router: () => w.router,
     log: silentLog,

@@ -13,7 +13,7 @@ function revoking() {
   const paths = revokePaths({
     tokens: () => tokens,
     activity: () => ({ lastUseMs: () => undefined }),
-    policies: () => ({ get: () => undefined }),
+    policies: () => ({ snapshotOf: () => Promise.resolve(undefined), get: () => undefined }),
     identity: () => identity,
     router: () => router,
     wrapping: () => ({ adopt: () => undefined }),
