@@ -348,7 +348,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
       await a.refuses('DELETE', `${LOST}/unknown`, undefined, 404, /^id:/);
       for (const { id, name } of report.objects) if (name !== 'dan') await a.must('DELETE', `${LOST}/${id}`);
       await switchOver(b, a);
-      const token = await newToken(a, {});
+      const token = await newToken(a, { policies: ['default'] });
       await cut(a, b);
       await post(a, 'auth/token/revoke', { token: token.client_token });
       await promote(b);
@@ -370,7 +370,7 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
 
     it('does not take what a restore rolled back for a revocation', async () => {
       const archive = await save(a.cluster, a.nodes[0]);
-      const token = await newToken(a, {});
+      const token = await newToken(a, { policies: ['default'] });
       await cut(a, b);
       assert.equal((await restore(a.cluster, a.nodes[0], archive)).status, 204);
       await promote(b);

@@ -214,7 +214,8 @@ describe('values of parameters are judged as they are used', () => {
     const token = await tokenFor(rule('ssh/issue/r', 'denied_parameters = { "valid_principals" = ["root"] }'));
     const statusOf = async (names) =>
       (await ask(token, 'POST', 'ssh/issue/r', { key_type: 'ed25519', valid_principals: names })).status;
-    assert.deepEqual(await Promise.all([['deploy'], 'deploy,root', ['deploy,root']].map(statusOf)), [200, 403, 400]);
+    assert.deepEqual(await Promise.all([['deploy'], 'deploy,root', ['deploy,root']].map(statusOf)), [200, 403, 403]);
+    assert.equal(await statusOf(['deploy,deploy']), 400);
   });
 
   it('where null is sent for what is required', async () => {
