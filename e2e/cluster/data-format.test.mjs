@@ -69,7 +69,7 @@ test('is the newest in a new cluster, and rises after the restore of an older st
     ['{{', 'rr', 'rr'],
   );
   const newer = await save(cluster, await cluster.active());
-  assert.equal(formatOf(newer), 'coffer-snapshot/5');
+  assert.equal(formatOf(newer), 'coffer-snapshot/6');
 
   assert.deepEqual(await restore(cluster, await cluster.active(), newer), { status: 204, text: '' });
   await cluster.ready();

@@ -65,6 +65,10 @@ const REQUESTS = {
     ['pki/root/generate/kms'],
     ['transit/keys/k', { type: 'managed_key' }],
   ],
+  6: [
+    [`${DR}/config`, { require_confirmation: 'always' }],
+    ['identity/entity/import/id', undefined, 'DELETE'],
+  ],
 };
 
 async function start(t) {

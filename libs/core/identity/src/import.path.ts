@@ -272,7 +272,7 @@ const importedEntityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: { id: field.name('ID of the entity, without its namespace suffix.') },
     help: { synopsis: 'Reads or deletes an entity by the ID with which it was imported. Requires a root token.' },
     sudo: true,
-    sinceFormat: 5,
+    sinceFormat: 6,
     read: {
       summary: 'Read an imported entity',
       response: entityResponse,

@@ -100,6 +100,7 @@ const configPath = (available: Available): PathDeclaration<unknown> =>
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
       require_confirmation: field.string(
         'When a primary serves no clients while a secondary is silent: never, startup (after an outage) or always.',
+        { sinceFormat: 6 },
       ),
       wait_timeout: field.duration('How long a write waits for a secondary.'),
       spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
