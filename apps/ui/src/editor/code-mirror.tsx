@@ -87,7 +87,7 @@ export default function CodeMirror(props: CodeMirrorProps): ReactElement {
       lines.current.of([]),
       EditorState.readOnly.of(isReadOnly),
       EditorState.tabSize.of(2),
-      EditorView.contentAttributes.of({ 'aria-label': label }),
+      EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         const typed = state.doc.toString();
         if (docChanged && typed !== now.current.text) now.current.change?.(typed);
