@@ -342,7 +342,7 @@ tasks:
       - libs/plugins/secrets/ssh/src/ssh.spec.ts
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
-  in-process/access/model: { tier: fast, seconds: 18, run: e2e/access/run.mjs --seeds=15 --seed=1 }
+  in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
