@@ -105,7 +105,7 @@ moved-mount-gains-managed-key:
   kind: fix
   reverts: 94bf593ab
   file: libs/core/managed-keys/src/managed-key-service.ts
-  find: allowedManagedKeys.includes(name) || allowedManagedKeys.includes(id)
+  find: tuning.allowedManagedKeys?.length
   replace: 'false'
   test:
     file: apps/server/src/access/equivalent-routes.spec.ts
