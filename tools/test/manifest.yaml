@@ -368,7 +368,7 @@ tasks:
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
   in-process/storage/releases: { tier: fast, seconds: 8 }
 
-  access/model: { tier: core, seconds: 60, run: e2e/access/run.mjs --seeds=100 --seed=101 }
+  access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, vault], run: e2e/access/vault.mjs --seed=1 }
 
   agent/agent: { tier: rotating, seconds: 27 }
