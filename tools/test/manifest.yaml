@@ -389,6 +389,7 @@ tasks:
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, vault], run: e2e/access/vault.mjs --seed=1 }
 
+  agent/caller-environment: { tier: rotating, seconds: 6 }
   agent/agent: { tier: rotating, seconds: 27 }
   agent/changes: { tier: rotating, seconds: 12 }
   agent/go-tables: { tier: rotating, seconds: 10, needs: [go] }

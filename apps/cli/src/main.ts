@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import { lossWarning } from '@coffer/kernel';
+import { callerEnvironment } from './caller-environment.ts';
 import { CommandError } from './command-error.ts';
 import type { Command } from './command.ts';
 import { commandWords, globalWords } from './command-words.ts';
@@ -164,7 +165,8 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
   const yaml = format === 'yaml' ? (await import('@coffer/go-encodings/yaml')).toYaml : undefined;
   const print = new Printer(format, flags.text('field') || undefined, session.streams, yaml);
   if (!passThrough) checkArguments(command, args);
-  const helper = lazyTokenHelper(process.env);
+  const env = callerEnvironment();
+  const helper = lazyTokenHelper(env);
   const stored = async (): Promise<string | undefined> =>
     command.withoutStoredToken ? undefined : (await helper()).get();
   const token = command.http ? (fromEnvironment(process.env, 'TOKEN') ?? (await stored())) : undefined;
@@ -183,7 +185,7 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
       args,
       print,
       program: session.program,
-      env: process.env,
+      env,
       readInput: standardInput(flags.bool('non-interactive')),
     });
   } finally {
