@@ -8,14 +8,19 @@ ARG BASE_IMAGE=docker.io/library/debian:13-slim
 FROM --platform=$BUILDPLATFORM ${BASE_IMAGE} AS build
 USER root
 RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates npm
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates curl npm
 WORKDIR /src
 COPY . .
 ARG NPM_CONFIG_REGISTRY
 RUN node tools/set-up.mjs
 ARG TARGETARCH
 ARG SOURCE_DATE_EPOCH
-RUN node_modules/node/bin/node tools/release/npm-package.mjs "linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
+# Not NODE_VERSION, which base images set.
+ARG NODE_RELEASE
+ARG NODE_FROM
+RUN node_modules/node/bin/node tools/release/release.mjs --unpacked --out=dist/package \
+      --platform="linux-$(echo "$TARGETARCH" | sed s/amd64/x64/)" \
+      ${NODE_RELEASE:+"--node=$NODE_RELEASE"} ${NODE_FROM:+"--node-from=$NODE_FROM"} \
  && chmod -R u=rwX,go=rX dist/package
 
 # `--build-context release=DIRECTORY` replaces this stage with an unpacked release archive.

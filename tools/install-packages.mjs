@@ -4,7 +4,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nestedEnvironment, provideNode } from './node-runtime.mjs';
+import { provideNode } from './node-runtime.mjs';
+import { nestedEnvironment } from './npm-download.mjs';
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 export const ownNode = join(root, 'node_modules/node/bin/node');

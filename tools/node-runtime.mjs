@@ -1,8 +1,8 @@
 /** Provides the Node that the checkout runs on. Imports no package, and runs on Node 20. */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { downloadPackage } from './npm-download.mjs';
 import { OWN_PLATFORM, nodePackageOf } from './release/platforms.mjs';
 
 /** Also the oldest supported version: `JSON.parse` of Node 24.21 can return a wrong key. */
@@ -16,19 +16,18 @@ const PINNED = {
     'sha512-pxQg6NSyNSbDkc/kp1M+AiVWL5piml+GwA7qVlho/cwdJ/7EHbxWGlyM4rnaDtsSN6opRIRQb3mt0tzoslDotQ==',
 };
 
-/** npm passes its flags to scripts. These would make a nested npm act on the global prefix, or skip the build tools. */
-const INHERITED =
-  /^(npm_config_(global|location|prefix|omit|only|production|dry_run|json|pack_destination|allow_scripts)|_PACOTE_NO_PREPARE_)$/i;
+/** What a package needs of a Node distribution. The license also covers OpenSSL and V8. */
+export const NODE_FILES = ['bin/node', 'LICENSE'];
 
-/** @returns {NodeJS.ProcessEnv} for an npm that an npm script starts */
-export const nestedEnvironment = () =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !INHERITED.test(name)));
+/** @param {string} version @returns {boolean} whether it is `NODE_VERSION` or any later release */
+const isRecent = (version) =>
+  /^\d+\.\d+\.\d+$/.test(version) && version.localeCompare(NODE_VERSION, 'en', { numeric: true }) >= 0;
 
-/** @param {string} program @returns {boolean} whether it runs, and is `NODE_VERSION` or a later release of that major version */
-function isSupported(program) {
-  const [, version, major] = /^v((\d+)\.\d+\.\d+)\n$/.exec(spawnSync(program, ['--version']).stdout) ?? [];
-  return NODE_VERSION.startsWith(`${major}.`) && version.localeCompare(NODE_VERSION, 'en', { numeric: true }) >= 0;
-}
+/** @param {string} version @returns {boolean} whether it is `NODE_VERSION` or a later release of that major version */
+export const isSupportedVersion = (version) => isRecent(version) && parseInt(version) === parseInt(NODE_VERSION);
+
+/** @param {string} program @returns {string} empty if it does not run */
+const versionOf = (program) => /^v(\S+)/.exec(spawnSync(program, ['--version']).stdout)?.[1] ?? '';
 
 /**
  * Downloads Node from npm's registry, once, and checks its hash before unpacking it.
@@ -36,30 +35,37 @@ function isSupported(program) {
  * @param {string} root the checkout
  * @param {string} platform
  * @param {string} [unpinnedVersion] a builder's choice, for which no hash is needed
- * @returns {string} the program
+ * @returns {string} a directory with `NODE_FILES`
  */
 export function downloadNode(root, platform, unpinnedVersion) {
   const specifier = `${nodePackageOf(platform)}@${unpinnedVersion ?? NODE_VERSION}`;
-  const expected = PINNED[specifier];
-  if (!expected && !unpinnedVersion)
-    throw new Error(`no Node is pinned for ${platform}: install Node ^${NODE_VERSION}, or pass --node to a release`);
-  if (!expected) console.error(`warning: ${specifier} has no pinned hash`);
-  const program = join(root, 'node_modules/.cache/node', specifier);
-  if (fs.existsSync(program)) return program;
-  fs.mkdirSync(dirname(program), { recursive: true });
-  const cwd = fs.mkdtempSync(`${program}-`);
+  const integrity = PINNED[specifier];
+  if (!integrity && !unpinnedVersion) throw new Error(`no Node is pinned for ${platform}: pass --node=VERSION`);
+  const folder = join(root, 'node_modules/.cache/node', specifier.replace('@', '-'));
+  if (fs.existsSync(folder)) return folder;
+  console.error(`Downloading ${specifier} …`);
+  fs.mkdirSync(dirname(folder), { recursive: true });
+  const scratch = fs.mkdtempSync(`${folder}-`);
   try {
-    const pack = ['pack', '--prefer-offline', '--loglevel=error', `--pack-destination=${cwd}`, specifier];
-    execFileSync('npm', pack, { cwd: root, env: nestedEnvironment(), stdio: ['ignore', 'ignore', 2] });
-    const archive = join(cwd, fs.readdirSync(cwd)[0]);
-    const actual = `sha512-${createHash('sha512').update(fs.readFileSync(archive)).digest('base64')}`;
-    if (expected && actual !== expected) throw new Error(`${specifier}: expected the hash ${expected}, got ${actual}`);
-    execFileSync('tar', ['--no-same-owner', '-xzf', archive, 'package/bin/node'], { cwd });
-    fs.renameSync(join(cwd, 'package/bin/node'), program);
-    return program;
+    fs.renameSync(downloadPackage(specifier, { root, scratch, integrity, files: NODE_FILES }), folder);
+  } catch (error) {
+    // Another build has downloaded it meanwhile.
+    if (error.code !== 'ENOTEMPTY') throw error;
   } finally {
-    fs.rmSync(cwd, { recursive: true });
+    fs.rmSync(scratch, { recursive: true });
   }
+  return folder;
+}
+
+/**
+ * @param {string} root the checkout
+ * @param {string} [platform] this machine's
+ * @returns {string | undefined} the pinned Node's directory, unless there is none (macOS) or it does not run (Alpine)
+ */
+export function pinnedNode(root, platform = OWN_PLATFORM) {
+  if (!PINNED[`${nodePackageOf(platform)}@${NODE_VERSION}`]) return undefined;
+  const folder = downloadNode(root, platform);
+  return versionOf(join(folder, 'bin/node')) === NODE_VERSION ? folder : undefined;
 }
 
 /** @param {string} path @returns {string} the same, with its directory created and nothing in its place */
@@ -70,24 +76,26 @@ function cleared(path) {
 }
 
 /**
- * Makes `node_modules/node/bin/node` the machine's Node if that is supported, and otherwise the pinned one.
+ * Makes `node_modules/node/bin/node` the machine's Node if that is supported, and otherwise the pinned one. A later
+ * major version is accepted where no pinned Node runs, or if it was copied there.
  *
  * @param {string} root the checkout
  * @param {string} [machineNode]
  */
 export function provideNode(root, machineNode = process.env.npm_node_execpath ?? process.execPath) {
   const own = join(root, 'node_modules/node/bin/node');
-  if (!isSupported(own)) {
+  const isAccepted = fs.lstatSync(own, { throwIfNoEntry: false })?.isFile() ? isRecent : isSupportedVersion;
+  if (!isAccepted(versionOf(own))) {
+    const version = versionOf(machineNode);
     // The Node of another checkout may go away.
-    if (isSupported(machineNode) && !machineNode.includes(`${sep}node_modules${sep}`))
-      fs.symlinkSync(machineNode, cleared(own));
-    else {
-      console.error(`Downloading Node ${NODE_VERSION}, since this machine has no Node ^${NODE_VERSION} …`);
-      const pinned = downloadNode(root, OWN_PLATFORM);
-      if (!isSupported(pinned))
-        throw new Error(`the pinned Node does not run here (it needs glibc 2.28): install Node ^${NODE_VERSION}`);
-      fs.copyFileSync(pinned, cleared(own), fs.constants.COPYFILE_FICLONE);
-    }
+    const isPreferred = isSupportedVersion(version) && !machineNode.includes(`${sep}node_modules${sep}`);
+    const pinned = isPreferred ? undefined : pinnedNode(root);
+    if (pinned) fs.copyFileSync(join(pinned, 'bin/node'), cleared(own), fs.constants.COPYFILE_FICLONE);
+    else if (isRecent(version)) fs.symlinkSync(fs.realpathSync(machineNode), cleared(own));
+    else
+      throw new Error(
+        `this machine has Node ${version}, and the pinned one needs Linux with glibc 2.28: install Node ${NODE_VERSION} or later`,
+      );
   }
   // npm scripts find this one first.
   const inPath = join(root, 'node_modules/.bin/node');

@@ -26,7 +26,7 @@ fi
 buildah commit --quiet --rm "$container" localhost/base
 
 if [ "$1" = source ]; then
-  buildah build --isolation=chroot --build-arg=BASE_IMAGE=localhost/base \
+  buildah build --isolation=chroot --build-arg=BASE_IMAGE=localhost/base --build-arg=NODE_FROM=npm \
     --build-arg="NPM_CONFIG_REGISTRY=$(npm config get registry)" --tag="$image" "$root"
 else
   "$root/node_modules/node/bin/node" "$root/tools/release/image.mjs" "$2"/coffer-*.tar.gz \

@@ -30,7 +30,7 @@ async function made(name, script, ...args) {
 }
 
 const RELEASE = `openssl genpkey -algorithm ed25519 -out release.key
-"$1" "$2" --out=. --level=1 --key=release.key`;
+"$1" "$2" --out=. --level=1 --key=release.key --node-from=npm`;
 
 /** @returns {Promise<string>} a folder with archive, Debian package, checksums, their signature and its key */
 export const release = () => made('release', RELEASE, node, join(root, 'tools/release/release.mjs'));

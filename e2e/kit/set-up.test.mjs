@@ -5,10 +5,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, it } from 'node:test';
-import { NODE_VERSION, downloadNode, provideNode } from '../../tools/node-runtime.mjs';
+import { NODE_VERSION, downloadNode, pinnedNode, provideNode } from '../../tools/node-runtime.mjs';
+import { downloadLockedPackage } from '../../tools/npm-download.mjs';
 import { root } from '../harness/program.mjs';
 
 const { PATH } = process.env;
+const PINNED = `node_modules/.cache/node/node-linux-${process.arch}-${NODE_VERSION}/bin/node`;
 let folder;
 
 function program(name, script) {
@@ -27,7 +29,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(folder, { recursive: true }));
 
 it("uses the machine's Node while it is supported, and the pinned one otherwise", () => {
-  program(`node_modules/.cache/node/node-linux-${process.arch}@${NODE_VERSION}`, `echo v${NODE_VERSION}`);
+  program(PINNED, `echo v${NODE_VERSION}`);
   for (const unsupported of ['v20.20.2', 'v24.21.0', 'v24.3.0', 'v26.0.0', 'v24.99.0-nightly']) {
     fs.rmSync(join(folder, 'node_modules/node'), { recursive: true, force: true });
     provideNode(folder, program('machine', 'echo v24.100.0'));
@@ -43,8 +45,25 @@ it('rejects a download with another hash, and keeps nothing of it', () => {
   assert.deepEqual(fs.readdirSync(join(folder, 'node_modules/.cache/node')), []);
 });
 
-it('names the Node to install where none is pinned', () => {
-  assert.throws(() => downloadNode(folder, 'darwin-arm64'), /no Node is pinned for darwin-arm64: install Node \^24/);
+it("falls back to the machine's Node where no pinned one runs, unless that is too old", () => {
+  assert.equal(pinnedNode(folder, 'darwin-arm64'), undefined);
+  program(PINNED, 'exit 127');
+  assert.throws(() => provideNode(folder, program('machine', 'echo v24.21.0')), /has Node 24.21.0.*install Node 24/);
+  provideNode(folder, program('machine', 'echo v26.15.1'));
+  provideNode(folder, join(folder, 'node_modules/.bin/node'));
+  assert.equal(versionInScripts(), 'v26.15.1');
+});
+
+it('keeps a later major version that was copied into the checkout', () => {
+  program('node_modules/node/bin/node', 'echo v26.15.1');
+  provideNode(folder, program('machine', `echo v${NODE_VERSION}`));
+  assert.equal(versionInScripts(), 'v26.15.1');
+});
+
+it("rejects another platform's package unless it matches the lock file", () => {
+  const download = (specifier) => () => downloadLockedPackage(specifier, { root, scratch: folder });
+  assert.throws(download('@koromix/koffi-darwin-arm64@*'), /koffi-darwin-arm64@\d.*: expected the hash sha512-/);
+  assert.throws(download('unlisted@1.0.0'), /unlisted: package-lock.json has no hash/);
 });
 
 for (const own of [undefined, 'exit 0'])

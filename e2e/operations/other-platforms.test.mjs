@@ -41,7 +41,7 @@ describe('archives for other platforms', { skip: platforms.length === 0 && 'the 
 
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'coffer-platforms-'));
-    const options = [`--out=${folder}`, '--level=1', `--platform=${platforms.join(',')}`];
+    const options = [`--out=${folder}`, '--level=1', '--node-from=npm', `--platform=${platforms.join(',')}`];
     if (otherNode) options.push(`--node=${otherNode}`);
     execFileSync(node, [join(root, 'tools/release/release.mjs'), ...options]);
     for (const archive of globSync('*.tar.gz', { cwd: folder }))

@@ -3,14 +3,14 @@
  * Makes a release of this checkout: an archive for each platform that needs nothing else, Debian packages, and their checksums.
  *
  *   node tools/release/release.mjs [--platform=linux-x64,linux-arm64,…] [--out=dist/release] [--level=9, of gzip]
- *                                     [--key=FILE, Ed25519 in PEM, that signs the checksums] [--node=VERSION]
+ *                                     [--key=FILE, Ed25519 in PEM, that signs the checksums]
+ *                                     [--node=VERSION] [--node-from=URL|DIRECTORY|npm] [--node-checksums=FILE] [--unpacked]
  *
- * For another platform than this machine's, Node and compiled parts come from the registry that npm is set up with. It may lack
- * this checkout's version of Node for macOS: `--node` names another for them.
+ * docs/operations/node-runtime.md describes the options for Node. `--unpacked` writes only the contents of one archive to `--out`.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash, createPrivateKey, sign } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -18,6 +18,7 @@ import { buildParts } from './bundle.mjs';
 import { isDebians, makeDebianPackage } from './debian.mjs';
 import { manifestOf } from './packages.mjs';
 import { OWN_PLATFORM, PLATFORMS } from './platforms.mjs';
+import { obtainRuntime } from './runtime.mjs';
 import { stage } from './stage.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -28,6 +29,9 @@ const { values } = parseArgs({
     level: { type: 'string', default: '9' },
     key: { type: 'string' },
     node: { type: 'string' },
+    'node-from': { type: 'string' },
+    'node-checksums': { type: 'string' },
+    unpacked: { type: 'boolean' },
   },
 });
 
@@ -48,14 +52,32 @@ process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const out = resolve(values.out);
 mkdirSync(out, { recursive: true });
 
+if (values.unpacked && (platforms.length > 1 || key || readdirSync(out).length > 0))
+  throw new Error('--unpacked needs one --platform, an empty --out, and no --key');
+
+const runtimes = new Map();
+try {
+  const choice = { version: values.node, from: values['node-from'], checksums: values['node-checksums'] };
+  for (const platform of platforms) runtimes.set(platform, obtainRuntime({ root, scratch, platform, ...choice }));
+} catch (error) {
+  console.error(error.message);
+  process.exit(1);
+}
+
 const parts = buildParts(root, scratch);
+
+if (values.unpacked) {
+  const [[platform, runtime]] = runtimes;
+  stage({ root, ...parts, platform, into: out, runtime });
+  process.exit(0);
+}
 
 const files = platforms.flatMap((platform) => {
   const { version } = manifestOf(root);
   const name = `coffer-${version}-${platform}`;
   const staged = join(scratch, name);
   mkdirSync(staged);
-  stage({ root, ...parts, platform, into: staged, otherNode: values.node });
+  stage({ root, ...parts, platform, into: staged, runtime: runtimes.get(platform) });
   const archive = join(out, `${name}.tar.gz`);
   execFileSync('tar', [
     ...REPRODUCIBLE,

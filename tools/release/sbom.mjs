@@ -20,10 +20,31 @@ function componentOf(manifest) {
   };
 }
 
+/** Scanners find the advisories of these by CPE. @param {import('./runtime.mjs').Runtime} runtime @returns {object[]} */
+function runtimeComponents({ version, openssl, sha256, source }) {
+  const generic = (name, product, version, license) => ({
+    'bom-ref': name,
+    name,
+    version,
+    purl: `pkg:generic/${name}@${version}`,
+    cpe: `cpe:2.3:a:${product}:${version}:*:*:*:*:*:*:*`,
+    ...licensesOf({ license }),
+  });
+  return [
+    {
+      type: 'platform',
+      ...generic('node', 'nodejs:node.js', version, 'MIT'),
+      hashes: [{ alg: 'SHA-256', content: sha256 }],
+      properties: [{ name: 'coffer:source', value: source }],
+    },
+    ...(openssl ? [{ type: 'library', ...generic('openssl', 'openssl:openssl', openssl, 'Apache-2.0') }] : []),
+  ];
+}
+
 /**
- * @param {{version: string, nodeVersion: string, folders: string[]}} release `folders` of its packages, in the bundle and beside it
+ * @param {{version: string, runtime?: import('./runtime.mjs').Runtime, folders: string[]}} release `folders` of its packages, in the bundle and beside it
  */
-export function sbomOf({ version, nodeVersion, folders }) {
+export function sbomOf({ version, runtime, folders }) {
   const components = new Map(
     folders.map((folder) => {
       const component = componentOf(manifestOf(folder));
@@ -36,13 +57,7 @@ export function sbomOf({ version, nodeVersion, folders }) {
     version: 1,
     metadata: { component: { type: 'application', 'bom-ref': 'coffer', name: 'coffer', version } },
     components: [
-      {
-        type: 'platform',
-        'bom-ref': 'node',
-        name: 'node',
-        version: nodeVersion,
-        purl: `pkg:generic/node@${nodeVersion}`,
-      },
+      ...(runtime ? runtimeComponents(runtime) : []),
       ...[...components.values()].sort((a, b) => (a.purl < b.purl ? -1 : 1)),
     ],
   };
