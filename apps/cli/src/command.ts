@@ -1,6 +1,7 @@
 import type { ApiClient } from '@coffer/api-client';
 import type { FlagSpec, FlagValues } from './flags.ts';
 import type { Printer } from './output/printer.ts';
+import type { ActiveProject } from './project/project-connection.ts';
 import type { ReadInput } from './standard-input.ts';
 import type { TokenHelper } from './token-helper.ts';
 
@@ -11,6 +12,7 @@ export interface CommandContext {
   readonly probe: ApiClient;
   /** Where a login keeps its token; looked for only where it is needed. @throws SetupError */
   readonly helper: () => Promise<TokenHelper>;
+  readonly project?: ActiveProject | undefined;
   readonly flags: FlagValues;
   readonly args: readonly string[];
   readonly print: Printer;
@@ -45,6 +47,10 @@ export interface Command {
   readonly raw?: boolean;
   /** Goes without the token of the last login: that may be what is wrong. */
   readonly withoutStoredToken?: boolean;
+  /** Ignores the project file. */
+  readonly withoutProject?: boolean;
+  /** Asks the user to approve a project file's server. Other commands fail until then. */
+  readonly asksForApproval?: boolean;
   /** The exit code where the client cannot be set up; 2 if left out. */
   readonly setupFailureCode?: number;
   /** How many arguments, and how to say so. */

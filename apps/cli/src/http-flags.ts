@@ -54,11 +54,18 @@ export const HTTP_FLAGS: readonly FlagSpec[] = [
   },
 ];
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Our own names before Vault's. */
 export const fromEnvironment = (env: Environment, name: string): string | undefined =>
   env[`COFFER_${name}`] || env[`VAULT_${name}`] || undefined;
+
+/** The address that the user has named, if any. */
+export const givenAddress = (flags: FlagValues, env: Environment): string | undefined =>
+  flags.text('agent-address') ||
+  fromEnvironment(env, 'AGENT_ADDR') ||
+  flags.text('address') ||
+  fromEnvironment(env, 'ADDR');
 
 /** What is wrong with how the server is to be reached: flags, the environment, files. */
 export class SetupError extends Error {
@@ -83,7 +90,7 @@ export function clientSettings(flags: FlagValues, env: Environment, token: strin
     clientKeyFile: text('client-key', 'CLIENT_KEY'),
   };
   checkTlsFiles(tls);
-  const address = addressOf(text('agent-address', 'AGENT_ADDR') ?? text('address', 'ADDR') ?? 'https://127.0.0.1:8200');
+  const address = addressOf(givenAddress(flags, env) ?? 'https://127.0.0.1:8200');
   const wrapTtl = flags.duration('wrap-ttl');
   return {
     address,

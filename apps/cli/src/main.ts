@@ -10,6 +10,8 @@ import type { GlobalWords } from './command-words.ts';
 import { COMMANDS, GROUPS } from './commands/index.ts';
 import { complete } from './completion.ts';
 import { howToAskWhy } from './commands/policy/policy-explain.ts';
+import { connectionOf } from './connection.ts';
+import type { Connection } from './connection.ts';
 import { DryClient, DryRun } from './dry-run.ts';
 import { UsageError, parseFlags, settingsFirst, trailingFlags } from './flags.ts';
 import type { FlagValues } from './flags.ts';
@@ -166,14 +168,12 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
   const print = new Printer(format, flags.text('field') || undefined, session.streams, yaml);
   if (!passThrough) checkArguments(command, args);
   const env = callerEnvironment();
-  const helper = lazyTokenHelper(env);
-  const stored = async (): Promise<string | undefined> =>
-    command.withoutStoredToken ? undefined : (await helper()).get();
-  const token = command.http ? (fromEnvironment(process.env, 'TOKEN') ?? (await stored())) : undefined;
-  const connection = command.http
-    ? clientSettings(flags, process.env, token)
-    : clientSettings(parseFlags([], []).flags, {}, undefined);
-  const settings = { ...connection, onWarnings: (warnings: readonly string[]) => print.warn(warnings) };
+  const connection: Connection = command.http
+    ? await connectionOf(flags, env, command)
+    : { settings: clientSettings(parseFlags([], []).flags, {}, undefined), helper: lazyTokenHelper(env) };
+  const { helper, project, warning } = connection;
+  if (warning !== undefined) print.error(`WARNING! ${warning}`);
+  const settings = { ...connection.settings, onWarnings: (warnings: readonly string[]) => print.warn(warnings) };
   const probe = new ApiClient(settings);
   const client = session.dry ? new DryClient(probe, session.dry, session.program) : probe;
   try {
@@ -181,6 +181,7 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
       client,
       probe: command.http ? new ApiClient({ ...settings, wrapTtl: undefined }) : probe,
       helper,
+      project,
       flags,
       args,
       print,

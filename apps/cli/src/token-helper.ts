@@ -39,14 +39,15 @@ export const tokenFile = (): string => join(homedir(), '.vault-token');
  * @throws SetupError if the configuration is wrong
  */
 export async function tokenHelper(env: Environment): Promise<TokenHelper> {
-  const given = env.COFFER_CONFIG_PATH || env.VAULT_CONFIG_PATH;
-  const path = given || join(homedir(), DEFAULT_CONFIG);
-  if (!existsSync(path)) return fileHelper(tokenFile());
-  const program = await configuredProgram(path);
+  const program = await helperProgram(env);
   return program === undefined ? fileHelper(tokenFile()) : externalHelper(program, env);
 }
 
-async function configuredProgram(path: string): Promise<string | undefined> {
+/** The value of `token_helper`. @throws SetupError */
+export async function helperProgram(env: Environment): Promise<string | undefined> {
+  const given = env.COFFER_CONFIG_PATH || env.VAULT_CONFIG_PATH;
+  const path = given || join(homedir(), DEFAULT_CONFIG);
+  if (!existsSync(path)) return undefined;
   const { ConfigError, decodeHcl, parseHclOrJson } = await import('@coffer/config');
   try {
     const { items } = parseHclOrJson(decodeHcl(readFileSync(path), path), path);
@@ -97,8 +98,10 @@ export function fileHelper(path: string): TokenHelper {
 
 /** A program that is told `get`, or `store` with the token on its standard input. */
 export function externalHelper(program: string, env: Environment): TokenHelper {
+  const command = process.platform === 'win32' ? `"${resolve(program)}"` : resolve(program);
   const run = (operation: 'get' | 'store', input?: string): string => {
-    const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', `${resolve(program)} ${operation}`], {
+    const { status, stdout, stderr, error } = spawnSync(`${command} ${operation}`, {
+      shell: true,
       env: env as NodeJS.ProcessEnv,
       encoding: 'utf8',
       ...(input === undefined ? {} : { input }),

@@ -42,6 +42,7 @@ const agent: Command = {
   usage: '[options]',
   help: 'Starts an agent next to an application. It logs in, renews the token, and\nrenders secrets into files or into the environment of a child process.\n\n    $ vault agent -config=agent.hcl',
   http: true,
+  withoutProject: true,
   withoutStoredToken: true,
   flags: FLAGS,
   arguments: { min: 0, max: 0 },
@@ -54,6 +55,7 @@ const proxy: Command = {
   usage: '[options]',
   help: 'Starts a proxy next to an application. It logs in and forwards requests with its\ntoken.\n\n    $ vault proxy -config=proxy.hcl',
   http: true,
+  withoutProject: true,
   withoutStoredToken: true,
   flags: FLAGS,
   arguments: { min: 0, max: 0 },
@@ -68,6 +70,7 @@ const generateConfig: Command = {
   usage: '[options] [path/to/config.hcl]',
   help: 'Writes a configuration that runs a program with secrets in its environment. The default path is agent.hcl.\n\n    $ vault agent generate-config -type=env-template -exec="./my-app arg1" \\\n        -path=secret/foo -path="secret/my-app/*"',
   http: true,
+  withoutProject: true,
   flags: [
     {
       name: 'type',

@@ -49,6 +49,7 @@ import { raftVerifyCommand } from './operator/operator-raft-verify.ts';
 import { repeatRevocationsCommand } from './operator/repeat-revocations.ts';
 import { replicationSwitchCommand } from './operator/replication-switch.ts';
 import { policyCommands } from './policy/policy.ts';
+import { projectInitCommand } from './project.ts';
 import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
@@ -108,6 +109,7 @@ export const COMMANDS: readonly Command[] = [
   lostWritesCommand,
   repeatRevocationsCommand,
   ...policyCommands,
+  projectInitCommand,
   ...sshCommands,
   ...statusCommands,
   ...tokenCommands,
@@ -144,6 +146,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('plugin runtime', 'Interact with the catalog of plugin runtimes'),
   group('policy', 'Interact with policies'),
   group('print', 'Prints runtime configurations'),
+  group('project', 'Set up a directory for "run" and "login"'),
   group('secrets', 'Interact with secrets engines'),
   group('token', 'Interact with tokens'),
   group('transit', 'Interact with Transit secrets engines'),

@@ -5,6 +5,7 @@ import { UsageError } from '../flags.ts';
 import { fromEnvironment } from '../http-flags.ts';
 import { parseKeyValues, textsOf } from '../key-values.ts';
 import { loginMethod } from '../login-methods.ts';
+import type { ProjectLogin } from '../project/project-file.ts';
 import { StoreError } from '../token-helper.ts';
 import { cleanPath } from './generic.ts';
 import { withSecondFactor } from './second-factor.ts';
@@ -17,6 +18,7 @@ const login: Command = {
   name: 'login',
   synopsis: 'Authenticate locally',
   withoutStoredToken: true,
+  asksForApproval: true,
   usage: '[options] [AUTH K=V...]',
   help: 'Authenticates users or machines, and stores the token for later commands.\n\n    $ vault login s.3jnbMAKl1i4YS3QoKdbHzGXq\n\n    $ vault login -method=userpass username=my-username',
   http: true,
@@ -26,12 +28,13 @@ const login: Command = {
       name: 'method',
       kind: 'text',
       value: 'string',
-      help: 'Auth method type, such as "userpass". The default is "token".',
+      help: 'Auth method type, such as "userpass". The default is that of the project file, or "token".',
     },
     { name: 'path', kind: 'text', value: 'string', help: 'Mount path of the auth method. The default is its type.' },
     { name: 'no-store', kind: 'bool', help: 'Do not store the token in the token helper.' },
     { name: 'no-print', kind: 'bool', help: 'Do not print the token.' },
     { name: 'token-only', kind: 'bool', help: 'Print only the token; short for -field=token -no-store.' },
+    { name: 'yes', kind: 'bool', help: 'Approve the server of the project file without a prompt.' },
     { name: 'no-verify', kind: 'bool', help: 'Store the token without looking it up on the server.', hidden: true },
   ],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
@@ -39,11 +42,12 @@ const login: Command = {
 };
 
 async function runLogin(context: CommandContext): Promise<number> {
-  const { flags, args, print } = context;
+  const { flags, args, print, project } = context;
   const tokenOnly = flags.bool('token-only');
   const noStore = flags.bool('no-store') || tokenOnly;
   if (noStore && flags.bool('no-print')) throw new UsageError('-no-store and -no-print cannot be used together');
-  const name = cleanPath(flags.text('method') ?? '') || 'token';
+  const defaults = projectLogin(context);
+  const name = cleanPath(flags.text('method') ?? defaults?.method ?? '') || 'token';
   const method = await loginMethod(name, context);
   if (!method)
     throw new UsageError(
@@ -51,8 +55,12 @@ async function runLogin(context: CommandContext): Promise<number> {
         `Unknown auth method: ${name}. Use "${context.program} auth list" to see the complete list of auth methods. Additionally, some auth methods are only available via the HTTP API.`,
       ),
     );
-  const { mount, ...config } = configOf(context, name, args);
-  const path = cleanPath(textOf(mount) ?? (flags.text('path') || method.defaultPath));
+  if (project) await (await import('../project/approve-login.ts')).approveLogin(context, project, defaults);
+  const { mount, ...config }: Config = {
+    ...(defaults?.role && { role: defaults.role }),
+    ...configOf(context, name, args),
+  };
+  const path = cleanPath(textOf(mount) ?? (flags.text('path') || defaults?.path || method.defaultPath));
   const { authenticate } = await import('../login-session.ts');
   const first = await withSecondFactor(context, await authenticate(context, method, path, config));
   if (!first) throw new CommandError('Vault returned an empty secret');
@@ -63,7 +71,8 @@ async function runLogin(context: CommandContext): Promise<number> {
   if (!noStore) {
     const failure = await store(context, answer);
     if (failure !== undefined) return failure;
-    if (fromEnvironment(context.env, 'TOKEN') !== undefined) noteEnvironment(context);
+    if (fromEnvironment(context.env, 'TOKEN') !== undefined && project?.addressSource !== 'file')
+      noteEnvironment(context);
   } else if (!tokenOnly) noteNotStored(context);
   if (flags.bool('no-print')) return 0;
   if (tokenOnly) return print.fieldOf(answer, 'token');
@@ -76,6 +85,15 @@ async function runLogin(context: CommandContext): Promise<number> {
     print.line('');
   }
   return print.secret(answer);
+}
+
+/** The project file's auth method, unless the command line has another one, or a token. */
+function projectLogin({ project, flags, args: [first] }: CommandContext): ProjectLogin | undefined {
+  const login = project?.addressSource === 'override' ? undefined : project?.login;
+  // GitHub's parameter has the same name as that of a token login.
+  const isToken =
+    first !== undefined && (!first.includes('=') || (/^token=/.test(first) && login?.method !== 'github'));
+  return (flags.text('method') ?? (isToken ? 'token' : login?.method)) === login?.method ? login : undefined;
 }
 
 /** The answer with the token: a wrapped one is unwrapped, unless it is to be passed on. @throws CommandError */

@@ -1,0 +1,58 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { withoutSlashes } from '@coffer/kernel';
+import type { CommandContext } from '../command.ts';
+import { UsageError } from '../flags.ts';
+import { fromEnvironment } from '../http-flags.ts';
+import { codeOf } from '../key-values.ts';
+import { loginMethod } from '../login-methods.ts';
+import { saveApproval } from './approve-login.ts';
+import { PROJECT_FILE } from './find-project.ts';
+import { parseProject } from './project-file.ts';
+
+/** `coffer project init`. @throws UsageError, SetupError */
+export async function initProject(context: CommandContext): Promise<number> {
+  const { flags, args, env, client, print, program } = context;
+  const address = flags.text('address') || fromEnvironment(env, 'ADDR');
+  if (address === undefined) throw new UsageError("Give the server's address with -address or VAULT_ADDR.");
+  const method = flags.text('method');
+  if (method === undefined && (flags.has('login-path') || flags.has('role')))
+    throw new UsageError('-login-path and -role need -method.');
+  if (method !== undefined && !(await loginMethod(method, context)))
+    throw new UsageError(`-method: unknown auth method ${JSON.stringify(method)}`);
+
+  const environments = environmentsOf(args);
+  const contents = {
+    address,
+    namespace: withoutSlashes(client.settings.namespace ?? '') || undefined,
+    login: method && { method, path: flags.text('login-path'), role: flags.text('role') },
+    resolve_references: flags.boolOr('resolve-references'),
+    default_environment: [...environments.keys()][0],
+    environments: Object.fromEntries(environments),
+  };
+  const text = `${JSON.stringify(contents, undefined, 2)}\n`;
+  const project = parseProject(text, resolve(PROJECT_FILE));
+  try {
+    // Writing over it would follow a link.
+    if (flags.bool('force')) rmSync(project.file, { force: true });
+    writeFileSync(project.file, text, { flag: 'wx' });
+  } catch (error) {
+    if (codeOf(error) !== 'EEXIST') throw error;
+    throw new UsageError(`${project.file} exists already. Edit it, or replace it with -force.`);
+  }
+  saveApproval(context, project, project.login);
+  print.line(`Success! Wrote ${PROJECT_FILE}. It holds no secrets: commit it.`);
+  print.line(`Next: "${program} login", then "${program} run -- COMMAND".`);
+  return 0;
+}
+
+function environmentsOf(args: readonly string[]): ReadonlyMap<string, { readonly paths: readonly string[] }> {
+  const environments = new Map<string, { readonly paths: readonly string[] }>();
+  for (const arg of args) {
+    const [, name, path] = /^(\w[\w.-]*)=(.+)$/.exec(arg) ?? [];
+    if (name === undefined || path === undefined)
+      throw new UsageError(`Expected ENVIRONMENT=PATH, such as dev=secret/shop/dev, but got ${JSON.stringify(arg)}`);
+    environments.set(name, { paths: [...(environments.get(name)?.paths ?? []), path] });
+  }
+  return environments;
+}
