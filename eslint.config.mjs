@@ -104,12 +104,14 @@ const boundaries = [
       'scope:server',
       'scope:snapshot',
       'scope:import',
+      'scope:browser-safe',
       'scope:plugin',
       'scope:plugin-lib',
     ],
   },
   // It runs in browsers, and knows the server by its API.
-  { sourceTag: 'scope:ui', onlyDependOnLibsWithTags: [] },
+  { sourceTag: 'scope:ui', onlyDependOnLibsWithTags: ['scope:browser-safe'] },
+  { sourceTag: 'scope:browser-safe', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'scope:testing', onlyDependOnLibsWithTags: ['*'] },
 ];
 
@@ -247,6 +249,14 @@ export default tseslint.config(
         'error',
         { name: '@coffer/kernel', importNames: ['systemClock', 'systemRandom'], message: 'Inject RUNTIME.' },
       ],
+    },
+  },
+  {
+    files: ['libs/formats/secret-files/src/**/*.ts'],
+    ignores: ['**/*.{spec,fixture}.ts'],
+    rules: {
+      'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'It also runs in browsers.' }] }],
+      'no-restricted-globals': ['error', 'Buffer', 'process', 'fetch', 'WebSocket'],
     },
   },
   {

@@ -12,7 +12,9 @@ const here = import.meta.dirname;
 const site = join(here, 'dist/site');
 const stamp = join(here, 'dist/site.stamp');
 
-const state = stateOf(here, ['src/**/*.{ts,tsx,css,svg}', 'index.html', '*.mjs', 'package.json']);
+const state =
+  stateOf(here, ['src/**/*.{ts,tsx,css,svg}', 'index.html', '*.mjs', 'package.json']) +
+  stateOf(join(here, '../../libs/formats/secret-files'), ['src/*.ts']);
 
 if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== state || !existsSync(join(site, 'index.html'))) {
   const { build } = await import('vite');

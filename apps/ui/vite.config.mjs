@@ -1,9 +1,10 @@
-import { defineConfig } from 'vite';
+import { defaultClientConditions, defineConfig } from 'vite';
 
 export default defineConfig({
   root: import.meta.dirname,
   base: '/ui/',
   logLevel: 'warn',
+  resolve: { conditions: ['@coffer/source', ...defaultClientConditions] },
   build: {
     outDir: 'dist/site',
     emptyOutDir: true,

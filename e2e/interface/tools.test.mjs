@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { parseEnv } from 'node:util';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { assertNowhere, signInByToken } from './person.mjs';
@@ -176,13 +178,30 @@ describe('daily tasks in the web UI', () => {
     await page.waitForURL(/shop\/prod\/api/);
   });
 
+  it('exports for the chosen target, and names a value that it cannot hold', async () => {
+    await api('POST', 'secret/data/quoted', { data: { A: "p'a$s", B: '${stays-here}' } });
+    await open('secret/secret/quoted');
+    await press('Export');
+    await page.getByLabel('Target').selectOption('python-dotenv');
+    await see('"B": python-dotenv expands');
+    assert.ok(await button('Download').isDisabled());
+    assert.equal(await button('Copy to the clipboard').count(), 0);
+    await assertNowhere(page, 'stays-here');
+    await page.getByLabel('Target').selectOption('node');
+    const [download] = await Promise.all([page.waitForEvent('download'), press('Download')]);
+    assert.deepEqual(
+      { ...parseEnv(await text(await download.createReadStream())) },
+      { A: "p'a$s", B: '${stays-here}' },
+    );
+  });
+
   it('exports a secret that imports unchanged, and says what .env cannot carry', async () => {
     await open('secret/secret/old/a');
     await press('Export');
-    await page.getByRole('radio', { name: '.env' }).click();
+    await page.getByLabel('Target').selectOption('node');
     await see('"id" becomes a string');
     await assertNowhere(page, 'stays-here');
-    await page.getByRole('radio', { name: 'YAML' }).click();
+    await page.getByLabel('Target').selectOption('yaml');
     const [download] = await Promise.all([page.waitForEvent('download'), press('Download')]);
     assert.equal(download.suggestedFilename(), 'a.yaml');
     await follow('old');

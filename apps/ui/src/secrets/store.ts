@@ -1,11 +1,12 @@
 import { queryOptions } from '@tanstack/react-query';
 import type { QueryClient } from '@tanstack/react-query';
+import { differing, parseExact } from '@coffer/secret-files';
+import type { Values } from '@coffer/secret-files';
 import { ApiError } from '../api/api-error.ts';
 import { ask, askData, askText } from '../api/ask.ts';
 import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
-import { parseExact } from './exact-json.ts';
 import type { Data, Responses } from '../api/responses.ts';
 
 /** Where a secret is. */
@@ -24,7 +25,7 @@ export const isGone = ({ destroyed, deletion_time: end }: Omit<VersionInfo, 'cre
 export type Metadata = Data<'GET {kv}/metadata/{path}'>;
 
 /** Values by their names. They are never kept: who asks takes one, and lets the others go. */
-export type Values = Readonly<Record<string, unknown>>;
+export type { Values };
 
 type Written = Responses['POST {kv}/data/{path}'];
 
@@ -211,12 +212,6 @@ export async function destroySecret(place: Place): Promise<void> {
     ? ask('DELETE {kv}/metadata/{path}', versioned(place))
     : ask('DELETE {kv1}/{path}', plain(place)));
 }
-
-/** Names whose values are others in two states of a secret. */
-export const differing = (before: Values, after: Values): readonly string[] =>
-  [...new Set([...Object.keys(before), ...Object.keys(after)])].filter(
-    (name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]),
-  );
 
 /** Names whose values differ between two versions; the values are let go. @throws ApiError */
 export async function changedNames(

@@ -1,5 +1,6 @@
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
+import { parseExact } from '@coffer/secret-files';
 import { ask } from '../../api/ask.ts';
 import { runApproved } from '../../api/call.ts';
 import { signInNamespace } from '../../api/namespace.ts';
@@ -8,7 +9,6 @@ import type { OwnRequest } from '../../api/own-requests.ts';
 import type { Lease } from '../../parts/lease-life.tsx';
 import { Question } from '../../parts/question.tsx';
 import { saveFile } from '../../parts/save-file.ts';
-import { parseExact } from '../../secrets/exact-json.ts';
 import { Answer } from '../engines/answer.tsx';
 import { RowAction } from './actions.tsx';
 import type { Open } from './actions.tsx';

@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
+import { textOf } from '@coffer/secret-files';
 import type { FormField } from '../../engines/api-document.ts';
 import { LeaseLife } from '../../parts/lease-life.tsx';
 import type { Lease } from '../../parts/lease-life.tsx';
 import { Well } from '../../parts/well.tsx';
-import { textOf } from '../../secrets/exact-json.ts';
 import { Leaves } from './leaves.tsx';
 
 interface AnswerProps {

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { hasDuplicateKey, textOf } from '@coffer/secret-files';
 import { keepsVersions } from '../../api/mounts.ts';
-import { hasDuplicateKey, textOf } from '../../secrets/exact-json.ts';
 import { FOR_DISPLAY, readLatest, readValues } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
 import { readFailure } from '../../api/api-error.ts';

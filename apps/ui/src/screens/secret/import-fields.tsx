@@ -1,10 +1,7 @@
 import { useMemo, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
-import { textOf } from '../../secrets/exact-json.ts';
-import { ImportError } from '../../secrets/import-error.ts';
-import { FORMATS, detectFormat, parseImport, readTextFile } from '../../secrets/import-file.ts';
-import type { Format } from '../../secrets/import-file.ts';
-import { differing } from '../../secrets/store.ts';
+import { FORMATS, ImportError, detectFormat, differing, parseImport, readTextFile, textOf } from '@coffer/secret-files';
+import type { Format } from '@coffer/secret-files';
 import type { Values } from '../../secrets/store.ts';
 import { count, listed } from '../../words/time.ts';
 import './import.css';

@@ -1,4 +1,4 @@
-import { parseExact, textOf } from '../../secrets/exact-json.ts';
+import { parseExact, textOf } from '@coffer/secret-files';
 import type { Values } from '../../secrets/store.ts';
 
 /** New texts by the names of keys; null takes a key away. */

@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
+import { textOf } from '@coffer/secret-files';
 import { ApiError, readFailure } from '../../api/api-error.ts';
 import { say } from '../../parts/said.tsx';
 import { Well } from '../../parts/well.tsx';
-import { textOf } from '../../secrets/exact-json.ts';
 import { FOR_DISPLAY, dataPath, readValues } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import type { Known } from './use-secret.ts';

@@ -1,9 +1,10 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
+import { differing } from '@coffer/secret-files';
 import { notDone } from '../../parts/not-done.ts';
 import { say } from '../../parts/said.tsx';
-import { differing, forgetSecret, overwriteSecret, readValues, withChanges } from '../../secrets/store.ts';
+import { forgetSecret, overwriteSecret, readValues, withChanges } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
 import { listed } from '../../words/time.ts';
 import type { Draft } from './draft.ts';

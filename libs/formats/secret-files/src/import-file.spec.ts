@@ -13,6 +13,8 @@ const SAVED: Record<string, (text: string) => Buffer> = {
   'BOM and CRLF': (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
   CR: (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'UTF-16LE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
+  'UTF-16LE without a BOM': (text) => Buffer.from(text, 'utf16le'),
+  'UTF-16BE without a BOM': (text) => Buffer.from(text, 'utf16le').swap16(),
   'UTF-16BE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
 };
 const read = (bytes: Buffer): Promise<string> => readTextFile(new Blob([new Uint8Array(bytes)]));
@@ -25,7 +27,6 @@ for (const [format, text] of Object.entries(FILES))
 
 it('rejects files that it would misread', async () => {
   await expect(read(Buffer.from('A=zoë', 'latin1'))).rejects.toThrow('not UTF-8');
-  await expect(read(Buffer.from('A=b', 'utf16le'))).rejects.toThrow('not UTF-8');
   await expect(read(Buffer.alloc(2 ** 20 + 1, 'a'))).rejects.toThrow('larger than 1 MiB');
 });
 
@@ -40,6 +41,7 @@ it.each([
   [String.raw`A="1\n\"2\"\\n\d"`, '1\n"2"\\n\\d'],
   [String.raw`A='C:\new\'`, 'C:\\new\\'],
   ['A=`"b" \'c\'`', `"b" 'c'`],
+  [String.raw`A='it'\''s'`, "it's"],
   ['A=${B}/$C', '${B}/$C'],
   ["A='1\n# 2\nB=3'", '1\n# 2\nB=3'],
 ])('reads %j', (text, value) => {
@@ -67,6 +69,9 @@ it.each([
   ['A="hunter2\nB=2', 'Line 1: the value of A has no closing quote'],
   ['A="a"hunter2', 'continues after its closing quote'],
   ['A=“hunter2”', 'typographic quotes'],
+  ['A=1\nB=hunter2\0', 'Line 2 has a NUL byte'],
+  ['A=\npostgres://app:hunter2@db?ssl=true', 'Line 2: expected KEY=value'],
+  ['\u001bA=1\n\u001bA=hunter2', '"\\u001bA" is defined twice'],
   ['# nothing', 'no keys'],
   ['{"a": hunter2}', 'Invalid JSON'],
   ['{"a": 1,\n"a": "hunter2"}', 'Line 2: a key is defined twice'],

@@ -1,9 +1,9 @@
 import { parseDocument, visit } from 'yaml';
 import type { YAMLError } from 'yaml';
 import { parseDotenv } from './dotenv.ts';
-import { parseExact } from './exact-json.ts';
+import { hasDuplicateKey, parseExact } from './exact-json.ts';
 import { ImportError } from './import-error.ts';
-import type { Values } from './store.ts';
+import type { Values } from './values.ts';
 
 export const FORMATS = ['.env', 'JSON', 'YAML'] as const;
 export type Format = (typeof FORMATS)[number];
@@ -11,20 +11,26 @@ export type Format = (typeof FORMATS)[number];
 /** The largest file that can be imported. */
 export const IMPORT_BYTES_MAX = 1 << 20;
 
-/** The text of a file in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it. @throws ImportError */
-export async function readTextFile(file: Blob): Promise<string> {
-  if (file.size > IMPORT_BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const mark = bytes.subarray(0, 2).join();
-  const encoding = mark === '255,254' ? 'utf-16le' : mark === '254,255' ? 'utf-16be' : 'utf-8';
-  const notText = new ImportError('The file is not UTF-8 text. Save it as UTF-8 and choose it again.');
-  if (encoding === 'utf-8' && bytes.includes(0)) throw notText;
+/** UTF-16 is known by its byte order mark, or by two ASCII characters at the start. */
+function encodingOf(bytes: Uint8Array): string {
+  const [a, b, c, d] = bytes;
+  if ((a === 0xff && b === 0xfe) || (a && b === 0 && c && d === 0)) return 'utf-16le';
+  return (a === 0xfe && b === 0xff) || (a === 0 && b && c === 0 && d) ? 'utf-16be' : 'utf-8';
+}
+
+/** The text of a file in UTF-8, or in UTF-16, as PowerShell writes it. @throws ImportError */
+export function decodeFile(bytes: Uint8Array): string {
+  if (bytes.length > IMPORT_BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw notText;
+    throw new ImportError('The file is not UTF-8 text. Save it as UTF-8 and try again.');
   }
 }
+
+/** As `decodeFile`, for an upload. @throws ImportError */
+export const readTextFile = async (file: Blob): Promise<string> =>
+  decodeFile(new Uint8Array(await file.slice(0, IMPORT_BYTES_MAX + 1).arrayBuffer()));
 
 /** By the file's extension, or else by the first line that is not a comment. */
 export function detectFormat(text: string, fileName = ''): Format {
@@ -38,6 +44,11 @@ export function detectFormat(text: string, fileName = ''): Format {
 /** The keys and values in a text; at least one. @throws ImportError */
 export function parseImport(source: string, format: Format): Values {
   const text = source.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
+  const nul = text.split('\n').findIndex((line) => line.includes('\0'));
+  if (nul >= 0)
+    throw new ImportError(
+      `Line ${String(nul + 1)} has a NUL byte. Save the file as UTF-8, with binary values in base64.`,
+    );
   const parsed = { '.env': parseDotenv, JSON: parseJson, YAML: parseYaml }[format](text);
   if (typeof parsed !== 'object' || parsed === null || Object.getPrototypeOf(parsed) !== Object.prototype)
     throw new ImportError('Expected keys with values, not a list or a single value.');
@@ -49,20 +60,19 @@ export function parseImport(source: string, format: Format): Values {
 const lineOf = ({ linePos }: YAMLError): string => `Line ${String(linePos?.[0].line ?? 1)}`;
 
 function parseJson(text: string): unknown {
-  let parsed: unknown;
   try {
-    parsed = parseExact(text);
+    if (!hasDuplicateKey(text)) return parseExact(text);
   } catch (error) {
-    // The browser's message may quote a value.
+    if (error instanceof RangeError) throw new ImportError('The JSON is nested too deeply.');
+    // The parser's message may quote a value.
     const place = /line \d+ column \d+/.exec(String(error))?.[0];
     throw new ImportError(
       `Invalid JSON${place === undefined ? '' : ` at ${place}`}. Check quotes and commas, and remove comments.`,
     );
   }
-  // JSON.parse silently keeps the last of two equal keys. JSON is YAML too, and that parser reports them.
+  // JSON.parse silently keeps the last of two equal keys. JSON is YAML too, and that parser finds the line.
   const duplicate = parseDocument(text).errors.find(({ code }) => code === 'DUPLICATE_KEY');
-  if (duplicate) throw new ImportError(`${lineOf(duplicate)}: a key is defined twice.`);
-  return parsed;
+  throw new ImportError(duplicate ? `${lineOf(duplicate)}: a key is defined twice.` : 'A key is defined twice.');
 }
 
 const YAML_REASONS: Partial<Record<YAMLError['code'], string>> = {

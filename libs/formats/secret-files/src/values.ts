@@ -1,0 +1,23 @@
+/** The data of a secret. Numbers that JavaScript cannot hold are `JSON.rawJSON`. */
+export type Values = Readonly<Record<string, unknown>>;
+
+/** Control and invisible characters, and `##[`, which starts a command anywhere in a line of GitHub Actions' log. */
+const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#\[)/gu;
+
+/** JSON on one line, with nothing that a terminal or a CI runner would act on. */
+export const displayJson = (value: unknown): string =>
+  JSON.stringify(value).replaceAll(UNSAFE, (char) =>
+    char.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),
+  );
+
+/** Whether a key has only letters, digits, `_`, `.` and `-`. */
+export const isPlainKey = (key: string): boolean => /^[\p{L}\p{N}_.-]+$/u.test(key);
+
+/** A key for a table or a message; in quotes unless it is plain. */
+export const displayKey = (key: string): string => (isPlainKey(key) ? key : displayJson(key));
+
+/** The strings and the texts of exact numbers in a value, at any depth. */
+export function stringsIn(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
+}
