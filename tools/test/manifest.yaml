@@ -38,7 +38,7 @@ subjects:
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
   bench: []
   chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]
-  clients: [apps/cli, libs/clients/api-client, libs/http, libs/base/grpc-socket]
+  clients: [apps/cli, libs/clients/api-client, libs/http, libs/base/grpc-socket, libs/formats/secret-files]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
   conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
   containers: [Dockerfile, deploy/image]
@@ -47,7 +47,7 @@ subjects:
   document: [apps/cli, libs/base/config, Dockerfile]
   engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
   harness: [libs/testing]
-  interface: [apps/ui]
+  interface: [apps/ui, libs/formats/secret-files]
   kit: [libs/sdk, tools, .github, .ci]
   kubernetes: [apps/csi-provider, apps/injector, apps/operator, libs/clients/workload-access, helm]
   lifetime: [libs/node, libs/storage/replication]
@@ -431,6 +431,7 @@ tasks:
   clients/calendar: { tier: rotating, seconds: 7, needs: [curl, python] }
   clients/cli-flags: { tier: rotating, seconds: 3 }
   clients/cli-input: { tier: rotating, seconds: 10, needs: [curl] }
+  clients/env-files: { tier: rotating, seconds: 15, needs: [docker-client, python] }
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
@@ -763,6 +764,7 @@ tasks:
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
   vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
+  vault/kv-values: { tier: rotating, seconds: 20, needs: [netns, vault] }
   vault/mfa-providers: { tier: rotating, seconds: 64, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }

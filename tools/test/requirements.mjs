@@ -49,6 +49,7 @@ export const REQUIREMENTS = {
     'mmdebstrap debootstrap debian-archive-keyring',
     'mmdebstrap debootstrap /usr/share/keyrings/debian-archive-keyring.gpg',
   ),
+  'docker-client': debian('docker.io', 'docker'),
   etcd: debian('etcd-server', 'etcd'),
   faketime: debian('faketime'),
   freeradius: debian('freeradius'),

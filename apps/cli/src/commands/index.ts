@@ -15,6 +15,7 @@ import { kvRestoreCommands } from './kv/kv-restore.ts';
 import { kvSearchCommands } from './kv/kv-search.ts';
 import { kvUsageCommands } from './kv/kv-usage.ts';
 import { kvTransferCommands } from './kv/kv-transfer.ts';
+import { kvValuesCommands } from './kv/kv-values.ts';
 import { kvCommands } from './kv/kv.ts';
 import { loginCommands } from './login.ts';
 import { versionCommands } from './version.ts';
@@ -65,6 +66,7 @@ export const COMMANDS: readonly Command[] = [
   ...kvSearchCommands,
   ...kvUsageCommands,
   ...kvTransferCommands,
+  ...kvValuesCommands,
   ...loginCommands,
   ...versionCommands,
   ...versionHistoryCommands,

@@ -1,0 +1,58 @@
+import { appendFileSync, chmodSync, fstatSync, statSync, writeFileSync } from 'node:fs';
+import { TARGETS, exportValues, githubMasks } from '@coffer/secret-files';
+import type { Target } from '@coffer/secret-files';
+import type { CommandContext } from '../../../command.ts';
+import { CommandError } from '../../../command-error.ts';
+import { UsageError } from '../../../flags.ts';
+import { readSource } from './read-secret.ts';
+
+const OWNER_ONLY = 0o600;
+
+function targetOf({ flags, print }: CommandContext): Target {
+  const name = flags.text('target')?.toLowerCase() ?? print.format;
+  const target = TARGETS.find((each) => each === name);
+  if (target === undefined) throw new UsageError(`-target must name what will read the export: ${TARGETS.join(', ')}.`);
+  if (flags.has('format') && print.format !== 'table' && print.format !== target)
+    throw new UsageError(`-format=${print.format} conflicts with -target=${target}. Remove one.`);
+  return target;
+}
+
+function githubEnvFile({ env, flags }: CommandContext): string {
+  if (flags.has('output')) throw new UsageError('-target=github-actions writes to GITHUB_ENV. Remove -output.');
+  if (!env.GITHUB_ENV)
+    throw new UsageError('-target=github-actions runs in a workflow step, but GITHUB_ENV is not set.');
+  const file = statSync(env.GITHUB_ENV, { bigint: true, throwIfNoEntry: false });
+  const stdout = fstatSync(1, { bigint: true });
+  if (file?.ino === stdout.ino && file.dev === stdout.dev)
+    throw new UsageError('Do not redirect the output to GITHUB_ENV: the runner must read it to mask the values.');
+  return env.GITHUB_ENV;
+}
+
+function writePrivateFile(file: string, text: string): void {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile()) chmodSync(file, OWNER_ONLY);
+  writeFileSync(file, text, { mode: OWNER_ONLY });
+}
+
+/** `kv export`. @returns the exit code */
+export async function runExport(context: CommandContext): Promise<number> {
+  const { args, flags, print } = context;
+  const target = targetOf(context);
+  const githubEnv = target === 'github-actions' ? githubEnvFile(context) : undefined;
+  const { values } = await readSource(context, args[0] ?? '');
+  const { text, errors, warnings } = exportValues(values, target);
+  if (text === undefined)
+    throw new CommandError(
+      `Nothing was exported: -target=${target} cannot hold these keys. Choose another target, or other keys with -keys.\n\n` +
+        errors.map((error) => `  * ${error}`).join('\n'),
+      1,
+    );
+  for (const warning of warnings) print.error(`WARNING! ${warning}`);
+  const file = flags.text('output') ?? '-';
+  if (githubEnv !== undefined) {
+    // Commands and variables count only at the start of a line, and the step may have left one unfinished.
+    print.text(`\n${githubMasks(values)}`);
+    appendFileSync(githubEnv, `\n${text}`, { mode: OWNER_ONLY });
+  } else if (file === '-') print.text(text);
+  else writePrivateFile(file, text);
+  return 0;
+}
