@@ -18,6 +18,8 @@ export class OpenCryptoki {
   /** As the security officer, which also clears the count of failed logins. */
   resetPin(pin: string = this.pin): void {
     this.#run('--init-pin', '--login', '--so-pin', DEFAULT_SO_PIN, '--new-pin', pin);
+    // Only a login clears CKF_USER_PIN_FINAL_TRY.
+    this.#run('--login', '--pin', pin, '--list-objects');
   }
 
   /** Runs `pkcs11-tool` as the user. @returns its output */

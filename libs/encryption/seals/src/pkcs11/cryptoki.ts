@@ -15,6 +15,7 @@ const PLACES = {
   C_GetTokenInfo: 7,
   C_OpenSession: 13,
   C_Login: 19,
+  C_CreateObject: 21,
   C_DestroyObject: 23,
   C_GetAttributeValue: 25,
   C_FindObjectsInit: 27,

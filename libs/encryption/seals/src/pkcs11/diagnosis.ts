@@ -53,12 +53,14 @@ export class Diagnosis {
     if (warning) this.#steps.push({ name: 'Load Library', status: 'warn', message: warning, calls: [], output: '' });
     // Several seals may have the same wrong PIN.
     const attempt = { token, pin, isRetry: false, acquireLogin: undefined, signal: NEVER_ABORTED };
-    const login = guardedLogin(attempt, () => this.#ask({ kind: 'login' }));
+    const login = guardedLogin(attempt, (isExclusive) => this.#ask({ kind: 'login', isExclusive }));
     const done = await this.#record('Log In', login, () => 'logged in');
-    if (this.#steps.at(-1)?.calls.at(-1)?.result === 'CKR_USER_ALREADY_LOGGED_IN') {
+    if (this.#steps.at(-1)?.calls.some(({ result }) => result === 'CKR_USER_ALREADY_LOGGED_IN')) {
       const message = 'the PIN was not checked, because another program is logged in';
       this.#steps.push({ name: 'Check PIN', status: 'warn', message, calls: [], output: '' });
     }
+    if (done?.warning)
+      this.#steps.push({ name: 'Serialize Logins', status: 'warn', message: done.warning, calls: [], output: '' });
     return done;
   }
 

@@ -69,13 +69,24 @@ export class FinalTryError extends Error {
   }
 }
 
+/** A login was not attempted, because another process holds the `TokenLock`. */
+export class LoginBusyError extends Error {
+  constructor() {
+    super('another node is logging in to the token: try again in a few seconds');
+  }
+}
+
 /** The key needs a context-specific login, and the order lacks `mayLogIn`. The session is still good. */
 export class LoginRequiredError extends Error {}
 
 /** What the server wants of the process that has the library. */
 export type Work =
   | { readonly kind: 'status' }
-  | { readonly kind: 'login' }
+  | {
+      readonly kind: 'login';
+      /** Takes the `TokenLock`. */
+      readonly isExclusive?: boolean;
+    }
   | { readonly kind: 'public-key'; readonly key: SigningKeyChoice }
   | {
       readonly kind: 'generate';
@@ -131,6 +142,8 @@ export interface Failed {
   readonly isAmbiguous?: boolean;
   /** See `LoginRequiredError`. */
   readonly needsLogin?: boolean;
+  /** See `FinalTryError` and `LoginBusyError`. */
+  readonly isUnattempted?: boolean;
   /** The function of the library that refused, and its `CKR_…`. */
   readonly refusal?: { readonly call: string; readonly code: string };
 }

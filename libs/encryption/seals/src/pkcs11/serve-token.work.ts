@@ -1,6 +1,6 @@
 import { traceMarker } from './call-trace.ts';
 import type { Tracer } from './cryptoki.ts';
-import { AmbiguousKeyError, FinalTryError, LoginRequiredError } from './messages.ts';
+import { AmbiguousKeyError, FinalTryError, LoginBusyError, LoginRequiredError } from './messages.ts';
 import type { Answer, Done, Failed, Order } from './messages.ts';
 import { CryptokiError } from './return-codes.ts';
 import { decrypt, encrypt } from './token-cipher.ts';
@@ -27,7 +27,7 @@ export async function serveToken(isTraced: boolean): Promise<void> {
     try {
       session ??= new TokenSession(order.access, trace);
       session.mayLogIn = order.mayLogIn ?? false;
-      answer = { ...done(session, order), warning };
+      answer = { warning, ...done(session, order) };
     } catch (error) {
       answer = failed(error as Error);
     }
@@ -66,6 +66,7 @@ function failed(error: Error): Failed {
     failure: error.message,
     isAmbiguous: error instanceof AmbiguousKeyError,
     needsLogin: error instanceof LoginRequiredError,
+    isUnattempted: error instanceof FinalTryError || error instanceof LoginBusyError,
     ...(isRefusal && { refusal: { call: error.call, code: error.code } }),
   };
 }
@@ -75,8 +76,7 @@ function done(session: TokenSession, { work }: Order): Done {
     case 'status':
       return { bytes: new Uint8Array(), token: session.status() };
     case 'login':
-      session.logIn();
-      return { bytes: new Uint8Array() };
+      return { bytes: new Uint8Array(), warning: session.logIn(work.isExclusive) };
     case 'random':
       return { bytes: session.random(work.count) };
     case 'decrypt':

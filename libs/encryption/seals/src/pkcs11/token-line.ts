@@ -1,11 +1,10 @@
-import { randomInt } from 'node:crypto';
 import { Backoff, SerialQueue, assert, messageOf, sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
 import { KeyConfigurationError, KeyRefusal } from '@coffer/sdk';
 import type { SigningHost } from '@coffer/sdk';
 import { LibraryProcess } from './library-process.ts';
 import type { Answer, Done, Failed, TokenAccess, TokenStatus, Work } from './messages.ts';
-import { guardedLogin, isWrongPin, loginJitterMs } from './token-login.ts';
+import { guardedLogin, isWrongPin } from './token-login.ts';
 
 /** A session ends when it was not used for this long: each later check then logs in, as a restart would. */
 const IDLE_MS = 5000;
@@ -104,18 +103,13 @@ export class TokenLine {
       meter?.count('pkcs11.process.restart', 1, labels);
     }
     const started = (this.#process = new LibraryProcess(this.#clock));
-    let status = await started.ask({ access, work: { kind: 'status' } }, signal);
+    const status = await started.ask({ access, work: { kind: 'status' } }, signal);
     if ('failure' in status) return status;
     if (status.warning) log?.warn(status.warning, { library: access.library });
-    // A failure that shows during the first wait causes a second one.
-    for (let limitMs = 0; !acquireLogin && loginJitterMs(tokenOf(status), this.#retriesPin) > limitMs;) {
-      limitMs = loginJitterMs(tokenOf(status), this.#retriesPin);
-      await sleep(this.#clock, randomInt(limitMs), signal);
-      status = await started.ask({ access, work: { kind: 'status' } }, signal);
-      if ('failure' in status) return status;
-    }
     const login = await this.#withLogin(started, status, { kind: 'login' }, signal);
-    return 'failure' in login ? login : this.#perform(started, work, signal);
+    if ('failure' in login) return login;
+    if (login.warning) log?.warn(login.warning, { library: access.library });
+    return this.#perform(started, work, signal);
   }
 
   /** A context-specific login counts as an attempt too, and the PIN may have changed since the session began. */
@@ -129,13 +123,16 @@ export class TokenLine {
 
   #withLogin(library: LibraryProcess, status: Done, work: Work, signal: AbortSignal): Promise<Answer> {
     const [access, isRetry, { acquireLogin }] = [this.#access, this.#retriesPin, this.#options];
-    return guardedLogin({ token: tokenOf(status), pin: access.pin, isRetry, acquireLogin, signal }, async () => {
-      this.#retriesPin = false;
-      const answer = await library.ask({ access, work, mayLogIn: true }, signal);
-      // No attempt was made.
-      if ('failure' in answer && answer.refusal?.code === 'CKF_USER_PIN_FINAL_TRY') this.#retriesPin = isRetry;
-      return answer;
-    });
+    return guardedLogin(
+      { token: tokenOf(status), pin: access.pin, isRetry, acquireLogin, signal },
+      async (isExclusive) => {
+        this.#retriesPin = false;
+        const order = { access, work: work.kind === 'login' ? { ...work, isExclusive } : work, mayLogIn: true };
+        const answer = await library.ask(order, signal);
+        if ('failure' in answer && answer.isUnattempted) this.#retriesPin = isRetry;
+        return answer;
+      },
+    );
   }
 
   #endSession(failure?: string): void {

@@ -21,6 +21,7 @@ const UNCOORDINATED: Failed = {
 const logins = new KeyedLock();
 /** `stored`: the cluster has a record of the rejection, and decides when it ends. */
 const rejections = new Map<string, 'local' | 'stored'>();
+const accepted = new Set<string>();
 
 export interface LoginAttempt {
   readonly token: TokenStatus;
@@ -33,17 +34,13 @@ export interface LoginAttempt {
 }
 
 /**
- * Sealed nodes cannot coordinate. So that those which start together see each other's failures, a seal waits for a
- * random time before it tries a new PIN, and longer if the token reports a failure. @returns the limit of that time
+ * Calls `logIn`, unless the PIN is known to be wrong or may be. `TokenSession.logIn` guards the last attempt. Routine
+ * logins with an accepted PIN are not exclusive, because the `TokenLock` would wear out the token's storage.
  */
-export function loginJitterMs({ hasFailedLogin, isFinalTry }: TokenStatus, isNewPin: boolean): number {
-  if (isFinalTry) return 0;
-  if (hasFailedLogin) return 2000;
-  return isNewPin ? 500 : 0;
-}
-
-/** Calls `logIn`, unless the PIN is known to be wrong or may be. `TokenSession.logIn` guards the last attempt. */
-export async function guardedLogin(attempt: LoginAttempt, logIn: () => Promise<Answer>): Promise<Answer> {
+export async function guardedLogin(
+  attempt: LoginAttempt,
+  logIn: (isExclusive: boolean) => Promise<Answer>,
+): Promise<Answer> {
   const { token, pin, acquireLogin, signal } = attempt;
   const credential = createHash('sha256').update(`${token.id}\0${pin}`).digest('hex');
   const permit = await acquireLogin?.(credential, signal);
@@ -51,12 +48,15 @@ export async function guardedLogin(attempt: LoginAttempt, logIn: () => Promise<A
   try {
     return await logins.run(credential, async () => {
       if (permit && permit.pin !== 'rejected' && rejections.get(credential) === 'stored') rejections.delete(credential);
-      const result = obstacleTo(attempt, permit, rejections.has(credential)) ?? (await logIn());
+      const isExclusive = !accepted.has(credential) || attempt.isRetry || token.hasFailedLogin;
+      const result = obstacleTo(attempt, permit, rejections.has(credential)) ?? (await logIn(isExclusive));
       if (!('failure' in result)) {
         outcome = 'accepted';
+        accepted.add(credential);
         rejections.delete(credential);
       } else if (isWrongPin(result)) {
         outcome = 'rejected';
+        accepted.delete(credential);
         rejections.set(credential, rejections.get(credential) ?? 'local');
       }
       return result;

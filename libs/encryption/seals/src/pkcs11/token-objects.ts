@@ -7,10 +7,11 @@ export const CKA = {
   ...{ CLASS: 0, TOKEN: 1, PRIVATE: 2, LABEL: 3, KEY_TYPE: 0x100, ID: 0x102, SENSITIVE: 0x103, EXTRACTABLE: 0x162 },
   ...{ ENCRYPT: 0x104, DECRYPT: 0x105, WRAP: 0x106, UNWRAP: 0x107, SIGN: 0x108, VERIFY: 0x10a },
   ...{ MODULUS: 0x120, MODULUS_BITS: 0x121, PUBLIC_EXPONENT: 0x122, EC_PARAMS: 0x180, EC_POINT: 0x181 },
+  VALUE: 0x11,
   ALWAYS_AUTHENTICATE: 0x202,
 };
 /** Object classes. */
-export const CKO = { public: 2, private: 3 };
+export const CKO = { data: 0, public: 2, private: 3 };
 
 type KeyName = Pick<KeyChoice, 'label' | 'id'>;
 

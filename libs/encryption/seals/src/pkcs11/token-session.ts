@@ -4,6 +4,7 @@ import { withLoginLock } from './login-lock.ts';
 import { FinalTryError, LoginRequiredError } from './messages.ts';
 import type { TokenAccess, TokenStatus } from './messages.ts';
 import { CryptokiError } from './return-codes.ts';
+import { TokenLock } from './token-lock.ts';
 import { CKA } from './token-objects.ts';
 
 const CKF_OS_LOCKING_OK = 2;
@@ -64,17 +65,33 @@ export class TokenSession {
     };
   }
 
-  /** @throws Error that names no PIN */
-  logIn(userType = CKU_USER): void {
+  /** @returns a warning if `isExclusive` cannot be honoured @throws Error that names no PIN */
+  logIn(isExclusive = false, userType = CKU_USER): string | undefined {
+    const lock = isExclusive ? new TokenLock(this) : undefined;
+    withLoginLock(this.#access.library, () => {
+      if (!lock) return this.#tryPin(userType);
+      // A sealed node asks every few seconds, which must not write to the token each time.
+      this.#refuseFinalTry();
+      lock.run(() => this.#tryPin(userType));
+    });
+    return (
+      lock?.failure &&
+      `the token cannot serialize logins (${lock.failure}): it must allow more wrong PINs than there are nodes`
+    );
+  }
+
+  #refuseFinalTry(): void {
+    if (!this.#access.allowsFinalTry && this.status().isFinalTry) throw new FinalTryError();
+  }
+
+  #tryPin(userType: number): void {
     const pin = Buffer.from(this.#access.pin);
     // Some tokens keep a login for all programs of a machine.
     const harmless = ['CKR_USER_ALREADY_LOGGED_IN', ...(userType === CKU_USER ? [] : NO_CONTEXT_LOGIN)];
+    // Read only now: another node may just have failed.
+    this.#refuseFinalTry();
     try {
-      withLoginLock(this.#access.library, () => {
-        // Read only now: another node may just have failed.
-        if (!this.#access.allowsFinalTry && this.status().isFinalTry) throw new FinalTryError();
-        this.library.call('C_Login', this.#handle, userType, pin, pin.length);
-      });
+      this.library.call('C_Login', this.#handle, userType, pin, pin.length);
     } catch (error) {
       if (!(error instanceof CryptokiError && harmless.includes(error.code))) throw error;
     }
@@ -133,6 +150,12 @@ export class TokenSession {
     library.call('C_GenerateKeyPair', session, library.struct(mechanism, 0, 0), ...templates, ...handles);
   }
 
+  create(attributes: readonly Attribute[]): bigint {
+    const created = this.library.struct(0);
+    this.library.call('C_CreateObject', this.#writing(), ...this.#template(attributes), created);
+    return wordAt(created, 0);
+  }
+
   destroy(object: bigint): void {
     this.library.call('C_DestroyObject', this.#writing(), object);
   }
@@ -178,7 +201,7 @@ export class TokenSession {
     if (needsLogin && !this.mayLogIn) throw new LoginRequiredError('the key needs a context-specific login');
     const [output, length] = [library.room(OUTPUT_BYTES), library.struct(OUTPUT_BYTES)];
     library.call(`C_${way}Init`, this.#handle, mechanism, key);
-    if (needsLogin) this.logIn(CKU_CONTEXT_SPECIFIC);
+    if (needsLogin) this.logIn(false, CKU_CONTEXT_SPECIFIC);
     library.call(`C_${way}`, this.#handle, input, input.length, output, length);
     return output.slice(0, Number(wordAt(length, 0)));
   }

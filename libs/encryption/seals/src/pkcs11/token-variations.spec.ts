@@ -8,7 +8,6 @@ import { openSeal } from '../options.fixture.ts';
 import { pkcs11 } from './pkcs11.seal.ts';
 import { pkcs11Signer } from './pkcs11.signer.ts';
 import { proxyToken } from './proxy-token.fixture.ts';
-import { TokenLine } from './token-line.ts';
 
 const { hsm, library, logins, reportFinalTry } = proxyToken();
 hsm.addKey('aes', '01', 'aes');
@@ -161,16 +160,4 @@ it('uses the last attempt only with allow_final_pin_attempt', async () => {
   expect(logins()).toBe('');
   expect(await decrypts(await seal({ allow_final_pin_attempt: 'true' }))).toBe(true);
   expect(await signs(signer({ allow_final_pin_attempt: 'true' }))).toBe(true);
-});
-
-it("waits before a seal's first login, and sees the failures of other machines meanwhile", async () => {
-  const after: typeof systemClock.after = (...timer) => {
-    reportFinalTry();
-    return systemClock.after(...timer);
-  };
-  const access = { library, slot: undefined, tokenLabel: hsm.label, pin: 'stale' };
-  const line = new TokenLine(access, { ...systemClock, after }, { retriesPin: true });
-  opened.push(line);
-  await expect(line.ask({ kind: 'random', count: 1 }, NEVER_ABORTED)).rejects.toThrow('would lock the token');
-  expect(logins()).toBe('');
 });

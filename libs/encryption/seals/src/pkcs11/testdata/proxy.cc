@@ -33,6 +33,14 @@ static CK_RV login(CK_SESSION_HANDLE session, CK_USER_TYPE user, CK_BYTE *pin, C
   return real->C_Login(session, user, pin, length);
 }
 
+static CK_RV createObject(CK_SESSION_HANDLE session, CK_ATTRIBUTE *attributes, CK_ULONG count, CK_OBJECT_HANDLE *made) {
+  return is("no-public-objects") ? CKR_USER_NOT_LOGGED_IN : real->C_CreateObject(session, attributes, count, made);
+}
+
+static CK_RV destroyObject(CK_SESSION_HANDLE session, CK_OBJECT_HANDLE object) {
+  return is("no-destroy") ? CKR_FUNCTION_NOT_SUPPORTED : real->C_DestroyObject(session, object);
+}
+
 static CK_RV findObjects(CK_SESSION_HANDLE session, CK_OBJECT_HANDLE *found, CK_ULONG most, CK_ULONG *count) {
   return real->C_FindObjects(session, found, is("one-object") ? 1 : most, count);
 }
@@ -83,6 +91,8 @@ CK_RV C_GetFunctionList(CK_FUNCTION_LIST **list) {
   proxy.C_OpenSession = openSession;
   proxy.C_GetTokenInfo = getTokenInfo;
   proxy.C_Login = login;
+  proxy.C_CreateObject = createObject;
+  proxy.C_DestroyObject = destroyObject;
   proxy.C_FindObjects = findObjects;
   proxy.C_GetAttributeValue = getAttribute;
   proxy.C_EncryptInit = encryptInit;
