@@ -66,7 +66,18 @@ describe('requests of proxies', () => {
   });
 });
 
+async function assertNamesRuntime(log, metricsUrl) {
+  const { node, openssl } = process.versions;
+  for (const line of [`Node.js: ${node}\n`, `OpenSSL: ${openssl}\n`]) assert.ok(log.includes(line), line);
+  const metrics = await fetch(`${metricsUrl}?format=prometheus`, { headers: { 'X-Vault-Token': token } });
+  const [series] = /^vault_runtime_info.*/m.exec(await metrics.text()) ?? [];
+  assert.equal(series, `vault_runtime_info{node_version="${node}",openssl_version="${openssl}"} 1`);
+}
+
 describe('harnesses', () => {
+  it('find the Node.js and OpenSSL versions in the banner and a metric', () =>
+    assertNamesRuntime(server.process.log, `${server.url}/v1/sys/metrics`));
+
   it('find the lines that they wait for', () => {
     for (const line of [
       '==> Vault server configuration:',
@@ -90,6 +101,7 @@ describe('harnesses', () => {
     t.after(() => agent.end());
     await eventually('the agent has started', () => agent.log.includes('==> Vault agent started!'));
     assert.match(agent.log, /==> Vault Agent started!/);
+    await assertNamesRuntime(agent.log, `http://${address}/agent/v1/metrics`);
     const twice = Array(2).fill(`X-Vault-Token: ${token}`);
     assert.equal(await statusOf('GET /v1/auth/token/lookup-self', twice, '', `http://${address}`), 200);
   });

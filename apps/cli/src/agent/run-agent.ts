@@ -33,6 +33,7 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
       ? [kind === 'agent' ? 'Vault Agent' : 'Vault Proxy', `Vault ${kind}`]
       : [`Coffer ${kind}`];
   const started = names.map((name) => `==> ${name} started! Log data will stream in below:\n`).join('');
+  const runtime = `Node.js: ${process.versions.node}\nOpenSSL: ${process.versions.openssl}\n`;
   tellNotes(config.notes, log);
   for (const warning of config.warnings) log.warn(warning);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)
@@ -44,7 +45,7 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   await sendMetrics(kind, config, { log, metrics });
   let code = 1;
   try {
-    code = await stayAlive(() => told(kind, () => agent.run(() => print.line(started))));
+    code = await stayAlive(() => told(kind, () => agent.run(() => print.line(`${started}\n${runtime}`))));
     await agentLog.reopen();
     return code;
   } finally {

@@ -292,6 +292,8 @@ export function describeSettings(settings: ServerSettings): string {
         : `tcp (addr: "${joinAddress(listener.host, listener.port)}", tls: "${listener.tls ? 'enabled' : 'disabled'}")`,
     ]),
     ['Log Level', settings.logLevel],
+    ['Node.js', process.versions.node],
+    ['OpenSSL', process.versions.openssl],
     ['Storage', describeStorage(settings.storage)],
     ...settings.seals.map(({ name, type, disabled }): readonly [string, string] => [
       disabled ? 'Old Seal' : 'Seal',

@@ -231,6 +231,10 @@ export const GAUGES = {
     help: 'Revoked certificates stored in the PKI mount with this UUID.',
     labels: ['backend'],
   },
+  'runtime.info': {
+    help: 'Always 1. The labels are the Node.js and OpenSSL versions.',
+    labels: ['node_version', 'openssl_version'],
+  },
   'runtime.alloc_bytes': { help: 'Heap in use, in bytes.' },
   'runtime.sys_bytes': { help: 'Resident memory, in bytes.' },
   'runtime.num_goroutines': { help: 'Active event loop resources: sockets, timers and pending operations.' },

@@ -27,6 +27,7 @@ export function processReadings(nowMs: number): readonly Reading[] {
   const { user, system } = process.cpuUsage();
   const uptime = process.uptime();
   return [
+    gauge('runtime.info', 1, { node_version: process.versions.node, openssl_version: process.versions.openssl }),
     gauge('runtime.alloc_bytes', heapUsed),
     gauge('runtime.sys_bytes', rss),
     gauge('runtime.num_goroutines', process.getActiveResourcesInfo().length),

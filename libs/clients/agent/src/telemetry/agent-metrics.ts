@@ -52,7 +52,8 @@ export class AgentMetrics {
   figures(): Figures {
     const { rss, heapUsed } = process.memoryUsage();
     const told = this.#intervals.get(Math.max(this.#interval() - 1, 0));
-    const runtime = (name: keyof typeof GAUGES, value: number) => this.#family(name, GAUGES[name].help, { value });
+    const runtime = (name: keyof typeof GAUGES, value: number, labels = {}) =>
+      this.#family(name, GAUGES[name].help, { value, labels });
     return {
       gauges: [
         ...this.#family('{kind}.authenticated', '1 while the agent is logged in.', {
@@ -60,6 +61,10 @@ export class AgentMetrics {
         }),
         ...runtime('runtime.alloc_bytes', heapUsed),
         ...runtime('runtime.sys_bytes', rss),
+        ...runtime('runtime.info', 1, {
+          node_version: process.versions.node,
+          openssl_version: process.versions.openssl,
+        }),
       ],
       counters: (Object.keys(COUNTERS) as CounterName[]).flatMap((name) =>
         this.#family(name, COUNTERS[name], { value: this.#totals.get(name) ?? 0, interval: told?.get(name) ?? 0 }),
@@ -76,6 +81,6 @@ export class AgentMetrics {
   #family<T extends object>(own: string, help: string, figure: T) {
     const name = `${this.#config?.prefix ?? DEFAULT_METRICS.prefix}.${own.replace('{kind}', this.#kind)}`;
     if (this.#config && !allowsMetric(this.#config, name)) return [];
-    return [{ name, help, series: [{ ...figure, labels: {} }] }];
+    return [{ name, help, series: [{ labels: {}, ...figure }] }];
   }
 }
