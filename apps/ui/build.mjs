@@ -4,7 +4,7 @@
  * left as it is. `node tools/build.mjs` runs this before the program is bundled.
  */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { stateOf } from '../../tools/state-of.mjs';
 
@@ -18,7 +18,11 @@ const state =
 
 if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== state || !existsSync(join(site, 'index.html'))) {
   const { build } = await import('vite');
-  await build({ configFile: join(here, 'vite.config.mjs') });
+  const { output } = await build({ configFile: join(here, 'vite.config.mjs') });
+  // For a release's SBOM and licenses. The ID of a virtual module starts with NUL.
+  const modules = output.flatMap(({ moduleIds = [] }) => moduleIds).filter((id) => !id.startsWith('\0'));
+  const inputs = modules.map((id) => relative(join(here, '../..'), id));
+  writeFileSync(join(here, 'dist/site.inputs.json'), JSON.stringify(inputs));
   for (const name of globSync('**/*.{html,js,css,svg}', { cwd: site })) {
     const bytes = readFileSync(join(site, name));
     const brotli = { params: { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length } };

@@ -17,5 +17,9 @@ export function buildParts(root, scratch) {
     });
   run(['apps/cli/build.mjs'], { METAFILE: meta, BUNDLE_FOLDER: bundle });
   run(['tools/docs/site.mjs', docs]);
-  return { bundle, docs, metafile: JSON.parse(readFileSync(meta, 'utf8')) };
+  const metafile = JSON.parse(readFileSync(meta, 'utf8'));
+  // The web UI and the manual's search have bundles of their own.
+  const ofUi = JSON.parse(readFileSync(join(root, 'apps/ui/dist/site.inputs.json'), 'utf8'));
+  for (const path of [...ofUi, 'node_modules/minisearch/']) metafile.inputs[path] ??= {};
+  return { bundle, docs, metafile };
 }
