@@ -605,7 +605,7 @@ tasks:
   operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 28, needs: [prometheus] }
   operations/no-ipv6: { tier: rotating, seconds: 18, needs: [python] }
-  operations/node-runtime: { tier: rotating, seconds: 90, needs: [curl, openssl] }
+  operations/node-runtime: { tier: rotating, seconds: 60, needs: [curl, openssl] }
   operations/npm-start: { tier: core, seconds: 92 }
   operations/npm-versions: { tier: rotating, seconds: 700, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 32, needs: [python] }
@@ -677,7 +677,7 @@ tasks:
   seals/missing-hsm: { tier: rotating, seconds: 35, needs: [softhsm] }
   seals/opencryptoki: { tier: rotating, seconds: 55, needs: [opencryptoki, root] }
   seals/seal-lost: { tier: rotating, seconds: 34 }
-  seals/stale-pin: { tier: rotating, seconds: 90, needs: [opencryptoki, pkcs11-compiler, root] }
+  seals/stale-pin: { tier: rotating, seconds: 120, needs: [opencryptoki, pkcs11-compiler, root] }
 
   security/acme-strangers: { tier: rotating, seconds: 2 }
   security/active-directory: { tier: rotating, seconds: 36, needs: [root, samba] }
