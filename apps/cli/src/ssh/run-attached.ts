@@ -1,7 +1,4 @@
-import { spawn } from 'node:child_process';
-import { constants } from 'node:os';
-
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+import { catchSignals, isFromTerminal, startProgram, waitForExit } from '@coffer/child-process';
 
 /**
  * Runs a program at this one's terminal, and waits for its end. Signals end the program alone, so that its caller can
@@ -16,18 +13,9 @@ export async function runAttached(
   args: readonly string[],
   { env, input }: { readonly env: Readonly<Record<string, string | undefined>>; readonly input: boolean },
 ): Promise<number> {
-  const child = spawn(program, args, { stdio: [input ? 'inherit' : 'ignore', 'inherit', 'inherit'], env });
-  // A terminal sends its signals to both: the program has them already.
-  const pass = (signal: NodeJS.Signals): void => void (signal === 'SIGINT' || child.kill(signal));
-  for (const signal of SIGNALS) process.on(signal, pass);
-  try {
-    return await new Promise<number>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('exit', (code, signal) => {
-        resolve(code ?? 128 + (signal ? constants.signals[signal] : 0));
-      });
-    });
-  } finally {
-    for (const signal of SIGNALS) process.off(signal, pass);
-  }
+  const started = startProgram(program, args, { stdio: [input ? 'inherit' : 'ignore', 'inherit', 'inherit'], env });
+  const releaseSignals = catchSignals((signal) => {
+    if (!isFromTerminal(signal)) started.kill(signal);
+  });
+  return waitForExit(started).finally(releaseSignals);
 }

@@ -1,24 +1,19 @@
 import { isUtf8 } from 'node:buffer';
 import { openSync } from 'node:fs';
-import { constants } from 'node:os';
+import { VARIABLE_BYTES_MAX, exitCodeOf, mergeEnvironment, startCommand } from '@coffer/child-process';
+import type { Started } from '@coffer/child-process';
 import { TemplateError, fromBytesText } from '@coffer/go-template';
 import { SerialQueue } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { ExecConfig } from '../config/agent-config.ts';
 import type { AgentWorld } from '../world.ts';
-import { startCommand } from './run-command.ts';
-import type { Started } from './run-command.ts';
 
 /** How long a program may take to end before it is killed, in milliseconds. */
 const GRACE_MS = 30_000;
 /** How long further variables are waited for, in milliseconds. */
 const SETTLE_MS = 200;
-/** Of one variable with its name: Linux starts no program with a longer one. */
-const VARIABLE_BYTES_MAX = 128 * 1024 - 2;
 /** What shells say of a program that could not be started. */
 const NOT_FOUND = 127;
-/** A program that a signal ended has this and the signal's number as its exit code. */
-const SIGNALLED = 128;
 const OUTPUT_MODE = 0o644;
 
 /** The program that has secrets in its environment. Its end is that of the agent. */
@@ -90,16 +85,14 @@ export class SupervisedChild {
 
   #spawn(): void {
     const { command, stopSignal } = this.#config;
-    const env = { ...this.#world.env, ...Object.fromEntries(this.#secrets) } as NodeJS.ProcessEnv;
+    const env = mergeEnvironment(this.#world.env, this.#secrets);
     const started = startCommand(command, { stdio: ['inherit', ...this.#output], env }, stopSignal);
     this.#child = started;
     started.child.once('error', (error) => {
       this.#world.log.error('failed to start the child process', { error });
       this.#ended(started, NOT_FOUND);
     });
-    started.child.once('exit', (code, signal) =>
-      this.#ended(started, code ?? SIGNALLED + (signal ? constants.signals[signal] : 0)),
-    );
+    started.child.once('exit', (code, signal) => this.#ended(started, exitCodeOf(code, signal)));
   }
 
   #ended(started: Started, code: number): void {

@@ -1,7 +1,7 @@
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
-import type { TemplateSettings } from '../config/agent-config.ts';
 import type { AgentWorld } from '../world.ts';
 import { dueOf } from './lease-timing.ts';
+import type { LeaseTiming } from './lease-timing.ts';
 import { renewWithin } from './renew-within.ts';
 
 export interface LeaseSite {
@@ -13,8 +13,8 @@ export interface LeaseSite {
 /** Renews the lease of an answer while the server does, and comes back when it is to be asked for anew. */
 export async function keepLease(
   first: ApiResponse,
-  settings: TemplateSettings,
-  world: AgentWorld,
+  settings: LeaseTiming,
+  world: Pick<AgentWorld, 'clock' | 'random' | 'log'>,
   { client, pause }: LeaseSite,
 ): Promise<void> {
   const lengthOf = (answer: ApiResponse): number => answer.auth?.lease_duration ?? answer.lease_duration ?? 0;

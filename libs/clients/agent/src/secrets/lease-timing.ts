@@ -2,6 +2,8 @@ import type { ApiResponse } from '@coffer/api-client';
 import type { Random } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 
+export type LeaseTiming = Pick<TemplateSettings, 'staticIntervalSeconds' | 'renewalThreshold'>;
+
 /** What is done with an answer after a while: its lease is renewed, or all of it is asked for anew. */
 export interface Due {
   readonly what: 'renew' | 'ask';
@@ -18,7 +20,7 @@ const RENEWED_AFTER = 1 / 3;
  * When an answer is due again. A lease is renewed while it can be. What has no lease may have changed, and is looked at
  * every few minutes; passwords that the server rotates, certificates and SecretIDs say themselves how long they live.
  */
-export function dueOf(answer: ApiResponse, settings: TemplateSettings, nowMs: number, random: Random): Due {
+export function dueOf(answer: ApiResponse, settings: LeaseTiming, nowMs: number, random: Random): Due {
   const { auth, data } = answer;
   const leaseSeconds = auth?.lease_duration || (answer.lease_id ? (answer.lease_duration ?? 0) : 0);
   const spread = 1 - SPREAD + (random.below(1001) / 1000) * 2 * SPREAD;

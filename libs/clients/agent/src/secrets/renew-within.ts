@@ -15,7 +15,7 @@ export interface Renewal {
 export async function renewWithin(
   limitMs: number,
   { ask, pause }: Renewal,
-  { clock, random, log }: AgentWorld,
+  { clock, random, log }: Pick<AgentWorld, 'clock' | 'random' | 'log'>,
 ): Promise<ApiResponse | undefined> {
   const endMs = clock.monotonicMs() + limitMs;
   const backoff = new Backoff(500, 10_000, random);

@@ -1,0 +1,54 @@
+import { spawn } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
+import { constants } from 'node:os';
+import crossSpawn from 'cross-spawn';
+import { signalProcess } from './process-tree.ts';
+
+export interface Started {
+  readonly child: ChildProcess;
+  /** Also reaches what a shell has started for it. Does nothing once the program has exited. */
+  readonly kill: (signal: NodeJS.Signals) => void;
+}
+
+/**
+ * Starts a program in this process's group. No shell interprets the arguments.
+ *
+ * @throws NodeJS.ErrnoException for an environment that is too large. Most other failures are `error` events
+ */
+export const startProgram = (program: string, args: readonly string[], options: SpawnOptions): Started =>
+  started(crossSpawn(program, args, options));
+
+/**
+ * One text is for a shell; several are a program and its arguments.
+ *
+ * @param stopSignal by which it will be asked to end: a shell then outlives its program
+ * @throws as `startProgram`
+ */
+export function startCommand(command: readonly string[], options: SpawnOptions, stopSignal?: NodeJS.Signals): Started {
+  const [program = '', ...args] = command;
+  if (args.length > 0) return startProgram(program, args, options);
+  if (process.platform === 'win32') return started(spawn(program, { ...options, shell: true }));
+  const waits = stopSignal === undefined ? '' : `trap exit ${String(constants.signals[stopSignal])}; `;
+  // A shell forwards no signal, so it gets a process group of its own.
+  const child = spawn('/bin/sh', ['-c', waits + program], { ...options, detached: true });
+  return { child, kill: (signal) => void (child.pid !== undefined && signalProcess(-child.pid, signal)) };
+}
+
+const started = (child: ChildProcess): Started => ({
+  child,
+  kill(signal) {
+    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+      signalProcess(child.pid, signal);
+  },
+});
+
+/** As shells report it. */
+export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): number =>
+  code ?? 128 + (signal ? constants.signals[signal] : 0);
+
+/** Call it right after the start. @returns the exit code @throws NodeJS.ErrnoException if it could not start */
+export const waitForExit = ({ child }: Started): Promise<number> =>
+  new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('exit', (code, signal) => resolve(exitCodeOf(code, signal)));
+  });

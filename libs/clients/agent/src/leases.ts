@@ -1,0 +1,3 @@
+/** The agent's lease renewal for other programs, without the rest of the agent. */
+export { pause } from './pause.ts';
+export { keepLease } from './secrets/keep-lease.ts';
