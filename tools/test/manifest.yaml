@@ -33,12 +33,12 @@ subjects:
     - libs/core/secrets
     - libs/core/tokens
     - libs/core/wrapping
-  agent: [libs/clients/agent, libs/base/go-template, libs/formats/go-encodings]
+  agent: [libs/clients/agent, libs/base/child-process, libs/base/go-template, libs/formats/go-encodings]
   audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
   bench: []
   chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]
-  clients: [apps/cli, libs/clients/api-client, libs/http, libs/base/grpc-socket, libs/formats/secret-files]
+  clients: [apps/cli, libs/base/child-process, libs/clients/api-client, libs/http, libs/base/grpc-socket, libs/formats/secret-files]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
   conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
   containers: [Dockerfile, deploy/image]
@@ -437,6 +437,8 @@ tasks:
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 9 }
+  clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
+  clients/run-process: { tier: rotating, seconds: 12, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }
   clients/unknown-members: { tier: rotating, seconds: 1 }
   clients/vault-go: { tier: rotating, seconds: 29, needs: [go] }
@@ -775,6 +777,7 @@ tasks:
   vault/reapplied-config: { tier: rotating, seconds: 35, needs: [netns, postgresql, releases, slapd, vault] }
   vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }
   vault/round-trips: { tier: rotating, seconds: 25, needs: [netns, vault] }
+  vault/run: { tier: rotating, seconds: 70, needs: [netns, postgresql, vault] }
   vault/second-run: { tier: rotating, seconds: 110, needs: [mariadb, netns, postgresql, slapd, vault] }
   vault/surface: { tier: rotating, seconds: 89, needs: [netns, vault] }
   vault/terraform:

@@ -88,7 +88,7 @@ function describeSubcommands(parent: Listed, commands: readonly Listed[]): strin
 }
 
 /** The commands that are used most, first. */
-const COMMON = ['read', 'write', 'delete', 'list', 'login', 'agent', 'server', 'status', 'unwrap'];
+const COMMON = ['read', 'write', 'delete', 'list', 'login', 'run', 'agent', 'server', 'status', 'unwrap'];
 
 export function programHelp(
   program: string,

@@ -69,7 +69,8 @@ const unknownAuth = (token: string): Auth => ({
   mfa_requirement: null,
 });
 
-function authOf(token: string, data: Readonly<Record<string, unknown>>): Auth {
+/** @param data of a token lookup */
+export function authOf(token: string, data: Readonly<Record<string, unknown>>): Auth {
   const policies = (data.policies ?? []) as readonly string[];
   const identity = (data.identity_policies ?? null) as readonly string[] | null;
   return {

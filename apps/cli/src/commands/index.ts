@@ -51,6 +51,7 @@ import { repeatRevocationsCommand } from './operator/repeat-revocations.ts';
 import { replicationSwitchCommand } from './operator/replication-switch.ts';
 import { policyCommands } from './policy/policy.ts';
 import { projectInitCommand } from './project.ts';
+import { runCommand } from './run.ts';
 import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
@@ -112,6 +113,7 @@ export const COMMANDS: readonly Command[] = [
   repeatRevocationsCommand,
   ...policyCommands,
   projectInitCommand,
+  runCommand,
   ...sshCommands,
   ...statusCommands,
   ...tokenCommands,

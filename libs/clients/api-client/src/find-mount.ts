@@ -7,6 +7,8 @@ export interface FoundMount {
   readonly mount: string;
   /** Of KV: in version 2 secrets lie below `data/`. */
   readonly version: 1 | 2;
+  /** The engine's type, where the server named it. */
+  readonly type?: string | undefined;
 }
 
 /**
@@ -19,7 +21,11 @@ export async function findMount(client: ApiClient, path: string): Promise<FoundM
     const answer = await client.send({ method: 'GET', path: `sys/internal/ui/mounts/${path}` });
     const data = answer?.data;
     const options = data?.options as Readonly<Record<string, string>> | null | undefined;
-    return { mount: typeof data?.path === 'string' ? data.path : '', version: options?.version === '2' ? 2 : 1 };
+    return {
+      mount: typeof data?.path === 'string' ? data.path : '',
+      version: options?.version === '2' ? 2 : 1,
+      type: typeof data?.type === 'string' ? data.type : undefined,
+    };
   } catch (error) {
     // A server that does not know the question is so old that it has only version 1.
     if (error instanceof ApiError && error.status === 404) return { mount: '', version: 1 };

@@ -1,0 +1,85 @@
+import { pause } from '@coffer/agent/leases';
+import { Backoff, systemClock } from '@coffer/kernel';
+import { CommandError } from '../command-error.ts';
+import type { CommandContext } from '../command.ts';
+import { Credentials } from './credentials.ts';
+import { readVariables } from './read-variables.ts';
+import type { Variables } from './read-variables.ts';
+import type { RunOptions } from './run-options.ts';
+import { SecretCache } from './secret-cache.ts';
+import type { ReadSecret } from './secret-cache.ts';
+
+/** In intervals of `-watch`. */
+const BACKOFF_MAX = 6;
+
+export const changedNames = (before: Variables, after: Variables): readonly string[] =>
+  [...new Set([...before.keys(), ...after.keys()])].filter((name) => before.get(name) !== after.get(name));
+
+/** The secrets of one `coffer run`, from the first read to the revocation. */
+export class ProgramSecrets {
+  readonly #options: RunOptions;
+  readonly #warn: (text: string) => void;
+  readonly #cache: SecretCache;
+  readonly #credentials: Credentials;
+  readonly #expiring = new WeakSet<ReadSecret>();
+  #wake = new AbortController();
+  #isClosed = false;
+
+  constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print'>, options: RunOptions) {
+    this.#options = options;
+    this.#warn = (text) => context.print.error(`coffer run: WARNING! ${text}`);
+    this.#credentials = new Credentials(context.probe, this.#warn);
+    this.#cache = new SecretCache(context, (secret) => {
+      if (!secret.isStatic) this.#credentials.add(secret, () => this.#onExpiring(secret));
+    });
+  }
+
+  /** @throws CommandError */
+  read(): Promise<Variables> {
+    this.#cache.evict((secret) => secret.isStatic || this.#expiring.has(secret));
+    return readVariables(this.#options, this.#cache);
+  }
+
+  /**
+   * Waits for other values than those that the program runs with. A failed read is no change.
+   *
+   * @returns undefined without `-watch`, and after `close`
+   */
+  async nextChange(current: Variables): Promise<Variables | undefined> {
+    const intervalMs = this.#options.watchIntervalMs;
+    if (intervalMs === undefined) return undefined;
+    this.#credentials.renewToken();
+    this.#credentials.revokeReplaced();
+    const backoff = new Backoff(intervalMs, intervalMs * BACKOFF_MAX);
+    for (let failure: string | undefined; ;) {
+      await pause(systemClock, failure === undefined ? intervalMs : backoff.next(), this.#wake.signal);
+      if (this.#isClosed) return undefined;
+      this.#wake = new AbortController();
+      try {
+        const next = await this.read();
+        if (changedNames(current, next).length > 0) return next;
+        failure = undefined;
+        backoff.reset();
+      } catch (error) {
+        if (!(error instanceof CommandError)) throw error;
+        if (error.message !== failure) this.#warn(`The program keeps its current values. ${error.message}`);
+        failure = error.message;
+      }
+    }
+  }
+
+  /** Revokes the dynamic credentials. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#wake.abort();
+    await this.#cache.close();
+    await this.#credentials.close();
+  }
+
+  #onExpiring(secret: ReadSecret): void {
+    this.#expiring.add(secret);
+    this.#wake.abort();
+    if (this.#options.watchIntervalMs === undefined && secret.response.lease_id)
+      this.#warn(`The credentials of ${secret.path} cannot be renewed further. Start again, or use -watch.`);
+  }
+}

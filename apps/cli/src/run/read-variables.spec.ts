@@ -1,0 +1,79 @@
+import { CommandError } from '../command-error.ts';
+import { readVariables } from './read-variables.ts';
+import type { VariableSources } from './run-options.ts';
+
+async function read(stored: Record<string, Record<string, string>>, sources: Partial<VariableSources> = {}) {
+  const get = (path: string) => {
+    const [data, isKv] = [stored[path], path !== 'db'];
+    if (!data) return Promise.reject(new CommandError(`No value found at ${path}`));
+    return Promise.resolve({ path, values: new Map(Object.entries(data)), isKv, isStatic: isKv, response: {} });
+  };
+  const defaults = { paths: ['app'], variables: [], resolvesReferences: true, allowed: [] };
+  return Object.fromEntries(await readVariables({ ...defaults, ...sources }, { get }));
+}
+
+describe('references', () => {
+  it('stay text unless they are asked for', async () => {
+    const app = { A: '${B}', B: '$${other#C}' };
+    expect(await read({ app }, { resolvesReferences: false })).toEqual(app);
+  });
+
+  it('are resolved in the secret that holds them, and only once', async () => {
+    const other = { URL: '${HOST}/$${HOST}', HOST: '$&other', BROKEN: '${NONE}' };
+    const { A } = await read({ app: { A: '${other#URL} ${HOST} $HOST ${HOST:-x} ${', HOST: 'app' }, other });
+    expect(A).toBe('$&other/${HOST} app $HOST ${HOST:-x} ${');
+  });
+
+  it('are not looked for in generated passwords, or in keys that are overridden', async () => {
+    const stored = { app: { password: '${NONE}', URL: '${NONE}' }, db: { password: '${x}' } };
+    const variables = await read(stored, { paths: ['app', 'db'], variables: [['URL', 'db:${password}']] });
+    expect(variables).toEqual({ password: '${x}', URL: 'db:${x}' });
+  });
+
+  const chain = (length: number, repeats: number, last: string) => ({
+    ...Object.fromEntries(Array.from({ length }, (_, at) => [`K${at}`, `\${K${at + 1}}`.repeat(repeats)])),
+    [`K${length}`]: last,
+  });
+
+  it('take no exponential time', async () => {
+    expect((await read({ app: chain(30, 10, '') })).K0).toBe('');
+  });
+
+  it.each([
+    [{ A: '${A}' }, /"A" of app refers to \$\{A\}:\n.*cycle/],
+    [{ A: '${other#B}' }, /"A" of app.*\n.*"B" of other.*\n.*cycle/],
+    [{ A: '${none#B}' }, /"A" of app.*\nNo value found at none/],
+    [{ A: '${constructor}' }, /app has no key "constructor"/],
+    [chain(40, 1, 'x'), /nested more than 32 deep/],
+    [chain(30, 10, 'x'), /exceeds 1 MiB/],
+  ])('fail with the way to the fault: %#', async (app, message) => {
+    await expect(read({ app, other: { B: '${app#A}' } })).rejects.toThrow(message);
+  });
+});
+
+it.each([
+  ['KEY', 'hunter2\0', /NUL byte/],
+  ['KEY', 'hunter2'.padEnd(70_000, 'é'), /128 KiB/],
+  ['PATH=/tmp:', 'hunter2', /a name cannot/],
+  ['', 'hunter2', /a name cannot/],
+])('names %j if no environment can hold it, without its value', async (name, value, fault) => {
+  const message = await read({ app: { [name]: value } }).catch(String);
+  expect(message).toContain(`app cannot set the variable "${name}"`);
+  expect(message).toMatch(fault);
+  expect(message).not.toContain('hunter2');
+});
+
+it.each(
+  `LD_PRELOAD NODE_OPTIONS PATH Path DYLD_INSERT_LIBRARIES BASH_ENV BASH_FUNC_ls%% ENV PYTHONPATH
+  npm_config_script_shell JAVA_TOOL_OPTIONS GIT_SSH_COMMAND https_proxy VAULT_ADDR COFFER_NODE_OPTIONS`.split(/\s+/),
+)('sets %s only with consent', async (name) => {
+  const app = { [name]: '/tmp/x' };
+  await expect(read({ app }, { allowed: ['OTHER'] })).rejects.toThrow(`app sets "${name}"`);
+  await expect(read({ app: {} }, { variables: Object.entries(app) })).rejects.toThrow('-allow-env');
+  expect(await read({ app }, { allowed: [name] })).toEqual(app);
+});
+
+it('needs no consent for the usual settings of applications', async () => {
+  const names = ['ENV', 'NODE_ENV', 'DB_PATH', 'LD_SDK_KEY', 'PYTHONUNBUFFERED', 'NPM_TOKEN', '__proto__'];
+  expect(Object.keys(await read({ app: Object.fromEntries(names.map((name) => [name, 'dev'])) }))).toEqual(names);
+});

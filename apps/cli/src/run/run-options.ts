@@ -1,0 +1,57 @@
+import type { CommandContext } from '../command.ts';
+import { UsageError } from '../flags.ts';
+import type { ProjectEnvironment } from '../project/project-file.ts';
+
+/** Where the variables come from. */
+export interface VariableSources extends ProjectEnvironment {
+  readonly resolvesReferences: boolean;
+  /** The names of `-allow-env`. */
+  readonly allowed: readonly string[];
+}
+
+export interface RunOptions extends VariableSources {
+  /** Undefined without `-watch`. */
+  readonly watchIntervalMs: number | undefined;
+}
+
+const WATCH_INTERVAL_SECONDS = 5;
+
+/** From the flags and the project file. @throws UsageError */
+export function runOptions(context: CommandContext): RunOptions {
+  const { flags, args, client, project, program } = context;
+  if (!args[0]) throw new UsageError(`Give the command to run: ${program} run -path=secret/app -- COMMAND`);
+  if (client.settings.wrapTtl) throw new UsageError('-wrap-ttl and VAULT_WRAP_TTL cannot be used with "run".');
+  if (flags.has('watch-interval') && !flags.bool('watch')) throw new UsageError('-watch-interval needs -watch.');
+  const seconds = flags.has('watch-interval') ? flags.seconds('watch-interval') : WATCH_INTERVAL_SECONDS;
+  if (seconds < 1) throw new UsageError('-watch-interval must be at least 1s.');
+  const usesProject = flags.has('env') || !(flags.has('path') || flags.has('set'));
+  const { paths, variables } = usesProject ? projectEnvironment(context) : { paths: [], variables: [] };
+  if (usesProject && project?.addressSource === 'override')
+    context.print.error(
+      `WARNING! Reading from ${client.settings.address}, not from the address and namespace in ${project.file}.`,
+    );
+  return {
+    paths: [...paths, ...flags.texts('path')],
+    variables: [...variables, ...Object.entries(flags.map('set'))],
+    resolvesReferences: flags.boolOr('resolve-references') ?? project?.resolvesReferences ?? false,
+    allowed: flags.commaTexts('allow-env'),
+    watchIntervalMs: flags.bool('watch') ? seconds * 1000 : undefined,
+  };
+}
+
+function projectEnvironment({ flags, project, program }: CommandContext): ProjectEnvironment {
+  if (!project)
+    throw new UsageError(
+      `No project file was found. Name secrets with -path and without -env, or run "${program} project init".`,
+    );
+  const name = flags.text('env') ?? project.defaultEnvironment;
+  const environment = name === undefined ? undefined : project.environments.get(name);
+  if (!environment) {
+    const missing = name === undefined ? 'default_environment' : `environment ${JSON.stringify(name)}`;
+    const names = [...project.environments.keys()].join(', ');
+    throw new UsageError(`${project.file} has no ${missing}. Use -path${names && `, or -env with one of: ${names}`}`);
+  }
+  if (environment.paths.length + environment.variables.length === 0)
+    throw new UsageError(`The environment ${JSON.stringify(name)} of ${project.file} has no paths.`);
+  return environment;
+}

@@ -1,0 +1,97 @@
+import { ApiError, findMount } from '@coffer/api-client';
+import type { ApiResponse, FoundMount } from '@coffer/api-client';
+import { withoutSlashes } from '@coffer/kernel';
+import { CommandError, failure } from '../command-error.ts';
+import type { CommandContext } from '../command.ts';
+import { kvApiPath } from '../commands/kv/kv-mount.ts';
+
+export interface ReadSecret {
+  readonly path: string;
+  /** Values that are not strings are JSON, and `null` is empty. */
+  readonly values: ReadonlyMap<string, string>;
+  readonly isKv: boolean;
+  /** A second read returns the same, unless it was changed: KV and static roles. */
+  readonly isStatic: boolean;
+  readonly response: ApiResponse;
+}
+
+type Clients = Pick<CommandContext, 'client' | 'probe'>;
+
+const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
+
+export const variableText = (value: unknown): string =>
+  typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
+
+/** Reads each path once, so that a user name and its password come from the same lease. */
+export class SecretCache {
+  readonly #clients: Clients;
+  readonly #onRead: ((secret: ReadSecret) => void) | undefined;
+  readonly #mounts = new Map<string, FoundMount>();
+  readonly #secrets = new Map<string, ReadSecret>();
+  #dynamicRead: Promise<ReadSecret> | undefined;
+  #isClosed = false;
+
+  constructor(clients: Clients, onRead?: (secret: ReadSecret) => void) {
+    this.#clients = clients;
+    this.#onRead = onRead;
+  }
+
+  /**
+   * One call at a time.
+   *
+   * @param isNamedByUser otherwise, only KV secrets and paths that were read before are allowed. The author of a
+   *   reference could else put the reader's token, or new credentials, into a URL
+   * @throws CommandError that names the path
+   */
+  async get(given: string, isNamedByUser: boolean): Promise<ReadSecret> {
+    const path = withoutSlashes(given);
+    const known = this.#secrets.get(path);
+    if (known) return known;
+    if (path.split('/').some((segment) => ['', '.', '..'].includes(segment)))
+      throw new CommandError(`Invalid path ${JSON.stringify(given)}: a segment is empty, "." or ".."`, 1);
+    try {
+      const mount = this.#mounts.get(path) ?? (await findMount(this.#clients.probe, path));
+      this.#mounts.set(path, mount);
+      if (isKvMount(mount)) return await this.#read(path, mount);
+      if (!isNamedByUser) throw new CommandError(`${path} is neither a KV secret nor a path of this command`);
+      if (this.#isClosed) throw new CommandError(`${path} was not read, because the command is ending`);
+      return await (this.#dynamicRead = this.#read(path, mount));
+    } catch (error) {
+      // The mount may have been upgraded to version 2.
+      const mount = this.#mounts.get(path);
+      this.#mounts.delete(path);
+      if (!(error instanceof ApiError) || error.status !== 404) throw failure(`Error reading ${path}`, error);
+      const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
+      const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
+      throw new CommandError(`No value found at ${path}${hint}`);
+    }
+  }
+
+  /** These are read again when they are next needed. */
+  evict(isOutdated: (secret: ReadSecret) => boolean): void {
+    for (const [path, secret] of this.#secrets) if (isOutdated(secret)) this.#secrets.delete(path);
+  }
+
+  /** No lease is created after this has resolved. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled([this.#dynamicRead]);
+  }
+
+  async #read(path: string, mount: FoundMount): Promise<ReadSecret> {
+    const response = await this.#clients.client.send({ method: 'GET', path: kvApiPath({ ...mount, path }, 'data') });
+    if (response?.wrap_info)
+      throw new CommandError(
+        `Reading ${path} needs approval, which this command cannot wait for (accessor ${response.wrap_info.accessor})`,
+      );
+    const data = mount.version === 2 ? response?.data?.data : response?.data;
+    if (!response || typeof data !== 'object' || data === null) throw new CommandError(`No value found at ${path}`);
+    const isKv = isKvMount(mount);
+    const isStatic = !response.lease_id && (isKv || 'last_vault_rotation' in data);
+    const values = new Map(Object.entries(data).map(([key, value]) => [key, variableText(value)]));
+    const secret = { path, values, isKv, isStatic, response };
+    this.#secrets.set(path, secret);
+    this.#onRead?.(secret);
+    return secret;
+  }
+}
