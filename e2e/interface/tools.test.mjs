@@ -198,7 +198,7 @@ describe('daily tasks in the web UI', () => {
   it('exports a secret that imports unchanged, and says what .env cannot carry', async () => {
     await open('secret/secret/old/a');
     await press('Export');
-    await page.getByLabel('Target').selectOption('node');
+    await page.getByLabel('Target').selectOption('python-dotenv');
     await see('"id" becomes a string');
     await assertNowhere(page, 'stays-here');
     await page.getByLabel('Target').selectOption('yaml');
