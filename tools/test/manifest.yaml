@@ -38,7 +38,15 @@ subjects:
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
   bench: []
   chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]
-  clients: [apps/cli, libs/base/child-process, libs/clients/api-client, libs/http, libs/base/grpc-socket, libs/formats/secret-files]
+  clients:
+    [
+      apps/cli,
+      libs/base/child-process,
+      libs/clients/api-client,
+      libs/http,
+      libs/base/grpc-socket,
+      libs/formats/secret-files,
+    ]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
   conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
   containers: [Dockerfile, deploy/image]
@@ -769,7 +777,7 @@ tasks:
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
   vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
-  vault/kv-values: { tier: rotating, seconds: 20, needs: [netns, vault] }
+  vault/kv-values: { tier: rotating, seconds: 25, needs: [netns, vault] }
   vault/mfa-providers: { tier: rotating, seconds: 64, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
