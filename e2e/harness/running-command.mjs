@@ -1,6 +1,7 @@
 /** A command that a test talks to while it runs. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { after } from 'node:test';
 import { Hopeless, coffer, eventually } from './program.mjs';
 
 const WITH_TERMINAL = 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))';
@@ -15,7 +16,8 @@ const WITH_TERMINAL = 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(p
 export function startCoffer(args, { terminal = false, ...options }) {
   const [program, ...rest] = [...(terminal ? ['python3', '-c', WITH_TERMINAL] : []), coffer, ...args];
   // Detached, it does not have the terminal of whoever runs the test.
-  const child = spawn(program, rest, { detached: true, timeout: 120_000, ...options });
+  const child = spawn(program, rest, { detached: true, ...options });
+  after(() => result ?? process.kill(-child.pid, 'SIGKILL'));
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr']) child[name].setEncoding('utf8').on('data', (text) => (output[name] += text));
   let result;

@@ -23,8 +23,8 @@ for (const [name, startServer] of Object.entries({ Coffer: startDevServer, Vault
     };
     const put = (path, data) => api(`secret/data/${path}`, { data });
     const tokenWith = async (body) => (await api('auth/token/create', body)).auth.client_token;
-    const start = (args, token = narrow) =>
-      startCoffer(['run', ...args], {
+    const start = (args, token = narrow, command = 'run') =>
+      startCoffer([command, ...args], {
         env: { PATH: process.env.PATH, HOME: server.folder, VAULT_ADDR: server.url, VAULT_TOKEN: token },
       });
     const url = (login) => `postgres://${login}@127.0.0.1:${postgresql.port}/postgres`;
@@ -93,6 +93,23 @@ for (const [name, startServer] of Object.entries({ Coffer: startDevServer, Vault
         assert.equal(stdout, '');
         assert.match(stderr, message);
       }
+    });
+
+    it('resolves references and asks for consent in kv export too', async () => {
+      await put('shop/linked', { URL: '${secret/shop/dev#A}:${N}', N: 1, PATH: '/tmp' });
+      const exported = (...flags) => start(['export', ...flags, 'secret/shop/linked'], narrow, 'kv').ended;
+      assert.equal((await exported('-target=docker', '-keys=URL', '-resolve-references')).stdout, 'URL=dev:1\n');
+      assert.equal(JSON.parse((await exported('-target=json')).stdout).URL, '${secret/shop/dev#A}:${N}');
+      const { code, stdout, stderr } = await exported('-target=shell');
+      assert.deepEqual([code, stdout], [1, '']);
+      assert.match(stderr, /secret\/shop\/linked sets "PATH"/);
+      assert.match((await exported('-target=shell', '-allow-env=PATH')).stdout, /PATH=.?\/tmp/);
+    });
+
+    it('asks for a login when the token has expired', async () => {
+      const token = await tokenWith({ policies: ['narrow'] });
+      await api('auth/token/revoke', { token });
+      assert.match((await start(['-path=secret/shop/dev', 'true'], token).ended).stderr, /Run "coffer login"/);
     });
 
     it('revokes credentials at exit, with and without the right to revoke', async () => {

@@ -1,3 +1,4 @@
+import { variableText } from '@coffer/secret-files';
 import { CommandError } from '../command-error.ts';
 import type { ReadSecret, SecretCache } from './secret-cache.ts';
 
@@ -43,7 +44,7 @@ export async function expand(
 export function storedValue({ path, values }: Secret, key: string): string {
   const value = values.get(key);
   if (value === undefined) throw new CommandError(`${path} has no key ${JSON.stringify(key)}`);
-  return value;
+  return variableText(value);
 }
 
 /** @returns a function like `storedValue` that resolves the references in KV secrets, and remembers its results */
@@ -51,8 +52,8 @@ export function referenceResolver(secrets: Pick<SecretCache, 'get'>): (secret: S
   const resolved = new Map<string, string>();
   const resolve = async (secret: Secret, key: string, chain: readonly string[]): Promise<string> => {
     const text = storedValue(secret, key);
-    // A generated password may look like a reference.
-    if (!secret.isKv) return text;
+    // A generated password may look like a reference, and a replacement could break JSON.
+    if (!secret.isKv || typeof secret.values.get(key) !== 'string') return text;
     const name = `the key ${JSON.stringify(key)} of ${secret.path}`;
     if (chain.includes(name)) throw new CommandError('these references form a cycle');
     if (chain.length > DEPTH_MAX) throw new CommandError(`references are nested more than ${String(DEPTH_MAX)} deep`);

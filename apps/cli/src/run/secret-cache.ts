@@ -7,8 +7,7 @@ import { kvApiPath } from '../commands/kv/kv-mount.ts';
 
 export interface ReadSecret {
   readonly path: string;
-  /** Values that are not strings are JSON, and `null` is empty. */
-  readonly values: ReadonlyMap<string, string>;
+  readonly values: ReadonlyMap<string, unknown>;
   readonly isKv: boolean;
   /** A second read returns the same, unless it was changed: KV and static roles. */
   readonly isStatic: boolean;
@@ -18,9 +17,6 @@ export interface ReadSecret {
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
 const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
-
-export const variableText = (value: unknown): string =>
-  typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
 
 /** Reads each path once, so that a user name and its password come from the same lease. */
 export class SecretCache {
@@ -60,6 +56,8 @@ export class SecretCache {
       // The mount may have been upgraded to version 2.
       const mount = this.#mounts.get(path);
       this.#mounts.delete(path);
+      if (this.#needsLogin(error))
+        throw new CommandError(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
       if (!(error instanceof ApiError) || error.status !== 404) throw failure(`Error reading ${path}`, error);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
@@ -78,6 +76,11 @@ export class SecretCache {
     await Promise.allSettled([this.#dynamicRead]);
   }
 
+  #needsLogin(error: unknown): boolean {
+    if (!(error instanceof ApiError) || error.status !== 403 || error.denied) return false;
+    return !this.#clients.client.settings.token || error.errors.some((text) => text.includes('invalid token'));
+  }
+
   async #read(path: string, mount: FoundMount): Promise<ReadSecret> {
     const response = await this.#clients.client.send({ method: 'GET', path: kvApiPath({ ...mount, path }, 'data') });
     if (response?.wrap_info)
@@ -88,7 +91,9 @@ export class SecretCache {
     if (!response || typeof data !== 'object' || data === null) throw new CommandError(`No value found at ${path}`);
     const isKv = isKvMount(mount);
     const isStatic = !response.lease_id && (isKv || 'last_vault_rotation' in data);
-    const values = new Map(Object.entries(data).map(([key, value]) => [key, variableText(value)]));
+    const values = new Map(Object.entries(data));
+    // A static role's TTL counts down, which would be a change at each read.
+    if (isStatic && !isKv) values.delete('ttl');
     const secret = { path, values, isKv, isStatic, response };
     this.#secrets.set(path, secret);
     this.#onRead?.(secret);

@@ -1,5 +1,6 @@
 import type { Command } from '../../command.ts';
 import type { FlagSpec } from '../../flags.ts';
+import { VARIABLE_FLAGS } from '../run.ts';
 import { mountFlag } from './kv.ts';
 
 const showValuesFlag: FlagSpec = { name: 'show-values', kind: 'bool', help: 'Print the values that differ.' };
@@ -61,6 +62,7 @@ export const kvValuesCommands: readonly Command[] = [
       mountFlag,
       keysFlag,
       versionFlag,
+      ...VARIABLE_FLAGS,
       {
         name: 'target',
         kind: 'text',

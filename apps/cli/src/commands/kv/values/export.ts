@@ -1,9 +1,12 @@
 import { appendFileSync, chmodSync, fstatSync, statSync, writeFileSync } from 'node:fs';
-import { TARGETS, exportValues, githubMasks } from '@coffer/secret-files';
-import type { Target } from '@coffer/secret-files';
+import { TARGETS, exportValues, githubMasks, variableText } from '@coffer/secret-files';
+import type { Target, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
+import { checkAllowed } from '../../../run/protected-variables.ts';
+import { referenceResolver } from '../../../run/references.ts';
+import { SecretCache } from '../../../run/secret-cache.ts';
 import { readSource } from './read-secret.ts';
 
 const OWNER_ONLY = 0o600;
@@ -33,12 +36,28 @@ function writePrivateFile(file: string, text: string): void {
   writeFileSync(file, text, { mode: OWNER_ONLY });
 }
 
+/** Follows `-resolve-references` and `-allow-env`. @throws CommandError, UsageError */
+async function readValues(context: CommandContext, target: Target): Promise<Values> {
+  const { args, flags } = context;
+  const { path, values, allValues } = await readSource(context, args[0] ?? '');
+  const secret = { path, isKv: true, values: new Map(Object.entries(allValues)) };
+  const resolve = referenceResolver(new SecretCache(context));
+  const entries: [string, unknown][] = [];
+  for (const [key, stored] of Object.entries(values)) {
+    const value = flags.bool('resolve-references') && typeof stored === 'string' ? await resolve(secret, key) : stored;
+    if (target !== 'json' && target !== 'yaml')
+      checkAllowed(key, variableText(value), path, flags.commaTexts('allow-env'));
+    entries.push([key, value]);
+  }
+  return Object.fromEntries(entries);
+}
+
 /** `kv export`. @returns the exit code */
 export async function runExport(context: CommandContext): Promise<number> {
-  const { args, flags, print } = context;
+  const { flags, print } = context;
   const target = targetOf(context);
   const githubEnv = target === 'github-actions' ? githubEnvFile(context) : undefined;
-  const { values } = await readSource(context, args[0] ?? '');
+  const values = await readValues(context, target);
   const { text, errors, warnings } = exportValues(values, target);
   if (text === undefined)
     throw new CommandError(

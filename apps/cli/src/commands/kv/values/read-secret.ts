@@ -77,7 +77,10 @@ export async function readSecret(
 }
 
 /** A secret that must exist, narrowed by `-version` and `-keys`. @throws CommandError, UsageError */
-export async function readSource(context: CommandContext, argument: string): Promise<StoredSecret> {
+export async function readSource(
+  context: CommandContext,
+  argument: string,
+): Promise<StoredSecret & { readonly allValues: Values }> {
   const keys = context.flags.commaTexts('keys');
   if (keys.includes('')) throw new UsageError('-keys has an empty name. Write it as -keys=A,B.');
   const secret = await readSecret(context, argument, 'read', context.flags.int('version'));
@@ -88,5 +91,6 @@ export async function readSource(context: CommandContext, argument: string): Pro
     );
   const absent = keys.filter((key) => !Object.hasOwn(values, key));
   if (absent.length > 0) throw new UsageError(`-keys: ${path} does not have ${absent.map(displayJson).join(', ')}`);
-  return keys.length === 0 ? secret : { ...secret, values: Object.fromEntries(keys.map((key) => [key, values[key]])) };
+  const chosen = keys.length === 0 ? values : Object.fromEntries(keys.map((key) => [key, values[key]]));
+  return { ...secret, values: chosen, allValues: values };
 }
