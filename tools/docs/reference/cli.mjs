@@ -62,6 +62,7 @@ export function cliPage() {
       ['Variable', 'Description'],
       Object.entries(ENVIRONMENT).map(([name, help]) => [code(`VAULT_${name}`), help]),
     ),
+    '`COFFER_PROJECT` names the [project file](../applications/project-file.md), or is `off` to use none.',
     '## Connection flags',
     flagTable(HTTP_FLAGS),
     '## Output flags',
