@@ -5,9 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { CreateAccessKeyCommand, CreateUserCommand, IAMClient } from '@aws-sdk/client-iam';
 import { Attribute, Change, Client } from 'ldapts';
-import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
-import { Cluster, call, must } from '../harness/cluster.mjs';
+import { LaggingIam } from '../../libs/testing/dist/clouds/index.js';
+import { SLAPD_ADMIN, runMoto, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
+import { Cluster, must } from '../harness/cluster.mjs';
 import { coffer, eventually } from '../harness/program.mjs';
 import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { VaultNode, run } from './cut-over/vault-node.mjs';
@@ -15,7 +17,14 @@ import { skipWithout, vault } from './programs.mjs';
 
 const BASE = 'dc=example,dc=com';
 const FIRST = 'first-password';
-let postgresql, slapd;
+const IGNORED = /^\w+ was ignored: it is outdated/;
+const FALLBACK = /^\w+ was stored, but could not be verified.* is used until the new one works/;
+const REJECTED = /authentication failed|invalid credentials|failed to bind|InvalidClientTokenId/i;
+const LEASES =
+  'the connection has leases from its former address. Unless this is the same server, their credentials stay valid there: restore the address and revoke them first';
+let postgresql, slapd, moto, iam, iamProxy, iamUrl;
+/** moto accepts any key, so the proxy rejects these. */
+const deletedKeys = new Set();
 
 const dnOf = (name) => `cn=${name},${BASE}`;
 async function bind(dn, password, work) {
@@ -45,6 +54,25 @@ const directoryMount = (name, path) => ({
     return asAdmin((client) => client.modify(dnOf(name), new Change({ operation: 'replace', modification })));
   },
 });
+
+function awsMount(UserName, path) {
+  let key;
+  return {
+    rotate: `${path}/config/rotate-root`,
+    config: () => ({
+      access_key: key.AccessKeyId,
+      secret_key: key.SecretAccessKey,
+      iam_endpoint: iamUrl,
+      sts_endpoint: moto.url,
+      sts_region: 'us-east-1',
+    }),
+    async createAccount() {
+      await iam.send(new CreateUserCommand({ UserName }));
+      key = (await iam.send(new CreateAccessKeyCommand({ UserName }))).AccessKey;
+    },
+    afterRotation: () => deletedKeys.add(key.AccessKeyId),
+  };
+}
 
 /** Mounts with an account of that name. `check` throws unless the stored credential works on a new connection. */
 const KINDS = {
@@ -87,6 +115,31 @@ const KINDS = {
     rotate: `auth/${name}/config/rotate-root`,
     check: (server) => must(server, 'POST', `auth/${name}/login/${name}-app`, { password: FIRST }),
   }),
+  aws: (name) => ({
+    ...awsMount(name, name),
+    enable: [`sys/mounts/${name}`, { type: 'aws' }],
+    path: `${name}/config/root`,
+    async check(server) {
+      const policy_document = JSON.stringify({
+        Version: '2012-10-17',
+        Statement: [{ Effect: 'Allow', Action: 's3:*', Resource: '*' }],
+      });
+      await must(server, 'POST', `${name}/roles/app`, { credential_type: 'iam_user', policy_document });
+      await must(server, 'GET', `${name}/creds/app`);
+    },
+  }),
+  aws_auth: (name) => ({
+    ...awsMount(name, `auth/${name}`),
+    enable: [`sys/auth/${name}`, { type: 'aws' }],
+    path: `auth/${name}/config/client`,
+    async check(server) {
+      // IAM resolves the ARN of a new role.
+      await must(server, 'POST', `auth/${name}/role/app`, {
+        bound_iam_principal_arn: `arn:aws:iam::123456789012:user/${name}`,
+      });
+      await must(server, 'DELETE', `auth/${name}/role/app`);
+    },
+  }),
 };
 
 async function rotatedTwice(server, prefix, kind) {
@@ -95,6 +148,7 @@ async function rotatedTwice(server, prefix, kind) {
   await must(server, 'POST', ...mount.enable);
   await must(server, 'POST', mount.path, mount.config(FIRST));
   for (let round = 0; round < 2; round++) await must(server, 'POST', mount.rotate);
+  mount.afterRotation?.();
   return mount;
 }
 const allRotated = (server, prefix) =>
@@ -104,7 +158,7 @@ async function assertLockedOut(server, prefix) {
   for (const mount of await allRotated(server, prefix)) {
     await mount.check(server);
     await must(server, 'POST', mount.path, mount.config(FIRST));
-    await assert.rejects(mount.check(server), /authentication failed|invalid credentials|failed to bind/i, mount.path);
+    await assert.rejects(mount.check(server), REJECTED, mount.path);
   }
 }
 
@@ -113,8 +167,8 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
   let cluster, server, source;
 
   const warningsOf = async (mount, config) => (await must(server, 'POST', mount.path, config))?.warnings?.join() ?? '';
-  async function assertKept(mount, more = {}) {
-    assert.match(await warningsOf(mount, { ...mount.config(FIRST), ...more }), /was ignored/, mount.path);
+  async function assertKept(mount, warning, more = {}) {
+    assert.match(await warningsOf(mount, { ...mount.config(FIRST), ...more }), warning, mount.path);
     await mount.check(server);
   }
 
@@ -124,50 +178,71 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
       ldif: `dn: ${BASE}\nobjectClass: domain\ndc: example\n`,
       databaseSettings: ['access to attrs=userPassword by users write by anonymous auth'],
     });
+    moto = await runMoto();
+    iam = new IAMClient({
+      endpoint: moto.url,
+      region: 'us-east-1',
+      credentials: { accessKeyId: 'id', secretAccessKey: 'secret' },
+    });
+    iamProxy = new LaggingIam(moto.url);
+    iamProxy.rejects = (key) => (deletedKeys.has(key) ? 'InvalidClientTokenId' : undefined);
+    iamUrl = await iamProxy.open();
     source = await VaultNode.start(folder);
     cluster = await Cluster.start({ nodes: 1, command: await serverCommandOf(releaseOf('d327d131')) });
     server = { url: cluster.nodes[0].url, token: cluster.token };
   });
   after(async () => {
     await Promise.all([source?.stop(), cluster?.stop(), postgresql?.program.remove(), slapd?.program.remove()]);
+    iam?.destroy();
+    iamProxy?.close();
+    await moto?.program.remove();
     rmSync(folder, { recursive: true, force: true });
   });
 
   it('locks the mounts of 0.4.0 out', () => assertLockedOut(server, 'lost'));
 
-  it('keeps passwords that 0.4.0 rotated, also after a further rotation', async () => {
+  it('keeps credentials that 0.4.0 rotated, also after a further rotation', async () => {
     const [mounts, further] = [await allRotated(server, 'old'), await allRotated(server, 'further')];
     await cluster.upgrade(cluster.nodes[0]);
     await cluster.ready();
     for (const mount of further) await must(server, 'POST', mount.rotate);
-    for (const mount of [...mounts, ...further]) await assertKept(mount);
+    for (const mount of [...mounts, ...further]) await assertKept(mount, FALLBACK);
+    for (const mount of mounts) {
+      await must(server, 'POST', mount.rotate);
+      await assertKept(mount, FALLBACK);
+    }
   });
 
-  for (const kind of Object.keys(KINDS))
+  for (const kind of ['database', 'ldap', 'ldap_auth'])
     it(`${kind}: keeps the rotated password at its address, until the account is reset`, async () => {
       const mount = await rotatedTwice(server, 'new', kind);
-      for (let round = 0; round < 2; round++) await assertKept(mount);
-      const moved = await call(server.url, 'POST', mount.path, {
-        token: server.token,
-        body: mount.config(FIRST, 'localhost'),
-      });
-      assert.equal(moved.status, 400);
-      assert.match(moved.body.errors[0], /not sent to a new address/);
-      for (const host of ['localhost', 'localhost', '127.0.0.1']) {
+      for (let round = 0; round < 2; round++) await assertKept(mount, IGNORED);
+      assert.match(await warningsOf(mount, mount.config(FIRST, 'localhost')), /not sent to a new address/);
+      await assert.rejects(mount.check(server), REJECTED);
+      await assertKept(mount, FALLBACK);
+      // Only the checks of a database create leases.
+      const ofMove = kind === 'database' ? LEASES : '';
+      for (const [host, warning] of [
+        ['localhost', ofMove],
+        ['localhost', ''],
+        ['127.0.0.1', ofMove],
+      ]) {
         await mount.reset(FIRST);
-        assert.match(
-          await warningsOf(mount, mount.config(FIRST, host)),
-          /^(the connection has leases from its former address.* first)?$/,
-        );
+        assert.equal(await warningsOf(mount, mount.config(FIRST, host)), warning);
         await mount.check(server);
         await must(server, 'POST', mount.rotate);
       }
       // These are stored before the server accepts them.
-      for (const passwords of [['second-password'], ['', FIRST]]) {
-        for (const password of passwords) assert.equal(await warningsOf(mount, mount.config(password)), '');
-        await mount.reset(passwords.at(-1));
+      for (const password of ['mistyped', 'second-password']) {
+        assert.match(await warningsOf(mount, mount.config(password)), FALLBACK);
         await mount.check(server);
       }
+      await mount.reset('second-password');
+      await mount.check(server);
+      for (const password of ['', FIRST]) assert.equal(await warningsOf(mount, mount.config(password)), '');
+      await assert.rejects(mount.check(server), REJECTED);
+      await mount.reset(FIRST);
+      await mount.check(server);
     });
 
   it('keeps the password of a scheduled rotation, with verify_connection', async () => {
@@ -177,10 +252,10 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
     await must(server, 'POST', mount.path, { ...mount.config(FIRST), rotation_period: 5 });
     const url = `postgres://scheduled:${FIRST}@127.0.0.1:${postgresql.port}/postgres`;
     await eventually('a rotation', () => spawnSync('psql', [url, '-c', 'SELECT 1']).status !== 0);
-    await assertKept(mount, { verify_connection: true, rotation_period: 0 });
+    await assertKept(mount, IGNORED, { verify_connection: true, rotation_period: 0 });
   });
 
-  it('keeps passwords that Vault rotated before an import', async () => {
+  it('keeps credentials that Vault rotated before an import', async () => {
     const mounts = await allRotated(source, 'imported');
     await cluster.stop();
     cluster = await Cluster.start({ nodes: 1 });
@@ -192,7 +267,7 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
       const { status, output } = await run(coffer, server, ['operator', 'import', ...args]);
       assert.equal(status, 0, output);
     }
-    for (const mount of mounts) await assertKept(mount);
+    for (const mount of mounts) await assertKept(mount, FALLBACK);
   });
 
   it('locks the mounts of Vault out', () => assertLockedOut(source, 'vault'));

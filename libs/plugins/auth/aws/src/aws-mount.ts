@@ -1,8 +1,10 @@
 import type { Instance } from '@aws-sdk/client-ec2';
+import { authenticateKey } from '@coffer/aws-client';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
 import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import { AskedOnce, Complaints } from '@coffer/outside-login';
+import { FallbackCredentials, accessKeyCredential, singleConfig } from '@coffer/schedule';
 import { badRequest, identityTokenOf, loginSemaphore } from '@coffer/sdk';
 import type { MountContext, ReadableView, Request, Semaphore } from '@coffer/sdk';
 import { AwsAccount } from './aws-account.ts';
@@ -24,6 +26,7 @@ const TIDY_EVERY_MS = 60 * 60_000;
 /** A mount of the method: what its paths share. */
 export class AwsMount {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<ClientConfig>;
   readonly #sts: HttpClient = httpClient();
   readonly #semaphore: Semaphore;
   readonly #callers = new AskedOnce<CallerIdentity>();
@@ -43,6 +46,11 @@ export class AwsMount {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, {
+      ...accessKeyCredential<ClientConfig>(),
+      configs: singleConfig(clientConfig),
+      authenticate: (config, signal) => authenticateKey({ ...config, region: '' }, signal),
+    });
     this.#semaphore = loginSemaphore(mount.clock, QUESTIONS_MAX, WAIT_SECONDS);
     this.complaints = new Complaints(mount);
   }
@@ -75,7 +83,7 @@ export class AwsMount {
 
   /** An account as the mount sees it: by the role that `config/sts` names for it, or with its own credentials. */
   async account(view: ReadableView, accountId: string, region: string): Promise<AwsAccount> {
-    const config = (await clientConfig.get(view)) ?? NO_CLIENT_CONFIG;
+    const config = await this.fallbacks.resolve((await clientConfig.get(view)) ?? NO_CLIENT_CONFIG);
     // They may be written one by one. With half a pair, the server's own credentials are not what the operator meant.
     if ((config.accessKey === '') !== (config.secretKey === ''))
       throw badRequest('config/client: expected both access_key and secret_key, or neither');

@@ -25,7 +25,13 @@ export class AwsMethod implements EngineType<AwsMount> {
     description:
       'IAM principals sign an sts:GetCallerIdentity request, which the server forwards to STS. EC2 instances present their signed instance identity document. A role defines who may log in, and the policies of their tokens.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/'), 'retired-credentials/': null } };
+  readonly lostWrites = {
+    records: {
+      'role/': lostAccessRecord('role', 'role/'),
+      'retired-credentials/': null,
+      'fallback-credentials/': null,
+    },
+  };
   readonly paths = [
     loginPath,
     ...rolePaths,

@@ -1,6 +1,7 @@
 import { awsEndpoint, checkFederation, guardTokenEndpoints } from '@coffer/aws-client';
 import type { TokenEndpoints } from '@coffer/aws-client';
 import {
+  IMPORT_HEADER,
   RetiredAccessKeys,
   applyRootRotationFields,
   describeRootRotation,
@@ -47,6 +48,7 @@ const settingsResponse = returns.settings(fields, [], rootRotationStatusShape);
 
 export const clientConfigPath = definePath('config/client', {
   fields,
+  headers: [IMPORT_HEADER],
   help: {
     synopsis: 'Configures the AWS credentials and endpoints of the mount, and requirements for signed requests.',
   },
@@ -110,6 +112,7 @@ export const clientConfigPath = definePath('config/client', {
       for (const name of ['role_arn', 'identity_token_ttl'] as const)
         if (sent[name] && federation.audience === '') warn(`${name} has no effect without identity_token_audience`);
       await rootRotation.reschedule(aws, context, before, after);
+      await aws.fallbacks.record(context, { before, after });
       clientConfig.put(view, after);
     },
   },
@@ -120,6 +123,7 @@ export const clientConfigPath = definePath('config/client', {
       await rootRotation.reschedule(aws, { view, warn }, await clientConfig.get(view), undefined);
       clientConfig.delete(view);
       new RetiredAccessKeys(aws.mount, view).clear();
+      aws.fallbacks.clear(view);
     },
   },
 });

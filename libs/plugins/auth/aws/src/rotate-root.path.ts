@@ -5,15 +5,16 @@ import type { RotationContext } from '@coffer/schedule';
 import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
-import { clientConfig } from './client-config.ts';
+import { NO_CLIENT_CONFIG, clientConfig } from './client-config.ts';
 
 /** Removes the key that a change made, if it was not stored. */
 export const makingKey = defineIntent('access-key', {
   undo: (aws: AwsMount, begun: BegunKey, signal: AbortSignal) =>
     aws.keyChanges.take(async () => {
       const { view } = aws.mount;
-      const inUse = (await clientConfig.get(view))?.accessKey ?? '';
-      return removeStrayKeys(await aws.ownAccount(view), begun, [inUse], signal);
+      const config = (await clientConfig.get(view)) ?? NO_CLIENT_CONFIG;
+      const inUse = [config, ...(await aws.fallbacks.list(config))].map(({ accessKey }) => accessKey);
+      return removeStrayKeys(await aws.ownAccount(view), begun, inUse, signal);
     }),
 });
 
@@ -38,6 +39,7 @@ function rotateKey(aws: AwsMount, { outside }: RotationContext, warn?: (text: st
   };
   return outside(makingKey, (begin, signal) =>
     aws.keyChanges.take(async () => {
+      await aws.fallbacks.restore();
       const formerId = (await clientConfig.get(mount.view))?.accessKey;
       if (!formerId) throw badRequest("can't update access_key because it's unset");
       const { username, key } = await replaceOwnKey(await aws.ownAccount(mount.view), formerId, begin, signal, report);

@@ -6,7 +6,8 @@ import { badRequest, identityTokenOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { environmentAccess, machineAccess, secretAccess } from '@coffer/cloud-client/azure-access';
 import type { Environment } from '@coffer/cloud-client/azure-access';
-import { cloudOf } from './config.ts';
+import { FallbackCredentials, singleConfig } from '@coffer/schedule';
+import { cloudOf, configs } from './config.ts';
 import type { Config } from './config.ts';
 import { ResourceManager } from './resource-manager.ts';
 import { Tenant } from './tenant.ts';
@@ -14,6 +15,7 @@ import { Tenant } from './tenant.ts';
 /** One mount, with its clients for Azure. */
 export class AzureMount {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<Config>;
   readonly lookups: LoginLookups;
   readonly #connect: Connect;
   readonly #environment: Environment;
@@ -22,6 +24,14 @@ export class AzureMount {
 
   constructor(mount: MountContext, connect: Connect, environment: Environment) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, {
+      field: 'client_secret',
+      configs: singleConfig(configs),
+      secretOf: ({ clientSecret }) => clientSecret,
+      withCredential: (config, { clientSecret, secretKeyId }) => ({ ...config, clientSecret, secretKeyId }),
+      isMoved: (before, after) => this.isMoved(before, after),
+      authenticate: (config, signal) => this.#authenticate(this.complete(config), signal),
+    });
     this.lookups = new LoginLookups(mount, 'Azure');
     this.#connect = connect;
     this.#environment = environment;
@@ -44,12 +54,22 @@ export class AzureMount {
     return { ...config, tenantId, resource, environment, clientId: config.clientId || (AZURE_CLIENT_ID ?? '') };
   }
 
+  /** Whether `after` names another cloud or application. The client ID identifies it in every tenant. */
+  isMoved(before: Config, after: Config): boolean {
+    const { AZURE_ENVIRONMENT = '', AZURE_CLIENT_ID } = this.environment;
+    return (
+      cloudOf(before.environment || AZURE_ENVIRONMENT) !== cloudOf(after.environment || AZURE_ENVIRONMENT) ||
+      (before.clientId || AZURE_CLIENT_ID) !== (after.clientId || AZURE_CLIENT_ID)
+    );
+  }
+
   tenant({ environment, tenantId, retriesMax }: Config): Tenant {
     const url = `${cloudOf(environment).authority}/${tenantId}`;
     return this.#tenant.get([url, retriesMax], () => new Tenant(url, this.#connect({ retriesMax }), this.mount));
   }
 
-  resourceManager(config: Config, signal: AbortSignal): ResourceManager {
+  async resourceManager(stored: Config, signal: AbortSignal): Promise<ResourceManager> {
+    const config = this.complete(await this.fallbacks.resolve(stored));
     const url = cloudOf(config.environment).resourceManager;
     const settings = [config, this.mount.system.nodeIdentity()];
     const client = this.#resourceManager.get(settings, () => this.open('Azure Resource Manager', url, config));
@@ -65,6 +85,14 @@ export class AzureMount {
   close(): void {
     this.#tenant.close();
     this.#resourceManager.close();
+  }
+
+  async #authenticate(config: Config, signal: AbortSignal): Promise<void> {
+    const client = this.open('Azure Resource Manager', cloudOf(config.environment).resourceManager, {
+      ...config,
+      retriesMax: 0,
+    });
+    await client.token(signal).finally(() => client.close());
   }
 
   #access(service: string, resource: string, config: Config): CloudAccess {

@@ -21,7 +21,13 @@ export class AzureMethod implements EngineType<AzureMount> {
     description:
       'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/'), 'retired-credentials/': null } };
+  readonly lostWrites = {
+    records: {
+      'role/': lostAccessRecord('role', 'role/'),
+      'retired-credentials/': null,
+      'fallback-credentials/': null,
+    },
+  };
   readonly renewsLocally = true;
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes = [addingSecret];

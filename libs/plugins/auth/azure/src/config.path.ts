@@ -1,4 +1,5 @@
 import {
+  IMPORT_HEADER,
   RetiredCredentials,
   applyRootRotationFields,
   describeRootRotation,
@@ -82,6 +83,7 @@ const settingsResponse = returns.settings(fields, [], {
 
 export const configPath = definePath('config', {
   fields,
+  headers: [IMPORT_HEADER],
   help: { synopsis: 'Configures the tenant whose tokens are accepted, and the credentials for reading resources.' },
   exists: async (_: AzureMount, _fields, { view }) => (await configs.get(view)) !== undefined,
   read: {
@@ -136,11 +138,12 @@ export const configPath = definePath('config', {
         field: 'client_secret',
         sent: sent.client_secret,
         stored,
-        isMoved: Boolean(stored) && isMoved(),
-        isOtherAccount: config.clientId !== before?.clientId,
+        isMoved: before !== undefined && stored !== '' && azure.isMoved(before, config),
       };
       const isOutdated = await new RetiredCredentials(azure.mount, view).keepsStored(context, write);
-      configs.put(view, isOutdated ? applyFields({ ...sent, client_secret: undefined }, before) : config);
+      const after = isOutdated ? applyFields({ ...sent, client_secret: undefined }, before) : config;
+      await azure.fallbacks.record(context, { before, after });
+      configs.put(view, after);
     },
   },
   delete: {
@@ -150,6 +153,7 @@ export const configPath = definePath('config', {
       await rootRotation.reschedule(azure, { view, warn }, await configs.get(view), undefined);
       configs.delete(view);
       new RetiredCredentials(azure.mount, view).clear();
+      azure.fallbacks.clear(view);
     },
   },
 });

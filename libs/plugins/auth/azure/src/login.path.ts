@@ -44,8 +44,13 @@ export const loginPath = definePath('login', {
       const principal = await verifyToken(azure, config, jwt, context);
       checkPrincipal(role.bounds, principal);
       const confirmed = bindsResources(role.bounds)
-        ? await azure.lookups.run(context.request, 'failed to read the resource from Azure', (signal) =>
-            verifyResource(azure.resourceManager(config, signal), role.bounds, place, principal),
+        ? await azure.lookups.run(context.request, 'failed to read the resource from Azure', async (signal) =>
+            verifyResource(
+              await azure.resourceManager(stored ?? DEFAULT_CONFIG, signal),
+              role.bounds,
+              place,
+              principal,
+            ),
           )
         : confirmedByClaims(place, principal);
       const metadata = metadataOf(confirmed, principal);

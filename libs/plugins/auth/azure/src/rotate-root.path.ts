@@ -16,7 +16,8 @@ export const addingSecret = defineIntent('client-secret', {
   undo: async (azure: AzureMount, { displayName }: { readonly displayName: string }, signal: AbortSignal) => {
     const config = await configs.get(azure.mount.view);
     if (!config?.clientSecret) return;
-    await new Application(azure, config, signal).removeSecrets((secret) => secret.displayName === displayName);
+    const application = new Application(azure, await azure.fallbacks.resolve(config), signal);
+    await application.removeSecrets((secret) => secret.displayName === displayName);
   },
 });
 
@@ -60,6 +61,7 @@ export async function addSecret(
 ): Promise<StoreCredential<void>> {
   const { mount } = azure;
   const { rotation, formerSecret } = await outside(addingSecret, async (begin, signal) => {
+    await azure.fallbacks.restore();
     const config = await configs.get(mount.view);
     if (!config?.clientSecret) throw badRequest('config has no client_secret to rotate');
     if (config.rotation) throw badRequest(UNFINISHED);

@@ -4,18 +4,29 @@ import type { RotationContext } from '@coffer/schedule';
 import { Application } from './application.ts';
 import type { AzureMount } from './azure-mount.ts';
 import { configs } from './config.ts';
+import type { Config } from './config.ts';
 import { addSecret } from './rotate-root.path.ts';
 
 const NAME = 'config';
 /** The secret for which the task was scheduled. */
 const scheduled = singleton<{ readonly keyId: string }>('secret-renewal');
 
+/** The configuration with the secret that the mount created, which may be a fallback. */
+async function withGeneratedSecret({ mount, fallbacks }: AzureMount): Promise<Config | undefined> {
+  const config = await configs.get(mount.view);
+  if (!config?.clientSecret) return undefined;
+  return [config, ...(await fallbacks.list(config))].find(({ secretKeyId }) => secretKeyId);
+}
+
 /** Rotates a generated secret in the last tenth of its lifetime: its expiry would lock the mount out. */
 export const renewingSecret = defineTask('renew-secret', {
   rotates: true,
   run: async (azure: AzureMount, _name, { signal }): Promise<void> => {
     const { mount } = azure;
-    const config = await configs.get(mount.view);
+    const stored = await configs.get(mount.view);
+    // Discards the fallback if the operator's secret works by now: that one must not be rotated.
+    if (stored) await azure.fallbacks.resolve(stored);
+    const config = await withGeneratedSecret(azure);
     if (!config?.secretKeyId || config.rotation) return;
     const { secrets } = await new Application(azure, config, signal).read();
     const endMs = secrets.find(({ keyId }) => keyId === config.secretKeyId)?.endMs;
@@ -39,8 +50,9 @@ export const renewingSecret = defineTask('renew-secret', {
 });
 
 /** Schedules the task once for each secret, including those that an earlier release created. */
-export async function scheduleRenewal({ mount }: AzureMount): Promise<void> {
-  const { secretKeyId: keyId, rotation } = (await configs.get(mount.view)) ?? {};
+export async function scheduleRenewal(azure: AzureMount): Promise<void> {
+  const { mount } = azure;
+  const { secretKeyId: keyId, rotation } = (await withGeneratedSecret(azure)) ?? {};
   if (!keyId || rotation || (await scheduled.get(mount.view))?.keyId === keyId) return;
   await mount.transact(async (view) => {
     // An older node has no handler for the task.

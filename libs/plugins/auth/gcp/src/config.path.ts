@@ -1,4 +1,5 @@
 import {
+  IMPORT_HEADER,
   RetiredCredentials,
   applyRootRotationFields,
   describeRootRotation,
@@ -23,7 +24,7 @@ import type { Config } from './config.ts';
 import { applyEndpoints } from './custom-endpoints.ts';
 import type { GcpMount } from './gcp-mount.ts';
 import { rootRotation } from './rotate-root.path.ts';
-import { guardEndpoints, hasNewEndpoint, requireTrustedEndpoints } from './trusted-endpoints.ts';
+import { guardEndpoints, isMoved, requireTrustedEndpoints } from './trusted-endpoints.ts';
 
 const IAM_ALIASES = ['role_id', 'unique_id'];
 const GCE_ALIASES = ['role_id', 'instance_id'];
@@ -109,6 +110,7 @@ const settingsResponse = returns.settings(fields, ['google_certs_endpoint'], {
 
 export const configPath = definePath('config', {
   fields,
+  headers: [IMPORT_HEADER],
   help: { synopsis: 'Configures the Google Cloud credentials of the mount, and the aliases and metadata of logins.' },
   read: {
     summary: 'Read the configuration, without the private key',
@@ -136,10 +138,12 @@ export const configPath = definePath('config', {
       const isOutdated = await new RetiredCredentials(gcp.mount, view).keepsStored(context, {
         field: 'credentials',
         sent: sent.credentials && config.key?.private_key_id,
-        stored: config.key?.client_email === before.key?.client_email ? before.key?.private_key_id : undefined,
-        isMoved: hasNewEndpoint(before, config),
+        stored: before.key?.private_key_id,
+        isMoved: isMoved(before, config),
       });
-      configs.put(view, isOutdated ? { ...config, key: before.key } : config);
+      const after = isOutdated ? { ...config, key: before.key } : config;
+      await gcp.fallbacks.record(context, { before, after });
+      configs.put(view, after);
     },
   },
 });

@@ -8,13 +8,14 @@ import {
   readCredentials,
 } from '@coffer/cloud-client/google';
 import { LoginLookups } from '@coffer/cloud-client/login-lookups';
+import { FallbackCredentials, singleConfig } from '@coffer/schedule';
 import { RequestError, badRequest, identityTokenOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
-import { endpointOf } from './config.ts';
+import { configs, endpointOf } from './config.ts';
 import type { Config } from './config.ts';
 import { GoogleApi } from './google-api.ts';
 import { SigningKeys } from './signing-keys.ts';
-import { requireTrustedEndpoints } from './trusted-endpoints.ts';
+import { isMoved, requireTrustedEndpoints } from './trusted-endpoints.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -26,6 +27,7 @@ const unusable = (reason: string): Error => new RequestError('outside-failed', `
 /** One mount, with its clients for Google Cloud. */
 export class GcpMount {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<Config>;
   readonly lookups: LoginLookups;
   readonly #connect: Connect;
   readonly #environment: Environment;
@@ -34,6 +36,17 @@ export class GcpMount {
 
   constructor(mount: MountContext, connect: Connect, environment: Environment) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, {
+      field: 'credentials',
+      configs: singleConfig(configs),
+      secretOf: ({ key }) => (key ? key.private_key_id + key.private_key : ''),
+      withCredential: (config, { key }) => ({ ...config, key }),
+      isMoved,
+      authenticate: async (config, signal) => {
+        const client = new CloudClient(this.#access(config), mount.clock, connect);
+        await client.token(signal).finally(() => client.close());
+      },
+    });
     this.lookups = new LoginLookups(mount, 'Google Cloud');
     this.#connect = connect;
     this.#environment = environment;
@@ -45,7 +58,8 @@ export class GcpMount {
   }
 
   /** Google's APIs, with the mount's credentials. @throws RequestError if it has none */
-  api(config: Config, signal: AbortSignal): GoogleApi {
+  async api(stored: Config, signal: AbortSignal): Promise<GoogleApi> {
+    const config = await this.fallbacks.resolve(stored);
     const open = (): CloudClient => new CloudClient(this.#access(config), this.mount.clock, this.#connect);
     return new GoogleApi(this.#client.get([config, this.mount.system.nodeIdentity()], open), config, signal);
   }

@@ -20,7 +20,13 @@ export class GcpMethod implements EngineType<GcpMount> {
     description:
       'A service account presents a JWT that it signed, an instance its identity token. A role defines who may log in, and the properties of their tokens.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/'), 'retired-credentials/': null } };
+  readonly lostWrites = {
+    records: {
+      'role/': lostAccessRecord('role', 'role/'),
+      'retired-credentials/': null,
+      'fallback-credentials/': null,
+    },
+  };
   readonly paths = [configPath, rotateRootPath, ...rolePaths, loginPath];
   readonly intentTypes = [creatingKey];
   readonly taskTypes = [deletingFormerKey, rootRotation];

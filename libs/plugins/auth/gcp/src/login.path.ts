@@ -41,7 +41,7 @@ export const loginPath = definePath('login', {
       const instance = role.type === 'gce' ? subject.instance : undefined;
       const what = 'failed to verify the login with Google Cloud';
       const { account, groupAliases } = await gcp.lookups.run(context.request, what, async (signal) => {
-        const api = gcp.api(config, signal);
+        const api = await gcp.api(config, signal);
         const found = await authorize(api, role, { account: subject.account, instance });
         const project = instance?.project ?? found.projectId;
         return { account: found, groupAliases: role.addsGroupAliases ? await api.ancestry(project) : [] };

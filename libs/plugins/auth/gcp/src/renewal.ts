@@ -19,8 +19,8 @@ export async function renew(
     throw badRequest(`role "${name}" has type ${role.type}, which does not match the login of this token`);
   requireSameBounds(login, tokenBoundsOf(role));
   const config = await configOf(view);
-  await gcp.lookups.run(request, 'failed to verify the renewal with Google Cloud', (signal) =>
-    authorize(gcp.api(config, signal), role, caller),
+  await gcp.lookups.run(request, 'failed to verify the renewal with Google Cloud', async (signal) =>
+    authorize(await gcp.api(config, signal), role, caller),
   );
   return { parameters: role.parameters, policies: role.parameters.policies };
 }

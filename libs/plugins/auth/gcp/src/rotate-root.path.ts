@@ -14,7 +14,7 @@ export interface KeyName {
 /** Deletes a key, unless the mount uses it. */
 async function deleteKey(gcp: GcpMount, { email, keyId }: KeyName, signal: AbortSignal): Promise<void> {
   const config = await configOf(gcp.mount.view);
-  if (config.key?.private_key_id !== keyId) await gcp.api(config, signal).deleteKey(email, keyId);
+  if (config.key?.private_key_id !== keyId) await (await gcp.api(config, signal)).deleteKey(email, keyId);
 }
 
 /** Deletes a key that was created but not stored. */
@@ -34,10 +34,11 @@ export const deletingFormerKey = defineTask('former-key', {
 async function createKey(gcp: GcpMount, { outside }: RotationContext): Promise<StoreCredential<string>> {
   const { mount } = gcp;
   const { key, former } = await outside(creatingKey, async (begin, signal) => {
+    await gcp.fallbacks.restore();
     const config = await configOf(mount.view);
     if (!config.key) throw badRequest('config has no credentials to rotate');
     const { client_email: email, private_key_id: keyId } = config.key;
-    const created = parseAccountKey(await gcp.api(config, signal).createKey(email));
+    const created = parseAccountKey(await (await gcp.api(config, signal)).createKey(email));
     // Google chooses the ID, so the intent cannot come first. Nobody holds a key that is lost before this.
     await begin({ email, keyId: created.private_key_id });
     return { key: created, former: { email, keyId } };

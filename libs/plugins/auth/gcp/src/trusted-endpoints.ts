@@ -27,8 +27,9 @@ export function requireTrustedEndpoints(config: Config): void {
     );
 }
 
-/** Whether access tokens would go to a further server outside Google. */
-export const hasNewEndpoint = (before: Config, after: Config): boolean =>
+/** Whether the key is of another account, or access tokens would go to a further server outside Google. */
+export const isMoved = (before: Config, after: Config): boolean =>
+  before.key?.client_email !== after.key?.client_email ||
   foreignApis(after).some((api) => after.endpoints[api] !== before.endpoints[api]);
 
 /** For a write that contains no key. @throws RequestError as `guard` */

@@ -39,8 +39,9 @@ export const checkPath = definePath('check', {
   update: {
     summary: 'Test the connection',
     response: returns.empty,
-    handler: async ({ mount }: Ldap, sent, { view, request, warn }): Promise<undefined> => {
-      const config = changedPeople(withDefaultTimeouts(sent, request.data), await configOf(view));
+    handler: async ({ mount, fallbacks }: Ldap, sent, { view, request, warn }): Promise<undefined> => {
+      const stored = await fallbacks.resolve(await configOf(view));
+      const config = changedPeople(withDefaultTimeouts(sent, request.data), stored);
       const canBind = hasServiceUser(config);
       // The pool of the logins would answer from an open connection, and remember a failure.
       const pool = new DirectoryPool(mount.clock);

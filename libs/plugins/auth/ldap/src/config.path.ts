@@ -8,6 +8,7 @@ import {
 } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
 import {
+  IMPORT_HEADER,
   applyRootRotationFields,
   describeRootRotation,
   rootRotationFields,
@@ -53,6 +54,7 @@ const settingsResponse = returns.settings(fields, [], rootRotationStatusShape);
 
 export const configPath = definePath('config', {
   fields,
+  headers: [IMPORT_HEADER],
   help: {
     synopsis: 'Configures the LDAP server, and the user and group searches.',
     description: 'Distinguished names must be escaped according to RFC 4514. Usernames are escaped automatically.',
@@ -83,6 +85,7 @@ export const configPath = definePath('config', {
       const after = changedConfig(withDefaultTimeouts(sent, request.data), before, guard);
       const config = await withValidBindPassword(ldap.mount, context, { sent: sent.bindpass, before, after });
       await rootRotation.reschedule(ldap, context, before, config);
+      await ldap.fallbacks.record(context, { before, after: config });
       configs.put(view, CONFIG, config);
       const warnings = warningsOf(config);
       return warnings.length > 0 ? { warnings } : undefined;

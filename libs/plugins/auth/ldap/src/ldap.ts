@@ -1,14 +1,18 @@
-import { DirectoryPool } from '@coffer/ldap-client';
+import { DirectoryPool, bindCredential } from '@coffer/ldap-client';
 import type { DirectoryError, PeopleConfig } from '@coffer/ldap-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
+import { FallbackCredentials } from '@coffer/schedule';
 import type { MountContext, RequestContext } from '@coffer/sdk';
 import { personOf } from './ask-directory.ts';
 import type { Credentials, Person } from './ask-directory.ts';
 import { BindTimes } from './bind-times.ts';
+import { CONFIG, configs } from './config.ts';
+import type { LdapConfig } from './config.ts';
 
 /** A mount of the method: what its paths share. */
 export class Ldap {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<LdapConfig>;
   readonly bindTimes: BindTimes;
   readonly directories: DirectoryPool;
   readonly passwords: PasswordSeal;
@@ -17,6 +21,7 @@ export class Ldap {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, bindCredential(configs, CONFIG));
     this.bindTimes = new BindTimes(mount);
     this.directories = new DirectoryPool(mount.clock);
     this.passwords = new PasswordSeal(mount);
@@ -34,8 +39,8 @@ export class Ldap {
 
   /** @throws RequestError as `personOf` */
   async personFor(context: RequestContext, config: PeopleConfig, credentials: Credentials): Promise<Person> {
-    const person = await this.#persons.ask(context.request, { config, credentials }, () =>
-      personOf(this, config, credentials, context),
+    const person = await this.#persons.ask(context.request, { config, credentials }, async () =>
+      personOf(this, await this.fallbacks.resolve(config), credentials, context),
     );
     if (person.warning) context.warn(person.warning);
     return person;

@@ -12,5 +12,6 @@ export const lostWrites: LostWritesDeclaration = {
     'user/': lostAccessRecord('user'),
     'group/': lostAccessRecord('group'),
     'retired-credentials/': null,
+    'fallback-credentials/': null,
   },
 };

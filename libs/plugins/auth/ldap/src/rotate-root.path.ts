@@ -57,7 +57,10 @@ export const rootRotation = defineRootRotation({
   configOf: async (view) => configs.get(view, CONFIG),
   credential: 'binddn and bindpass',
   hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',
-  rotate: (ldap: Ldap, { signal }) => servicePassword.inTask(ldap, CONFIG, signal),
+  rotate: async (ldap: Ldap, { signal }) => {
+    await ldap.fallbacks.restore();
+    await servicePassword.inTask(ldap, CONFIG, signal);
+  },
 });
 
 export const rotateRootPath = definePath('config/rotate-root', {
@@ -72,6 +75,7 @@ export const rotateRootPath = definePath('config/rotate-root', {
       const { directory } = await configOf(ldap.mount.view);
       if (directory.bindDn === '' || directory.bindPassword === '')
         throw badRequest('auth is not using authenticated search, no root to rotate');
+      await ldap.fallbacks.restore();
       await servicePassword.inRequest(ldap, CONFIG, context);
     },
   },

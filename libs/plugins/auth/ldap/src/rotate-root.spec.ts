@@ -99,18 +99,22 @@ describe('rotate-root', () => {
     jest.spyOn(Directory, 'connect').mockRejectedValue(DirectoryError.network('down'));
     for (const bindpass of ['first', 'first\n']) await engine.update('config', { bindpass });
     expect((await configOf(engine.mount.view)).directory.bindPassword).toBe('rotated-200');
-    await expect(engine.update('config', { bindpass: 'first', rotation_url: `${place('two').url}/` })).rejects.toThrow(
-      'not sent to a new address',
-    );
+    await engine.update('config', { bindpass: 'first', rotation_url: `${place('two').url}/` });
+    expect((await configOf(engine.mount.view)).directory.bindPassword).toBe('first');
   });
 
-  it('keeps the rotated password when the first one comes with another account, unless it works there', async () => {
-    const engine = await open('two', { bindpass: 'rotated' });
-    await engine.mount.transact((view) => new RetiredCredentials(engine.mount, view).add('ann-pw', 'rotated'));
-    await expect(engine.update('config', { ...place('typo'), bindpass: 'ann-pw' })).rejects.toThrow('another account');
-    expect((await configOf(engine.mount.view)).directory.bindPassword).toBe('rotated');
-    await engine.update('config', { ...place('ann'), bindpass: 'ann-pw' });
-    expect((await configOf(engine.mount.view)).directory.bindPassword).toBe('ann-pw');
+  it('keeps the password of an unfinished rotation when a wrong one is written while the directory is down', async () => {
+    const engine = await open('ann', { bindpass: 'first' });
+    await engine.mount.transact(async (view) =>
+      configs.put(view, CONFIG, { ...(await configOf(view)), nextPassword: 'ann-pw' }),
+    );
+    jest.spyOn(Directory, 'connect').mockRejectedValue(DirectoryError.network('down'));
+    await engine.update('config', { ...place('typo'), bindpass: 'typo' });
+    expect(engine.warnings).toEqual([expect.stringContaining('not sent to a new address or account')]);
+    await engine.update('config', { ...place('ann'), bindpass: 'typo' });
+    jest.restoreAllMocks();
+    await engine.update('check');
+    expect(await login(engine)).toBe('ann');
   });
 
   it('forgets the other passwords when bindpass is written', async () => {

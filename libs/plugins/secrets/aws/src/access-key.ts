@@ -2,7 +2,7 @@ import { removeStrayKeys } from '@coffer/aws-client';
 import type { BegunKey } from '@coffer/aws-client';
 import { defineIntent } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
-import { root } from './root.ts';
+import { NO_ROOT, root } from './root.ts';
 import { retiredKeysOf, staticRoles } from './static-role.ts';
 
 /** Removes the key that a change made, if it was not stored. */
@@ -16,8 +16,9 @@ export const makingKey = defineIntent('access-key', {
 });
 
 /** Ids of the keys that the mount uses or gives out. */
-export async function storedKeys({ mount: { view } }: Aws): Promise<readonly string[]> {
-  const found = [(await root.get(view))?.accessKey ?? ''];
+export async function storedKeys({ mount: { view }, fallbacks }: Aws): Promise<readonly string[]> {
+  const config = (await root.get(view)) ?? NO_ROOT;
+  const found = [config, ...(await fallbacks.list(config))].map(({ accessKey }) => accessKey);
   for (const name of await staticRoles.list(view)) found.push((await staticRoles.get(view, name))?.key.accessKey ?? '');
   return found;
 }

@@ -314,9 +314,18 @@ describe('the aws engine', () => {
       expect(engine.warnings.at(-1)).toContain('_key was ignored');
       expect(await root.get(engine.mount.view)).toEqual({ ...rotated, maxRetries: 2 });
     }
-    await expect(engine.update('config/root', { ...first, iam_endpoint: `${moto.url}/other` })).rejects.toThrow(
-      'not sent to a new address',
+    const other = new LaggingIam(moto.url);
+    const signers: string[] = [];
+    other.rejects = (key) => {
+      signers.push(key);
+      return 'InvalidClientTokenId';
+    };
+    await engine.update('config/root', { ...first, iam_endpoint: await other.open() });
+    expect(engine.warnings.at(-1)).toContain('not sent to a new address');
+    await expect(engine.update('config/rotate-root').finally(() => other.close())).rejects.toThrow(
+      'InvalidClientTokenId',
     );
+    expect(signers).not.toContain(rotated?.accessKey);
     await engine.update('config/root', { access_key: '' });
     await engine.update('config/root', first);
     expect(await root.get(engine.mount.view)).toMatchObject({

@@ -1,9 +1,10 @@
 import { IAMClient } from '@aws-sdk/client-iam';
 import type { STSClient } from '@aws-sdk/client-sts';
-import { askAws, awsEndpoint, awsSettings, stsClient } from '@coffer/aws-client';
+import { askAws, authenticateKey, awsEndpoint, awsSettings, stsClient } from '@coffer/aws-client';
 import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
 import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { FallbackCredentials, accessKeyCredential, singleConfig } from '@coffer/schedule';
 import { RequestError, identityTokenOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
@@ -21,6 +22,7 @@ interface Clients {
 /** One mount, with its clients. */
 export class Aws implements IamAsker {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<Root>;
   /**
    * Ids of users that are surely not there: AWS refused to make them, or has removed them. Of any other that it does
    * not know it may be behind.
@@ -32,6 +34,11 @@ export class Aws implements IamAsker {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, {
+      ...accessKeyCredential<Root>(),
+      configs: singleConfig(root),
+      authenticate: authenticateKey,
+    });
   }
 
   get clock(): Clock {
@@ -86,7 +93,7 @@ export class Aws implements IamAsker {
   }
 
   async #access(): Promise<Root & MountAccess> {
-    const stored = (await root.get(this.mount.view)) ?? NO_ROOT;
+    const stored = await this.fallbacks.resolve((await root.get(this.mount.view)) ?? NO_ROOT);
     const { system } = this.mount;
     const access = { ...stored, nodeIdentity: system.nodeIdentity() };
     const settings = tokenSettingsOf(stored);

@@ -15,5 +15,6 @@ export const lostWrites: LostWritesDeclaration = {
     ),
     'role/': lostAccessRecord('role', 'roles/'),
     'retired-credentials/': null,
+    'fallback-credentials/': null,
   },
 };

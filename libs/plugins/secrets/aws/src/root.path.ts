@@ -1,6 +1,7 @@
 import { awsEndpoint, checkFederation, deleteAccessKey, guardTokenEndpoints, replaceOwnKey } from '@coffer/aws-client';
 import type { TokenEndpoints } from '@coffer/aws-client';
 import {
+  IMPORT_HEADER,
   RetiredAccessKeys,
   applyRootRotationFields,
   defineRootRotation,
@@ -54,6 +55,7 @@ const settingsResponse = returns.settings(rootFields, [], rootRotationStatusShap
 
 export const rootPath = definePath('config/root', {
   fields: rootFields,
+  headers: [IMPORT_HEADER],
   help: { synopsis: 'Configures the AWS credentials of the mount.' },
   read: {
     summary: 'The configuration, without the secret key',
@@ -99,6 +101,7 @@ export const rootPath = definePath('config/root', {
       if (sent.identity_token_ttl && !after.identityTokenAudience)
         warn('identity_token_ttl has no effect without identity_token_audience');
       await rootRotation.reschedule(aws, context, before, after);
+      await aws.fallbacks.record(context, { before, after });
       root.put(view, after);
     },
   },
@@ -159,6 +162,7 @@ function rotateKey(aws: Aws, { outside }: RotationContext, warn?: (text: string)
   };
   return outside(makingKey, (begin, signal) =>
     aws.keyChanges.take(async () => {
+      await aws.fallbacks.restore();
       const formerId = (await root.get(mount.view))?.accessKey;
       if (!formerId) throw badRequest('Cannot call config/rotate-root when either access_key or secret_key is empty');
       const { username, key } = await replaceOwnKey(aws, formerId, begin, signal, report);

@@ -13,7 +13,7 @@ export const checkPath = definePath('check/:name', {
       const connection = await connectionNamed(view, name);
       if (connection.details.self_managed)
         throw badRequest(`the connection "${name}" is self_managed: it has no credentials to test`);
-      await database.check(connection, request.signal);
+      await database.check(await database.fallbacks.resolve(connection, name), request.signal);
     },
   },
 });

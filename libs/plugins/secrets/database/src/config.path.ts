@@ -272,6 +272,9 @@ export async function writeConnection(
   const connection = { ...untried, details };
   await refuseStaticUser(view, name, before, connection);
   if (!isOffline) await warnOfUsers(database, context, name, before, connection);
+  // An imported password stays unrecorded, like a rotated one.
+  if (isOffline) database.fallbacks.clear(view, name);
+  else await database.fallbacks.record(context, { before, after: connection, isVerified: connection.verifies }, name);
   connections.put(view, name, connection);
   await tell(database, view, 'config-write', 'config', name);
   const rotation = activeRotation(connection);
@@ -312,6 +315,7 @@ export const connectionPath = definePath('config/:name', {
       await warnOfUsers(database, { view, warn }, name, await connections.get(view, name));
       connections.delete(view, name);
       new RetiredCredentials(database.mount, view, name).clear();
+      database.fallbacks.clear(view, name);
       await tell(database, view, 'config-delete', 'config', name);
       await rootRotation.cancel(database.mount, view, name);
     },

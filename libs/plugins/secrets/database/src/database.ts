@@ -1,4 +1,5 @@
 import { within } from '@coffer/kernel';
+import { FallbackCredentials } from '@coffer/schedule';
 import { RequestError, KeyedLock } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
@@ -10,6 +11,7 @@ import { externalSettingsOf } from './external/external-connection.ts';
 import { ExternalDriver } from './external/external.driver.ts';
 import type { ExternalSettings } from './external/external.driver.ts';
 import { BegunUsers } from './begun-users.ts';
+import { rootCredential } from './retired-password.ts';
 
 /** Made once: its stack would tell nothing, and take its time for each user. */
 const LATE = new DatabaseFailure('unreachable', `no response within ${String(LATEST_MS / 1000)} s`);
@@ -23,6 +25,7 @@ interface OpenDatabase {
 /** One mount: its open connections, by name. */
 export class Database {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<Connection>;
   readonly users: BegunUsers;
   /** By the names of new users: Redis would add the rules and the password of a second one to the first. */
   readonly userLocks = new KeyedLock();
@@ -30,6 +33,7 @@ export class Database {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, rootCredential(this));
     this.users = new BegunUsers();
   }
 
@@ -177,9 +181,10 @@ export class Database {
 
   async #driver(
     name: string,
-    connection: Connection,
+    stored: Connection,
     overrides: Partial<ConnectionSettings> = {},
   ): Promise<Required<DatabaseDriver>> {
+    const connection = await this.fallbacks.resolve(stored, name);
     const settings = JSON.stringify(
       externalSettingsOf(connection) ?? { ...this.#settingsOf(connection), ...overrides },
     );

@@ -20,5 +20,6 @@ export const lostWrites: LostWritesDeclaration = {
     'named-user/': null,
     'shared-secret/': null,
     'retired-credentials/': null,
+    'fallback-credentials/': null,
   },
 };

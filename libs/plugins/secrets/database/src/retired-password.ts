@@ -1,6 +1,7 @@
-import { RetiredCredentials, keepsStoredPassword, looksGenerated } from '@coffer/schedule';
-import type { PasswordCheck } from '@coffer/schedule';
+import { RetiredCredentials, keepsStoredPassword } from '@coffer/schedule';
+import type { CredentialSpec } from '@coffer/schedule';
 import type { RequestContext, StorageView } from '@coffer/sdk';
+import { connections } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { mayLeadElsewhere } from './stored-password.ts';
@@ -13,6 +14,29 @@ interface ConnectionWrite {
   readonly after: Connection;
 }
 
+const passwordOf = ({ details }: Connection): string => details.password ?? '';
+
+const withPassword = (connection: Connection, password: string): Connection => ({
+  ...connection,
+  details: { ...connection.details, password },
+});
+
+const isMoved = (before: Connection, after: Connection): boolean =>
+  after.details.username !== before.details.username ||
+  mayLeadElsewhere(before, withPassword(after, passwordOf(before)));
+
+/** How a connection holds its root password. */
+export const rootCredential = (database: Database): CredentialSpec<Connection> => ({
+  field: 'password',
+  configs: connections,
+  secretOf: passwordOf,
+  pendingOf: (connection) => (connection.nextPassword ? withPassword(connection, connection.nextPassword) : undefined),
+  withCredential: (connection, from) => withPassword(connection, passwordOf(from)),
+  isMoved,
+  authenticate: (connection, signal) =>
+    database.logIn(connection, connection.details.username ?? '', passwordOf(connection), signal),
+});
+
 /** Records that a rotation has replaced the password of `former`. */
 export async function retirePassword(
   { mount }: Database,
@@ -22,15 +46,10 @@ export async function retirePassword(
   generated: string,
 ): Promise<void> {
   const { password = '' } = former.details;
-  const isPartial = await looksGenerated(mount, password, former.passwordPolicy);
-  await new RetiredCredentials(mount, view, name).add(password, generated, isPartial);
+  await new RetiredCredentials(mount, view, name).add(password, generated);
 }
 
-/**
- * The connection to store in place of `after`: with the stored password, if a rotation has replaced the one sent.
- *
- * @throws RequestError as `keepsStoredPassword`
- */
+/** The connection to store in place of `after`: with the stored password, if a rotation has replaced it. */
 export async function withValidPassword(
   database: Database,
   context: RequestContext,
@@ -39,22 +58,14 @@ export async function withValidPassword(
   if (!before || !sent) return after;
   const { mount } = database;
   const { password = '' } = before.details;
-  const checkOf =
-    (connection: Connection): PasswordCheck =>
-    (candidate, signal) =>
-      database.letsIn(connection, connection.details.username ?? '', candidate, signal);
   const isKept = await keepsStoredPassword(mount, context, {
     name,
     field: 'password',
     sent,
     stored: password,
-    isOtherAccount: after.details.username !== before.details.username,
     pending: before.nextPassword,
-    isMoved: mayLeadElsewhere(before, after),
-    // Verification already rejects a wrong password, which may be a typing error.
-    mayBeRotated: async () => !after.verifies && looksGenerated(mount, password, before.passwordPolicy),
-    checkBefore: checkOf(before),
-    checkAfter: checkOf(after),
+    isMoved: isMoved(before, after),
+    logIn: (candidate, signal) => database.logIn(after, after.details.username ?? '', candidate, signal),
   });
-  return isKept ? { ...after, details: { ...after.details, password }, nextPassword: before.nextPassword } : after;
+  return isKept ? { ...withPassword(after, password), nextPassword: before.nextPassword } : after;
 }

@@ -23,7 +23,10 @@ export const rootRotation = defineTask('connection', {
     const { mount } = database;
     const rotation = activeRotation(await connections.get(mount.view, name));
     if (!rotation) return;
-    if (!hasMissedWindow(rotation, dueMs, mount.clock.nowMs())) return rootPassword.inTask(database, name, signal);
+    if (!hasMissedWindow(rotation, dueMs, mount.clock.nowMs())) {
+      await database.fallbacks.restore(name);
+      return rootPassword.inTask(database, name, signal);
+    }
     mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time', {
       connection: name,
     });

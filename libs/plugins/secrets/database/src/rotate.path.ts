@@ -16,6 +16,7 @@ export const rotateRootPath = definePath('rotate-root/:name', {
     handler: async (database: Database, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the connection.
       rootUserOf(await connectionNamed(database.mount.view, name));
+      await database.fallbacks.restore(name);
       await rootPassword.inRequest(database, name, context);
       await warnOfUnsavedUsers(database, name, context);
     },

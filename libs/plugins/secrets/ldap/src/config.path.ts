@@ -11,6 +11,7 @@ import {
 } from '@coffer/ldap-client';
 import type { Schema } from '@coffer/ldap-client';
 import {
+  IMPORT_HEADER,
   RetiredCredentials,
   applyRootRotationFields,
   describeRootRotation,
@@ -72,6 +73,7 @@ const settingsResponse = returns.settings(fields, ['ttl', 'max_ttl'], {
 
 export const configPath = definePath('config', {
   fields,
+  headers: [IMPORT_HEADER],
   help: {
     synopsis: 'Configures the LDAP server and the bind credentials.',
     description:
@@ -139,7 +141,9 @@ export const configPath = definePath('config', {
       await rootRotation.reschedule(ldap, context, before, config);
       const write = { sent: sent.bindpass, before, after: config };
       await warnOfLeases(ldap.mount, context, { before: before?.directory.url, after: config.directory.url });
-      configs.put(view, CONFIG, await withValidBindPassword(ldap.mount, context, write, bindNameOf));
+      const after = await withValidBindPassword(ldap.mount, context, write, bindNameOf);
+      await ldap.fallbacks.record(context, { before, after });
+      configs.put(view, CONFIG, after);
     },
   },
   delete: {
@@ -151,6 +155,7 @@ export const configPath = definePath('config', {
       await rootRotation.reschedule(ldap, { view, warn }, before, undefined);
       configs.delete(view, CONFIG);
       new RetiredCredentials(ldap.mount, view).clear();
+      ldap.fallbacks.clear(view);
     },
   },
 });

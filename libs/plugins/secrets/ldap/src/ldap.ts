@@ -1,8 +1,16 @@
 import { BoundedCache } from '@coffer/kernel';
-import { Directory, DirectoryError, DownServers, beforeDeadline, bindPasswords } from '@coffer/ldap-client';
+import {
+  Directory,
+  DirectoryError,
+  DownServers,
+  beforeDeadline,
+  bindCredential,
+  bindPasswords,
+} from '@coffer/ldap-client';
+import { FallbackCredentials } from '@coffer/schedule';
 import { RequestError, badRequest, deadlineOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
-import { bindNameOf, configOf } from './config.ts';
+import { CONFIG, bindNameOf, configOf, configs } from './config.ts';
 import type { Config } from './config.ts';
 
 /**
@@ -18,6 +26,7 @@ type Work<T> = (directory: Directory, config: Config, signal: AbortSignal) => Pr
 /** A mount of the engine: what its paths share. */
 export class Ldap {
   readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<Config>;
   /**
    * Ids of users whom the directory has refused to make: an entry of that name is another's, and stays. Kept for the
    * second undo, too.
@@ -27,6 +36,7 @@ export class Ldap {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.fallbacks = new FallbackCredentials(mount, bindCredential(configs, CONFIG, bindNameOf));
     this.#down = new DownServers(mount.clock);
   }
 
@@ -51,7 +61,7 @@ export class Ldap {
     deadlineMs: ReturnType<typeof deadlineOf>,
     binds: boolean,
   ): Promise<T> {
-    const config = await configOf(this.mount.view);
+    const config = await this.fallbacks.resolve(await configOf(this.mount.view));
     if (binds && config.isSelfManaged)
       throw badRequest('the mount is self_managed: it has no bind account, and serves only static roles');
     try {

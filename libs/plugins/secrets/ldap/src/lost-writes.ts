@@ -28,5 +28,6 @@ export const lostWrites: LostWritesDeclaration = {
     'managed-entry/': null,
     'shared-secret/': null,
     'retired-credentials/': null,
+    'fallback-credentials/': null,
   },
 };

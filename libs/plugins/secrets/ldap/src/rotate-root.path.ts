@@ -25,7 +25,10 @@ export const rootRotation = defineRootRotation({
   configOf: async (view) => configs.get(view, CONFIG),
   credential: 'binddn and bindpass',
   hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',
-  rotate: (ldap: Ldap, { signal }) => bindPassword.inTask(ldap, CONFIG, signal),
+  rotate: async (ldap: Ldap, { signal }) => {
+    await ldap.fallbacks.restore();
+    await bindPassword.inTask(ldap, CONFIG, signal);
+  },
 });
 
 export const rotateRootPath = definePath('rotate-root', {
@@ -40,6 +43,7 @@ export const rotateRootPath = definePath('rotate-root', {
       const { directory } = await configOf(ldap.mount.view);
       if (directory.bindDn === '' || directory.bindPassword === '')
         throw badRequest('binddn and bindpass are not configured: there is no password to rotate');
+      await ldap.fallbacks.restore();
       await bindPassword.inRequest(ldap, CONFIG, context);
     },
   },

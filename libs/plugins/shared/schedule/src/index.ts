@@ -13,7 +13,8 @@ export {
   rootRotationStatusShape,
 } from './root-rotation.ts';
 export type { RootRotation, RootSchedule, RotationContext, StoreCredential } from './root-rotation.ts';
-export { RetiredAccessKeys } from './retired-access-keys.ts';
+export { RetiredAccessKeys, accessKeyCredential } from './retired-access-keys.ts';
 export { RetiredCredentials } from './retired-credentials.ts';
-export { keepsStoredPassword, looksGenerated } from './retired-passwords.ts';
-export type { PasswordCheck } from './retired-passwords.ts';
+export { keepsStoredPassword } from './retired-passwords.ts';
+export { FallbackCredentials, IMPORT_HEADER, singleConfig } from './fallback-credentials.ts';
+export type { CredentialSpec } from './fallback-credentials.ts';

@@ -1,4 +1,5 @@
 import type { MountContext, RequestContext, StorageView } from '@coffer/sdk';
+import type { CredentialSpec } from './fallback-credentials.ts';
 import { RetiredCredentials } from './retired-credentials.ts';
 
 interface AccessKey {
@@ -20,6 +21,17 @@ const endpointsOf = (config: AwsConfig): readonly string[] => [
   ...(config.stsFallbackEndpoints ?? []),
 ];
 
+const hasNewEndpoint = (before: AwsConfig, after: AwsConfig): boolean =>
+  endpointsOf(after).some((url) => url !== '' && !endpointsOf(before).includes(url));
+
+/** How both AWS mounts hold their access key. */
+export const accessKeyCredential = <C extends AwsConfig>(): Omit<CredentialSpec<C>, 'configs' | 'authenticate'> => ({
+  field: 'access_key',
+  secretOf: ({ accessKey, secretKey }) => accessKey && secretKey && `${accessKey}:${secretKey}`,
+  withCredential: (config, { accessKey, secretKey }) => ({ ...config, accessKey, secretKey }),
+  isMoved: hasNewEndpoint,
+});
+
 /** `RetiredCredentials` for both halves of an AWS access key: Terraform may send an outdated half alone. */
 export class RetiredAccessKeys {
   readonly #ids: RetiredCredentials;
@@ -40,14 +52,19 @@ export class RetiredAccessKeys {
     this.#secrets.clear();
   }
 
-  /** The configuration to store in place of `after`. @throws RequestError as `RetiredCredentials.keepsStored` */
+  /** The configuration to store in place of `after`. */
   async withValidKey<C extends AwsConfig>(context: RequestContext, before: C, after: C): Promise<C> {
     const { accessKey, secretKey } = before;
     if (after.accessKey === accessKey && after.secretKey === secretKey) return after;
-    const isMoved = endpointsOf(after).some((url) => url !== '' && !endpointsOf(before).includes(url));
+    const isMoved = hasNewEndpoint(before, after);
     const id = { field: 'access_key', sent: after.accessKey, stored: accessKey, isMoved };
     const isOtherAccount = after.accessKey !== accessKey;
-    const secret = { field: 'secret_key', sent: after.secretKey, stored: secretKey, isMoved, isOtherAccount };
+    const secret = {
+      field: 'secret_key',
+      sent: after.secretKey,
+      stored: secretKey,
+      isMoved: isMoved || isOtherAccount,
+    };
     const isKept = (await this.#ids.keepsStored(context, id)) || (await this.#secrets.keepsStored(context, secret));
     return isKept ? { ...after, accessKey, secretKey } : after;
   }

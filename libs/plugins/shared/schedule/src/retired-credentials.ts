@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { badRequest, collection } from '@coffer/sdk';
+import { collection } from '@coffer/sdk';
 import type { MountContext, RequestContext, StorageView } from '@coffer/sdk';
 
 /** Stored apart from the configuration, which an older node rewrites without the members that it does not know. */
@@ -9,8 +9,6 @@ interface History {
   readonly retired: readonly string[];
   /** Digest of the latest rotation's result. Nobody can send it, so frequent rotations do not fill `retired`. */
   readonly generated?: string;
-  /** Vault or an earlier release may have rotated the credential before this record began. */
-  readonly isPartial: boolean;
 }
 
 const histories = collection<History>('retired-credentials/');
@@ -22,10 +20,8 @@ export interface CredentialWrite {
   readonly field: string;
   readonly sent: string | undefined;
   readonly stored: string | undefined;
-  /** Whether the write names another server, or weakens its verification. */
+  /** Whether the write names another server or account, or weakens the verification of the server. */
   readonly isMoved: boolean;
-  /** Whether it names another account than that of `stored`, perhaps by a typing error. */
-  readonly isOtherAccount?: boolean;
 }
 
 /** Recognizes the credentials that root rotations have replaced, so that reapplying a configuration restores none. */
@@ -41,9 +37,9 @@ export class RetiredCredentials {
     this.#name = name;
   }
 
-  /** Call it in the transaction that stores a rotation's result. Only the first call's `isPartial` counts. */
-  async add(former: string, generated: string, isPartial = false): Promise<void> {
-    const history = (await this.#read()) ?? { salt: this.#mount.random.base62(32), retired: [], isPartial };
+  /** Call it in the transaction that stores a rotation's result. */
+  async add(former: string, generated: string): Promise<void> {
+    const history = (await this.#read()) ?? { salt: this.#mount.random.base62(32), retired: [] };
     const digest = digestOf(history, former);
     const others = history.retired.filter((each) => each !== digest);
     const retired = digest === history.generated ? others : [...others, digest].slice(-RETIRED_MAX);
@@ -54,12 +50,6 @@ export class RetiredCredentials {
     const history = await this.#read();
     // One that comes from a file may end with a newline.
     return [credential, credential.trim()].some((one) => history?.retired.includes(digestOf(history, one)));
-  }
-
-  /** Whether all rotations up to this credential were recorded. */
-  async isCompleteFor(stored: string): Promise<boolean> {
-    const history = await this.#read();
-    return history?.isPartial === false && history.generated === digestOf(history, stored);
   }
 
   /** For a credential that is in use again. */
@@ -77,29 +67,21 @@ export class RetiredCredentials {
 
   /**
    * Whether a write must keep the stored credential in place of the one that it sends. Adds the warning.
+   * Never in a move, even by root: `FallbackCredentials` then keeps it for its former address.
    *
    * @param isOutdated for credentials that can become valid again
-   * @throws RequestError `bad-request` if the kept credential would go to a new address or account, even for root
    */
   async keepsStored(
     { warn }: Pick<RequestContext, 'warn'>,
-    { field, sent, stored, isMoved, isOtherAccount }: CredentialWrite,
+    { field, sent, stored, isMoved }: CredentialWrite,
     isOutdated: (sent: string, stored: string) => Promise<boolean> = (credential) => this.has(credential),
   ): Promise<boolean> {
     if (!sent) return false;
-    if (!stored || !(await isOutdated(sent, stored))) {
+    if (!stored || isMoved || !(await isOutdated(sent, stored))) {
       await this.remove(sent);
       return false;
     }
     const remedy = `To store it anyway, first write an empty ${field}`;
-    if (isOtherAccount)
-      throw badRequest(
-        `${field} is outdated after a root rotation, and the write names another account, so the rotated credential would be lost. ${remedy}`,
-      );
-    if (isMoved)
-      throw badRequest(
-        `${field} is outdated after a root rotation, and the rotated credential is not sent to a new address in its place: send a valid one, or omit it. ${remedy}`,
-      );
     warn(`${field} was ignored: it is outdated after a root rotation, and the stored credential is kept. ${remedy}`);
     return true;
   }
@@ -109,5 +91,6 @@ export class RetiredCredentials {
   }
 }
 
-const digestOf = ({ salt }: Pick<History, 'salt'>, credential: string): string =>
+/** Recognizes a credential without storing it. */
+export const digestOf = ({ salt }: Pick<History, 'salt'>, credential: string): string =>
   createHmac('sha256', salt).update(credential).digest('base64');
