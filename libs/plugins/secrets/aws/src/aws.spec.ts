@@ -148,7 +148,7 @@ describe('the aws engine', () => {
     await expect(engine.read('creds/broken')).rejects.toThrow('Error attaching policies to the IAM user: NoSuchEntity');
     await engine.idle();
     await expect(iam.send(new GetUserCommand({ UserName: 'one-broken' }))).rejects.toThrow('cannot be found');
-    expect([...(await engine.stored()).keys()]).toEqual(['config/root', 'role/broken']);
+    expect([...(await engine.stored()).keys()]).toEqual(['config/root', 'fallback-credentials/root', 'role/broken']);
   });
 
   it('removes each user of a name that comes again, and none that it did not make', async () => {
@@ -191,7 +191,7 @@ describe('the aws engine', () => {
     await next.revoke(answer);
     await next.clock.advance(SPREADING_MS);
     await next.idle();
-    expect([...(await next.stored()).keys()]).toEqual(['config/root', 'role/brief']);
+    expect([...(await next.stored()).keys()]).toEqual(['config/root', 'fallback-credentials/root', 'role/brief']);
   });
 
   it.each([

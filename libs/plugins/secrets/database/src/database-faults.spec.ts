@@ -50,7 +50,7 @@ describe('the database engine, when something goes wrong', () => {
     await engine.revoke(first);
     expect(await world.rolesLike('fixed-app')).toEqual([]);
     // Nor does the name spare the next one that is to be undone.
-    expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'role/app']);
+    expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'fallback-credentials/pg', 'role/app']);
     const both = await Promise.allSettled([engine.read('creds/app'), engine.read('creds/app')]);
     expect(both.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     await engine.clock.advance(90_000);

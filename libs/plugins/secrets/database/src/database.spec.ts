@@ -50,7 +50,7 @@ describe('the database engine', () => {
     expect(await engine.renew(answer, 0)).toMatchObject({ ttlSeconds: 14_400 });
     await engine.revoke(answer);
     expect(await world.letsIn(username, password)).toBe(false);
-    expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'role/app']);
+    expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'fallback-credentials/pg', 'role/app']);
   });
 
   it('makes one user for one answer, though the handler runs again', async () => {
@@ -85,7 +85,12 @@ describe('the database engine', () => {
     expect(await world.letsIn(username, password)).toBe(true);
     await engine.revoke(last);
     expect(await world.rolesLike('v-token-team-%')).toEqual([]);
-    expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'role/app', 'role/team']);
+    expect([...(await engine.stored()).keys()]).toEqual([
+      'config/pg',
+      'fallback-credentials/pg',
+      'role/app',
+      'role/team',
+    ]);
   });
 
   it('makes names by templates, passwords by policies, and no statement of what a client is called', async () => {

@@ -185,7 +185,7 @@ describe('accounts that are made', () => {
     await engine.revoke(answer);
     expect(await letsIn(dn(username), next?.data?.password)).toBe(true);
     await engine.revoke(next);
-    expect([...(await engine.stored()).keys()]).toEqual(['config', 'role/temp']);
+    expect([...(await engine.stored()).keys()]).toEqual(['config', 'fallback-credentials/root', 'role/temp']);
   });
 
   it('stay where an earlier attempt of their name is rolled back before their lease is stored', async () => {

@@ -15,9 +15,8 @@ const REPLACED_MAX = 4;
 
 /** Stored apart from the configuration, which an older node rewrites without the members that it does not know. */
 interface Fallbacks<C> {
-  readonly salt: string;
   /** Digest of the last secret that an operator wrote. Any other may come from a rotation, even an unrecorded one. */
-  readonly written: string | undefined;
+  readonly written: { readonly salt: string; readonly digest: string } | undefined;
   /** Whole configurations, which bind each secret to its server and account. Newest first. */
   readonly replaced: readonly C[];
 }
@@ -73,17 +72,19 @@ export class FallbackCredentials<C> {
     if (secretOf(after) === '') return this.clear(view, name);
     const held = this.#heldBy(before);
     const stored = held.length > 0 ? await this.#records.get(view, name) : undefined;
-    const salt = stored?.salt ?? this.#mount.random.base62(32);
-    const digest = (config: C): string => digestOf({ salt }, secretOf(config));
-    const former = [...held.filter((one) => digest(one) !== stored?.written), ...(stored?.replaced ?? [])];
+    const known = stored?.written;
+    const isKnown = (config: C): boolean => known !== undefined && digestOf(known, secretOf(config)) === known.digest;
+    const former = [...held.filter((one) => !isKnown(one)), ...(stored?.replaced ?? [])];
+    const salt = this.#mount.random.base62(32);
     const isImport = IMPORT_HEADER in request.headers;
-    const written = isImport || this.#isAmong(former, after) ? stored?.written : digest(after);
+    const written =
+      isImport || this.#isAmong(former, after) ? known : { salt, digest: digestOf({ salt }, secretOf(after)) };
     let replaced = former.filter((one) => !this.#isAmong(this.#heldBy(after), one)).slice(0, REPLACED_MAX);
     if (replaced.length > 0 && !isImport) {
       if (isVerified || (await isAccepted(this.#mount, authenticate, after))) replaced = [];
       else warn(this.#warningOf(replaced, after));
     }
-    this.#records.put(view, name, { salt, written, replaced });
+    this.#records.put(view, name, { written, replaced });
   }
 
   /** Call it when the configuration is deleted. */
