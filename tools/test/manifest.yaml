@@ -164,12 +164,11 @@ tasks:
   specs/backends:
     tier: rotating
     seconds: 212
-    needs: [consul, etcd, kubernetes, micromamba, moto, pgbouncer, postgresql]
+    needs: [consul, etcd, kubernetes, micromamba, pgbouncer, postgresql]
     specs:
       - apps/server/src/storage/kubernetes.spec.ts
       - libs/testing/src/contracts/backend/consul-store.spec.ts
       - libs/testing/src/contracts/backend/consul.spec.ts
-      - libs/testing/src/contracts/backend/dynamodb.spec.ts
       - libs/testing/src/contracts/backend/etcd-auth.spec.ts
       - libs/testing/src/contracts/backend/etcd-store.spec.ts
       - libs/testing/src/contracts/backend/etcd-tls.spec.ts
@@ -180,7 +179,7 @@ tasks:
   specs/clouds:
     tier: rotating
     seconds: 145
-    needs: [moto, openssl]
+    needs: [moto, netns, openssl]
     specs:
       - apps/server/src/cloud-key-generation.spec.ts
       - libs/encryption/seals/src/awskms/awskms.spec.ts
@@ -190,6 +189,7 @@ tasks:
       - libs/plugins/auth/aws/src/instances.spec.ts
       - libs/plugins/secrets/aws/src/aws.spec.ts
       - libs/plugins/secrets/aws/src/iam-faults.spec.ts
+      - libs/testing/src/contracts/backend/dynamodb.spec.ts
   specs/cluster: { tier: fast, seconds: 31, specs: [libs/storage/cluster] }
   specs/core: { tier: fast, seconds: 77, specs: [libs/core, libs/node] }
   specs/databases:
@@ -285,7 +285,7 @@ tasks:
   specs/services:
     tier: rotating
     seconds: 108
-    needs: [consul, freeradius, java, knot, moto, openssl, pebble, rabbitmq, tinyproxy]
+    needs: [consul, freeradius, java, knot, moto, netns, openssl, pebble, rabbitmq, tinyproxy]
     specs:
       - libs/clients/agent/src/catalog/follow.spec.ts
       - libs/integrations/http-client/src/proxies.spec.ts
@@ -301,6 +301,7 @@ tasks:
   specs/slow:
     tier: core
     seconds: 57
+    needs: [netns]
     specs:
       - apps/server/src/audit-events.spec.ts
       - apps/server/src/incident-exposure.spec.ts
@@ -454,7 +455,7 @@ tasks:
   clients/vault-hvac:
     tier: rotating
     seconds: 28
-    needs: [consul, freeradius, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
+    needs: [consul, freeradius, hvac, influxdb, mariadb, moto, netns, postgresql, rabbitmq, redis, slapd]
   clients/vault-node: { tier: rotating, seconds: 11 }
   clients/workload-api: { tier: rotating, seconds: 18, needs: [python] }
 
@@ -470,7 +471,7 @@ tasks:
   cluster/faults: { tier: rotating, seconds: 69, needs: [root] }
   cluster/floods: { tier: rotating, seconds: 54, cores: all }
   cluster/forwarding: { tier: rotating, seconds: 18 }
-  cluster/join-aws: { tier: rotating, seconds: 13, needs: [moto] }
+  cluster/join-aws: { tier: rotating, seconds: 13, needs: [moto, netns] }
   cluster/join-kubernetes: { tier: rotating, seconds: 7 }
   cluster/large-requests: { tier: rotating, seconds: 178, needs: [openssl] }
   cluster/lost-members: { tier: rotating, seconds: 86 }
@@ -519,12 +520,12 @@ tasks:
     needs: [tutorial, image, kubernetes, consul, postgresql, slapd, prometheus, python, go]
     run: e2e/document/document.mjs check
 
-  engines/aws-federation: { tier: rotating, seconds: 5 }
+  engines/aws-federation: { tier: rotating, seconds: 5, needs: [netns] }
   engines/database: { tier: core, seconds: 40, needs: [postgresql] }
   engines/killed-makers:
     tier: rotating
     seconds: 150
-    needs: [consul, influxdb, mariadb, moto, postgresql, rabbitmq, redis, slapd]
+    needs: [consul, influxdb, mariadb, moto, netns, postgresql, rabbitmq, redis, slapd]
   engines/kv-upgrade: { tier: rotating, seconds: 18 }
   engines/secrets: { tier: rotating, seconds: 40 }
   engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }
@@ -679,10 +680,10 @@ tasks:
   replication/trial: { tier: rotating, seconds: 28 }
   replication/waits: { tier: rotating, seconds: 30, needs: [postgresql] }
 
-  seals/auto-unseal: { tier: rotating, seconds: 49, needs: [moto] }
-  seals/behind-proxy: { tier: rotating, seconds: 20, needs: [tinyproxy] }
+  seals/auto-unseal: { tier: rotating, seconds: 49, needs: [moto, netns] }
+  seals/behind-proxy: { tier: rotating, seconds: 20, needs: [netns, tinyproxy] }
   seals/changed-seal: { tier: rotating, seconds: 35 }
-  seals/cloud-seals: { tier: rotating, seconds: 35 }
+  seals/cloud-seals: { tier: rotating, seconds: 35, needs: [netns] }
   seals/hsm-seal: { tier: rotating, seconds: 24, needs: [softhsm] }
   seals/managed-keys: { tier: rotating, seconds: 33, needs: [openssl, softhsm] }
   seals/missing-hsm: { tier: rotating, seconds: 35, needs: [softhsm] }
@@ -722,14 +723,14 @@ tasks:
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
-  snapshots/clouds: { tier: rotating, seconds: 14 }
+  snapshots/clouds: { tier: rotating, seconds: 14, needs: [netns] }
   snapshots/damage: { tier: rotating, seconds: 35, needs: [netns, releases, vault] }
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }
   snapshots/restore: { tier: rotating, seconds: 87 }
   snapshots/restore-authority: { tier: rotating, seconds: 56 }
   snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }
-  snapshots/s3: { tier: rotating, seconds: 14, needs: [moto] }
+  snapshots/s3: { tier: rotating, seconds: 14, needs: [moto, netns] }
   snapshots/verify: { tier: rotating, seconds: 16, needs: [releases] }
 
   storage/ailing-database: { tier: rotating, seconds: 32, needs: [postgresql] }
@@ -738,12 +739,12 @@ tasks:
   storage/consul: { tier: rotating, seconds: 48, needs: [consul] }
   storage/database-away: { tier: rotating, seconds: 30, needs: [postgresql] }
   storage/downgrade: { tier: rotating, seconds: 28, needs: [etcd, postgresql] }
-  storage/dynamodb: { tier: rotating, seconds: 32, cores: all, needs: [moto] }
+  storage/dynamodb: { tier: rotating, seconds: 32, cores: all, needs: [moto, netns] }
   storage/etcd: { tier: rotating, seconds: 38, needs: [etcd] }
   storage/etcd-cluster: { tier: rotating, seconds: 29, needs: [etcd] }
   storage/file: { tier: rotating, seconds: 3 }
   storage/ha-storage: { tier: rotating, seconds: 16, needs: [etcd, postgresql] }
-  storage/migrate: { tier: rotating, seconds: 100, needs: [consul, etcd, moto, postgresql] }
+  storage/migrate: { tier: rotating, seconds: 100, needs: [consul, etcd, moto, netns, postgresql] }
   storage/pgbouncer: { tier: rotating, seconds: 15, needs: [pgbouncer, postgresql] }
   storage/postgresql: { tier: core, seconds: 56, needs: [postgresql] }
   storage/postgresql-failover: { tier: rotating, seconds: 16, needs: [postgresql] }
@@ -783,7 +784,7 @@ tasks:
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
-  vault/reapplied-config: { tier: rotating, seconds: 35, needs: [netns, postgresql, releases, slapd, vault] }
+  vault/reapplied-config: { tier: rotating, seconds: 45, needs: [moto, netns, postgresql, releases, slapd, vault] }
   vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }
   vault/round-trips: { tier: rotating, seconds: 25, needs: [netns, vault] }
   vault/run: { tier: rotating, seconds: 70, needs: [netns, postgresql, vault] }
