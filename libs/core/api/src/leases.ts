@@ -129,12 +129,17 @@ export interface LeaseManager {
     id: string,
     options: { readonly sync: boolean; readonly force?: boolean },
   ): Promise<void>;
-  /** @throws RequestError for leases of held mounts, unless `force` or `dropHeld` removes them without revoking */
+  /** Why the secret of a deleted lease may still be valid. Kept until `revokePrefix` with `force` dismisses it. */
+  revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined>;
+  /**
+   * @returns the first revocation warnings under the prefix, also those of earlier revocations
+   * @throws RequestError for leases of held mounts, unless `force` or `dropHeld` removes them without revoking
+   */
   revokePrefix(
     namespace: NamespaceRef,
     prefix: string,
     options: { readonly sync: boolean; readonly force: boolean; readonly dropHeld?: boolean },
-  ): Promise<void>;
+  ): Promise<readonly string[]>;
   /** Looks again for due leases, since a mount is no longer held. */
   resumeDue(): void;
   revokeByToken(saltedTokenId: string): Promise<void>;

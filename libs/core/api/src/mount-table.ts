@@ -219,7 +219,12 @@ export interface Mounts {
   stillServes(tx: Transaction, entry: MountEntry): MaybePromise<boolean>;
   enable(request: MountRequest): Promise<MountEntry>;
   /** Revokes its leases, cleans up, deletes its storage. Succeeds where nothing is mounted. */
-  disable(table: 'secret' | 'auth', namespace: NamespaceRef, path: string): Promise<void>;
+  disable(
+    table: 'secret' | 'auth',
+    namespace: NamespaceRef,
+    path: string,
+    warn?: (text: string) => void,
+  ): Promise<void>;
   tune(
     entry: MountEntry,
     tuning: TuningChange,

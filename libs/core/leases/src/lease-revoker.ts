@@ -15,6 +15,7 @@ import { DUE_INDEX, dueKey, folderOf, idKey, irrevocableOf, leaseNameOf, parseLe
 import type { LeaseName, StoredLease } from './records.ts';
 import { revokeSecret } from './secret-calls.ts';
 import type { SecretCallDeps } from './secret-calls.ts';
+import { putUnconfirmed } from './unconfirmed-revocations.ts';
 
 export interface LeaseRevokerDeps extends SecretCallDeps {
   readonly transactor: Transactor;
@@ -130,7 +131,9 @@ export class LeaseRevoker {
       if (error instanceof StorageError) throw error;
       this.#deps.meter?.count('expire.lease_expiration.error');
       if (!this.#isGivenUp(lease)) return this.#failed(name, error);
-      this.#deps.log.warn('an irrevocable lease was removed; its secret may still be valid', { lease: name.id, error });
+      const warning = 'an irrevocable lease was removed; its secret may still be valid';
+      this.#deps.log.warn(warning, { lease: name.id, error });
+      await this.#deps.transactor.run((tx) => putUnconfirmed(tx, name, warning));
       await this.#drop(idKey(name.namespaceId, name.id));
     }
   }
@@ -221,7 +224,8 @@ export class LeaseRevoker {
       const lease = await tx.getParsed(key, parseLease);
       if (!lease || (dueMs !== undefined && lease.dueMs !== dueMs)) return undefined;
       if (!lease.secret) return { token: lease.saltedTokenId };
-      await revokeSecret(this.#deps, tx, lease);
+      const warnings = await revokeSecret(this.#deps, tx, lease);
+      if (warnings.length > 0) putUnconfirmed(tx, name, warnings.join('; '));
       // The engine takes its time: others that change the count meanwhile would have it called again.
       if (await this.#deps.quotas().isCounted(tx, lease)) return {};
       deleteLease(tx, lease);

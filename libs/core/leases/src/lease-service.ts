@@ -26,6 +26,7 @@ import {
 } from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
+import { dismissUnconfirmed, unconfirmedBelow, unconfirmedOf } from './unconfirmed-revocations.ts';
 
 export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps {
   /** `TokenStore.saltedIdOf`. */
@@ -262,12 +263,22 @@ export class LeaseService implements LeaseManager {
   }
 
   /** Also below the one spelling of the prefix: leases bear the names of paths as the router folds them. */
-  async revokePrefix(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {
+  async revokePrefix(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<readonly string[]> {
     const spelled = this.#deps.router().route(namespace, prefix)?.spelledPath ?? prefix;
+    const warnings: string[] = [];
     const revoke = async (): Promise<void> => {
-      for (const each of new Set([prefix, spelled])) await this.#revokeBelow(namespace, each, options);
+      for (const each of new Set([prefix, spelled])) {
+        await this.#revokeBelow(namespace, each, options);
+        if (options.force) await dismissUnconfirmed(this.#deps, namespace, each);
+        else warnings.push(...(await unconfirmedBelow(this.#deps.backend, namespace, each)));
+      }
     };
     await (options.force ? timed(this.#deps, 'expire.revoke-force', revoke) : revoke());
+    return warnings;
+  }
+
+  revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined> {
+    return unconfirmedOf(this.#deps.backend, namespace, id);
   }
 
   async #revokeBelow(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {

@@ -7,7 +7,10 @@ function world() {
   const asked: (number | 'all')[] = [];
   const revoked: unknown[] = [];
   const leases = {
-    revokePrefix: (_: unknown, prefix: string, options: unknown) => Promise.resolve(revoked.push([prefix, options])),
+    revokePrefix: (_: unknown, prefix: string, options: unknown) => {
+      revoked.push([prefix, options]);
+      return Promise.resolve([]);
+    },
     irrevocable: (...[limit, , isDeep]: readonly [number, unknown, boolean]) => {
       asked.push(isDeep ? 'all' : limit);
       return Promise.resolve([]);

@@ -62,9 +62,11 @@ const revoke = async (
     readonly url_lease_id: string | undefined;
     readonly sync: boolean;
   },
-  { request }: RequestContext,
+  { request, warn }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
   await leases.revoke(request.namespace, idOf(fields), { sync: fields.sync });
+  const warning = await leases.revocationWarning(request.namespace, idOf(fields));
+  if (warning) warn(warning);
   return fields.sync ? undefined : QUEUED;
 };
 
@@ -73,10 +75,11 @@ const revokePrefix = async (
   prefix: string,
   sync: boolean,
   force: boolean,
-  { request }: RequestContext,
+  { request, warn }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
   // What is dropped is gone with the answer, as in Vault: later attempts would not know that they may drop it.
-  await leases.revokePrefix(request.namespace, prefix, { sync: sync || force, force });
+  const warnings = await leases.revokePrefix(request.namespace, prefix, { sync: sync || force, force });
+  for (const warning of warnings) warn(warning);
   return sync || force ? undefined : QUEUED;
 };
 

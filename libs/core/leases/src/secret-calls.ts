@@ -69,15 +69,22 @@ function contextOf(
   return context;
 }
 
-export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: LeaseEntry): Promise<void> {
+/** @returns the engine's warnings */
+export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: LeaseEntry): Promise<string[]> {
   const found = find(deps, lease);
   const { mount, type } = found;
   if (isHeld(mount)) throw heldError(mount.entry, 'revoke leases');
   const moment = { issuedMs: lease.issuedMs, nowMs: deps.clock.nowMs() };
   const call = { hook: 'revoke', limitMs: DEADLINE_MS, until: [mount.context.signal] };
+  const warnings: string[] = [];
+  const warn = (text: string): void => void warnings.push(text);
   await callEngine(mount, deps.clock, call, (signal) =>
-    type.revoke(mount.engine, lease.secret?.internal ?? {}, contextOf(deps, tx, lease, found, signal, moment)),
+    type.revoke(mount.engine, lease.secret?.internal ?? {}, {
+      ...contextOf(deps, tx, lease, found, signal, moment),
+      warn,
+    }),
   );
+  return warnings;
 }
 
 /** @throws RequestError for a type that cannot be renewed */

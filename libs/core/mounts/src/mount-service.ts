@@ -47,7 +47,7 @@ import { StoredMounts } from './stored-mounts.ts';
 export interface MountServiceDeps extends RunningMountsDeps {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   /** Revokes all leases of a mount; before its storage is deleted. Rejects where one cannot be revoked. */
-  readonly revokeLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
+  readonly revokeLeases: (namespace: NamespaceRef, prefix: string) => Promise<readonly string[]>;
   /** See `LeaseManager.resumeDue`. */
   readonly resumeLeases: () => void;
   /** Takes away what logins of an auth method left, with the method itself. */
@@ -306,31 +306,36 @@ export class MountService implements Mounts {
     await this.#started(uuid);
   }
 
-  async disable(table: 'secret' | 'auth', namespace: NamespaceRef, path: string): Promise<void> {
+  async disable(
+    table: 'secret' | 'auth',
+    namespace: NamespaceRef,
+    path: string,
+    warn?: (text: string) => void,
+  ): Promise<void> {
     const clean = cleanMountPath(path);
     refuseProtected(this.#deps.builtIn, table, clean, table === 'auth' ? 'disable' : 'unmount');
     const found = this.list(table, namespace).find((candidate) => candidate.path === clean);
-    if (found) await this.#disableInTurn(found);
+    if (found) await this.#disableInTurn(found, warn);
     else this.requireComplete(namespace);
   }
 
-  async #disableInTurn(found: MountEntry): Promise<void> {
+  async #disableInTurn(found: MountEntry, warn?: (text: string) => void): Promise<void> {
     await this.#workOn(found.uuid, async () => {
       // Others may have had their turn since.
       const entry = this.#running.entry(found.uuid);
-      if (isStillAt(entry, found)) await this.#disable(entry);
+      if (isStillAt(entry, found)) await this.#disable(entry, warn);
     });
     if (!this.#running.entry(found.uuid)) this.#work.delete(found.uuid);
   }
 
   /** Each step may be repeated: what fails leaves the mount tainted, and the next attempt goes on from there. */
-  async #disable(entry: MountEntry): Promise<void> {
+  async #disable(entry: MountEntry, warn?: (text: string) => void): Promise<void> {
     const { log, clock, transactor } = this.#deps;
     const prefix = prefixOf(entry);
     const live = await this.#empty(entry);
     if (live) await this.#running.duties(entry.uuid)?.intents.undoAll(live);
     try {
-      await this.#deps.revokeLeases(entry.namespace, prefix);
+      for (const warning of await this.#deps.revokeLeases(entry.namespace, prefix)) warn?.(warning);
     } catch (error) {
       log.error('failed to revoke the leases of a mount; it remains tainted', { path: prefix, error });
       const remedy =

@@ -181,7 +181,7 @@ export function world() {
       revokeLeases: (_, prefix) => {
         log.push(`revoke ${prefix}`);
         if (failing.has('revoke')) return Promise.reject(new Error('postgres://root:hunter2@db is down'));
-        return held.revoke ?? Promise.resolve();
+        return Promise.resolve(held.revoke).then(() => []);
       },
       isActive: () => isActive,
     });

@@ -32,7 +32,7 @@ export interface RenewalContext extends RequestContext {
 
 /**
  * A kind of leased secret, as `defineSecretType` declares it. `revoke` may fail and is tried again; it must tolerate
- * that it already happened.
+ * that it already happened. It calls `context.warn` if the secret may still be valid.
  */
 export interface SecretType<E> {
   readonly type: string;

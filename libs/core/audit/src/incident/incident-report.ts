@@ -16,7 +16,7 @@ export interface Result<Status extends string> {
 
 /**
  * `revoked`: by this response. `inactive`: it had expired or been revoked before. `unknown`: a token that may belong
- * to a parent namespace, or a credential that its mount does not store.
+ * to a parent namespace, a credential that its mount does not store, or a lease whose revocation is unconfirmed.
  */
 export type Revocation = Result<'active' | 'revoked' | 'inactive' | 'unknown'>;
 
@@ -40,6 +40,7 @@ export interface TokenRow extends TokenState {
 
 export interface LeaseRow extends InNamespace, Revocation {
   readonly lease_id: string;
+  readonly remedy?: string;
   readonly token_label: string;
 }
 

@@ -14,7 +14,7 @@ import type { TokenRevoker } from './token-revoker.ts';
 
 export interface ResponseDeps {
   readonly tokens: Pick<TokenStore, 'lookup'>;
-  readonly leases: Pick<LeaseManager, 'get'>;
+  readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'>;
   readonly marks: ExposureMarks;
   readonly revoker: TokenRevoker;
 }
@@ -117,15 +117,21 @@ export class IncidentResponse {
     return { ...row, status: 'failed', error: tried.error ?? 'it is still valid after its revocation' };
   }
 
-  async #leaseRow({ namespace, id, token }: FoundLease): Promise<LeaseRow> {
-    const row = { namespace: namespace.path, lease_id: id, token_label: token.label };
+  async #leaseRow(lease: FoundLease): Promise<LeaseRow> {
+    const { namespace, id, token } = lease;
+    const row = { namespace: namespace.path, lease_id: id, token_label: token.label, ...(await this.#endLease(lease)) };
+    const remedy = await this.#deps.leases.revocationWarning(namespace, id);
+    return remedy === undefined ? row : { ...row, status: 'unknown', remedy };
+  }
+
+  async #endLease({ namespace, id }: FoundLease): Promise<Result<LeaseRow['status']>> {
     if (!(await this.#deps.leases.get(namespace, id)))
-      return { ...row, status: this.#activeLeases.has(id) ? 'revoked' : 'inactive' };
-    if (!this.#actions?.revoke) return { ...row, status: 'active' };
+      return { status: this.#activeLeases.has(id) ? 'revoked' : 'inactive' };
+    if (!this.#actions?.revoke) return { status: 'active' };
     const { subrequest } = this.#actions;
     const revoke = (): Promise<void> =>
       subrequest({ namespace, path: 'sys/leases/revoke' }, { lease_id: id, sync: true });
-    return { ...row, ...(await attempt('revoked', revoke)) };
+    return attempt('revoked', revoke);
   }
 
   async #roleRow({ namespace, path, name, mount, readMs }: ReadRole): Promise<RoleRow> {

@@ -56,6 +56,7 @@ export const reportResponse = returns.data(
       namespace,
       lease_id: schema.string('ID of the lease.'),
       token_label,
+      remedy: schema.string('What to do.').optional(),
     }),
     credentials: schema.array('Other credentials that they obtained.', {
       ...resultShape,

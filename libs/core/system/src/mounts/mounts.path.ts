@@ -168,7 +168,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Disable the ${noun}`,
       response: returns.empty,
       handler: async (_: unknown, fields, context): Promise<undefined> => {
-        await deps.mounts().disable(table, context.request.namespace, fields.path);
+        await deps.mounts().disable(table, context.request.namespace, fields.path, context.warn);
         return undefined;
       },
     },
