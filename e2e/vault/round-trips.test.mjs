@@ -108,6 +108,13 @@ describe(`round trips with seed ${seed}`, { skip: skipWithout(vault) }, () => {
     assert.deepEqual((await render(coffer, eachIn('listed'))).split('\n'), [...listed, '']);
   });
 
+  it('both agents take data/ in a listed path for a folder', async () => {
+    for (const key of ['a/plain', 'data/b/nested']) await agents.api('POST', `kv2/data/${key}`, { data: { key } });
+    const template = ['a', 'data/a', 'data/a/', 'data/b'].map((path) => `{{ secrets "kv2/${path}" }}`).join(' ');
+    for (const program of [vault, coffer])
+      assert.equal(await render(program, template), '[plain] [] [] [nested]', program);
+  });
+
   it('both agents render an empty folder, and remove its last key', async () => {
     const running = [vault, coffer].map((program) => start(program, eachIn('keys')));
     const rendered = async (text) => {
