@@ -148,6 +148,26 @@ describe('a real Kubernetes', () => {
         await eventually('the token has no access', async () => (await statusFor(token, PODS)) !== 200);
       });
 
+    it('keeps a lease while the mount points to another cluster', async (t) => {
+      const other = await runKubernetes();
+      t.after(() => other.remove());
+      const pointTo = ({ url, caPem }, service_account_jwt) =>
+        ask('kubernetes/config', { kubernetes_host: url, kubernetes_ca_cert: caPem, service_account_jwt });
+      const { data, lease_id } = await credentialsBy({ generated_role_rules: JSON.stringify({ rules: reads }) });
+      const revoke = () => ask('sys/leases/revoke', { lease_id, sync: true });
+      const hasAccess = async () => (await statusFor(data.service_account_token, PODS)) === 200;
+
+      const moved = await pointTo(other, other.adminToken);
+      const failed = await revoke();
+      await eventually('the token lists pods', hasAccess);
+      await pointTo(cluster, await tokenOf('default', 'engine'));
+      assert.equal(failed.status, 400);
+      assert.match(failed.body.errors[0], /may still be valid/);
+      assert.match(moved.body.warnings[0], /has leases/);
+      assert.equal((await revoke()).status, 204);
+      await eventually('the token has no access', async () => !(await hasAccess()));
+    });
+
     it('issues a token of an existing service account, and leaves the account', async () => {
       const { data, lease_id } = await credentialsBy({ service_account_name: 'existing' });
       const review = await made('/apis/authentication.k8s.io/v1/tokenreviews', {

@@ -1,10 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { InmemBackend } from '@coffer/storage';
-import type { Operation } from '@coffer/sdk';
-import { wholeNode } from './whole-node.fixture.ts';
-import type { Data } from './whole-node.fixture.ts';
+import { until } from '@coffer/testing';
+import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
 const tokens = new Set<string>();
 /** Two Nomad clusters: the one below /other has no tokens. */
@@ -17,24 +15,31 @@ const nomad = createServer(({ method, url = '' }, response) => {
   else response.writeHead(400).end('Cannot delete nonexistent tokens');
 });
 await once(nomad.listen(0, '127.0.0.1'), 'listening');
-const { node, rootToken, handle, close } = await wholeNode(new InmemBackend(), 1 << 20);
+const server = await TestServer.start();
 afterAll(async () => {
-  await close();
+  await server.stop();
   nomad.close();
 });
 
-async function ask(operation: Operation, path: string, data: Data = {}): Promise<Data> {
-  const { status, body } = await handle(await node.namespaces.resolve('', path), rootToken, operation, data);
-  return status === 204 ? {} : (JSON.parse(String(body)) as Data);
+type Data = Readonly<Record<string, unknown>>;
+const METHODS = { read: 'GET', update: 'POST', delete: 'DELETE' } as const;
+
+async function ask(operation: keyof typeof METHODS, path: string, body?: Data, token = ROOT_TOKEN): Promise<Data> {
+  const response = await server.call({ method: METHODS[operation], path, token, ...(body && { body }) });
+  return response.status === 204 ? {} : (JSON.parse(response.text) as Data);
 }
 
-it('keeps a lease until its credential is revoked on the server that has it', async () => {
-  const base = `http://127.0.0.1:${String((nomad.address() as AddressInfo).port)}`;
-  const pointTo = (name: string) =>
-    ask('update', 'team/nomad/config/access', { address: `${base}/${name}`, token: 'own' });
+const base = `http://127.0.0.1:${String((nomad.address() as AddressInfo).port)}`;
+const pointTo = (name: string) =>
+  ask('update', 'team/nomad/config/access', { address: `${base}/${name}`, token: 'own' });
+
+beforeAll(async () => {
   await ask('update', 'sys/namespaces/team');
   await ask('update', 'team/sys/mounts/nomad', { type: 'nomad' });
   await ask('update', 'team/nomad/role/app', { policies: 'app' });
+});
+
+it('keeps a lease until its credential is revoked on the server that has it', async () => {
   expect([await pointTo('other'), await pointTo('first')]).toEqual([{}, {}]);
   const { lease_id } = await ask('read', 'team/nomad/creds/app');
   const revoke = () => ask('update', 'team/sys/leases/revoke', { lease_id, sync: true });
@@ -45,7 +50,39 @@ it('keeps a lease until its credential is revoked on the server that has it', as
   expect((await ask('delete', 'team/nomad/config/access')).warnings).toEqual([expect.stringContaining('has leases')]);
   expect(tokens.size).toBe(1);
 
-  await pointTo('first-renamed');
+  await pointTo('first');
   expect([await revoke(), tokens.size]).toEqual([{}, 0]);
   expect(await ask('delete', 'team/nomad/config/access')).toEqual({});
+});
+
+it('reports an unconfirmed revocation until it is dismissed, also one that ran in the background', async () => {
+  await pointTo('first');
+  await server.write('sys/policies/acl/app', { policy: 'path "team/nomad/creds/app" { capabilities = ["read"] }' });
+  const token = (await server.write('auth/token/create', { policies: ['app'] })).auth.client_token;
+  const { lease_id } = await ask('read', 'team/nomad/creds/app', undefined, token);
+  const respond = async () => (await ask('update', 'sys/incidents/respond', { token })).data;
+  const warning: unknown = expect.stringContaining('may still be valid on the former one');
+
+  await pointTo('copy');
+  await ask('update', 'auth/token/revoke', { token });
+  await until(async () => 'errors' in (await ask('update', 'team/sys/leases/lookup', { lease_id })));
+  expect(await respond()).toMatchObject({
+    contained: false,
+    leases: [{ status: 'unknown' }],
+    still_exposed: [{ type: 'lease', remedy: warning }],
+  });
+  expect((await ask('update', 'team/sys/leases/revoke', { lease_id })).warnings).toEqual([warning]);
+  expect((await ask('update', 'team/sys/leases/revoke-prefix/nomad')).warnings).toEqual([warning]);
+  expect(await ask('update', 'sys/leases/revoke-prefix/nomad')).toEqual({});
+  await ask('update', `team/sys/leases/revoke-force/${String(lease_id)}`);
+  expect(await respond()).toMatchObject({ contained: true });
+
+  for (let count = 0; count < 12; count++) await ask('read', 'team/nomad/creds/app');
+  await pointTo('first');
+  expect((await ask('delete', 'team/sys/mounts/nomad')).warnings).toEqual([
+    ...Array<unknown>(10).fill(warning),
+    expect.stringContaining('more secrets'),
+  ]);
+  await ask('update', 'team/sys/leases/revoke-force/nomad');
+  expect(await ask('update', 'team/sys/leases/revoke-prefix/nomad')).toEqual({});
 });

@@ -106,6 +106,35 @@ describe('the aws engine', () => {
     unanswered: ['import/static-roles/:name'],
   });
 
+  it.each(['', 'app-{{random 8}}'])('revokes a user only in its own account (template "%s")', async (template) => {
+    const engine = await open({ conflicts: true });
+    await engine.update('config/root', { username_template: template });
+    await engine.update('roles/app', { credential_type: 'iam_user', policy_document: DOCUMENT });
+    const [creds, older] = [await engine.read('creds/app'), await engine.read('creds/app')];
+    Reflect.deleteProperty(older?.secret?.internal ?? {}, 'accountId');
+    await engine.clock.advance(SPREADING_MS);
+
+    await engine.update('config/root', { role_arn: 'arn:aws:iam::210987654321:role/other' });
+    await expect(engine.revoke(creds)).rejects.toThrow('was created on AWS account 123456789012');
+    await engine.revoke(older);
+    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    expect(await keysOf(userOf(creds))).toEqual([creds?.data?.access_key]);
+
+    await engine.update('config/root', { ...(await newRoot()), role_arn: '' });
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([]);
+    await expect(keysOf(userOf(creds))).rejects.toThrow(NoSuchEntityException);
+
+    // Another node does not remember the removal, and asks STS for the account.
+    const next = await engine.takenOver();
+    engines.push(next);
+    await next.revoke(creds);
+    expect(next.warnings).toEqual([]);
+    const sts = jest.spyOn(STSClient.prototype, 'send').mockRejectedValue(new Error('no route') as never);
+    await next.revoke(creds).finally(() => sts.mockRestore());
+    expect(next.warnings).toEqual([expect.stringContaining('may still be valid')]);
+  });
+
   it('makes a user with the policies, groups and tags of the role, and removes all of it', async () => {
     await iam.send(new CreateGroupCommand({ GroupName: 'readers' }));
     const engine = await open({ conflicts: true });

@@ -15,6 +15,7 @@ import { ID_TAG, isAnother, removeUser } from './remove-user.ts';
 import type { IamUser } from './remove-user.ts';
 import type { Role } from './role.ts';
 import { root } from './root.ts';
+import { accountIdOf, checkMissingUser } from './user-account.ts';
 import { newName } from './user-name.ts';
 
 /** IAM is eventually consistent: the next calls may not know a new user. */
@@ -22,7 +23,9 @@ const PROPAGATION_WAIT_MS = 30_000;
 
 export const makingUser = defineIntent('user', {
   resource: ({ username }) => username,
-  undo: (aws: Aws, user: IamUser, signal: AbortSignal) => removeUser(aws, user, signal, { hasLease: false }),
+  async undo(aws: Aws, user: IamUser, signal: AbortSignal) {
+    await removeUser(aws, user, signal, { hasLease: false });
+  },
 });
 
 export const userSecret = defineSecretType('iam-user', {
@@ -30,7 +33,10 @@ export const userSecret = defineSecretType('iam-user', {
     const { leaseSeconds = 0, maxSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || leaseSeconds, maxTtlSeconds: maxSeconds };
   },
-  revoke: (aws: Aws, user: IamUser, { request }) => removeUser(aws, user, request.signal, { hasLease: true }),
+  async revoke(aws: Aws, user: IamUser, context) {
+    const isRemoved = await removeUser(aws, user, context.request.signal, { hasLease: true });
+    if (!isRemoved) await checkMissingUser(aws, user, context);
+  },
 });
 
 /** For roles with `share_per_entity`. */
@@ -45,19 +51,22 @@ export function makeUser(
 ): Promise<{ readonly user: IamUser; readonly key: AccessKey }> {
   return context.outside(makingUser, async (begin, signal) => {
     const username = await newName(aws.mount, 'IAM', roleName, context.caller);
-    const isTagged = Boolean((await root.get(aws.mount.view))?.usernameTemplate);
+    const { usernameTemplate, iamEndpoint } = (await root.get(aws.mount.view)) ?? {};
+    const isTagged = Boolean(usernameTemplate);
     const user = { id: aws.mount.random.uuid(), username, madeMs: aws.mount.clock.nowMs(), isTagged };
     await begin(user);
-    await createUser(aws, user, role, signal);
+    const accountId = accountIdOf(await createUser(aws, user, role, signal));
     // A missing policy or group has the same error code.
     const isUnknownUser = ({ cause, message }: Error): boolean => isMissing(cause ?? {}) && message.includes(username);
     const limit = { clock: aws.clock, limitMs: PROPAGATION_WAIT_MS, signal };
     await retryWhile(isUnknownUser, limit, () => equipUser(aws, username, roleName, role, signal));
-    return { user, key: await retryWhile(isUnknownUser, limit, () => createAccessKey(aws, username, signal)) };
+    const key = await retryWhile(isUnknownUser, limit, () => createAccessKey(aws, username, signal));
+    return { user: { ...user, accountId, iamEndpoint }, key };
   });
 }
 
-async function createUser(aws: Aws, user: IamUser, role: Role, signal: AbortSignal): Promise<void> {
+/** @returns its ARN, unless the response was lost */
+async function createUser(aws: Aws, user: IamUser, role: Role, signal: AbortSignal): Promise<string | undefined> {
   const { id, username, isTagged } = user;
   const tags = Object.entries({ ...role.iamTags, ...(isTagged ? { [ID_TAG]: id } : {}) }).map(([Key, Value]) => ({
     Key,
@@ -70,13 +79,14 @@ async function createUser(aws: Aws, user: IamUser, role: Role, signal: AbortSign
     ...(tags.length === 0 ? {} : { Tags: tags }),
   });
   try {
-    await aws.iam('Error creating IAM user', signal, async (iam, options) => {
+    return await aws.iam('Error creating IAM user', signal, async (iam, options) => {
       try {
-        await iam.send(command, options);
+        return (await iam.send(command, options)).User?.Arn;
       } catch (error) {
         // A request whose answer came too late was sent again, and finds the user that the first one made.
         const isThere = (error as Error).name === 'EntityAlreadyExistsException';
         if (!isThere || (await isAnother(aws, user, signal, true))) throw error;
+        return undefined;
       }
     });
   } catch (error) {

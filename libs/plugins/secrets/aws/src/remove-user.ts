@@ -15,9 +15,11 @@ import { allPages, isMissing } from '@coffer/aws-client';
 import type { AskOptions } from '@coffer/aws-client';
 import { collection, defineTask } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
+import { accountIdOf } from './user-account.ts';
+import type { UserAccount } from './user-account.ts';
 
 /** An IAM user, as the lease and the intent keep it. */
-export interface IamUser {
+export interface IamUser extends UserAccount {
   /** Another user may have had the name, or get it. */
   readonly id: string;
   readonly username: string;
@@ -35,7 +37,7 @@ const SPREADING_MS = 300_000;
 /** Whether AWS has another user of that name. @throws RequestError */
 export async function isAnother(
   aws: Aws,
-  { id, username: UserName, isTagged }: IamUser,
+  { id, username: UserName, isTagged, accountId }: IamUser,
   signal: AbortSignal,
   needsTag: boolean,
 ): Promise<boolean> {
@@ -43,6 +45,7 @@ export async function isAnother(
   return aws.iam('Error looking up the IAM user', signal, async (iam, options) => {
     try {
       const { User: found } = await iam.send(new GetUserCommand({ UserName }), options);
+      if (accountId && accountId !== accountIdOf(found?.Arn)) return true;
       const own = found?.Tags?.find(({ Key }) => Key === ID_TAG)?.Value;
       // Of a user who was given out an operator may have taken the tag away.
       return own === undefined ? needsTag : own !== id;
@@ -73,6 +76,7 @@ export const removingEmptied = defineTask('emptied-user', {
 /**
  * Removes a user with its keys, policies and groups. What is gone already does no harm.
  *
+ * @returns false if the user was not found, and is not known to have been removed
  * @throws RequestError; also where AWS may not know the user yet: then it is tried again
  */
 export async function removeUser(
@@ -80,10 +84,11 @@ export async function removeUser(
   user: IamUser,
   signal: AbortSignal,
   { hasLease }: { readonly hasLease: boolean },
-): Promise<void> {
+): Promise<boolean> {
   const { mount, absentUsers } = aws;
   const { id, username: UserName, madeMs } = user;
-  if (absentUsers.get(id) || (await isAnother(aws, user, signal, !hasLease))) return;
+  if (absentUsers.get(id)) return true;
+  if (await isAnother(aws, user, signal, !hasLease)) return false;
   const isNew = mount.clock.nowMs() < madeMs + SPREADING_MS;
   let isMissingGone = !isNew || (await emptiedUsers.has(mount.view, id));
   // Each step by itself: one that was sent again finds nothing, and the others are still to be done.
@@ -96,7 +101,8 @@ export async function removeUser(
     }
   };
   const doing = 'Error removing IAM user';
-  if (!(await aws.iam(doing, signal, (iam, options) => empty(iam, options, UserName, step)))) return;
+  if (!(await aws.iam(doing, signal, (iam, options) => empty(iam, options, UserName, step))))
+    return emptiedUsers.has(mount.view, id);
   if (hasLease && !isMissingGone) {
     await mount.transact(async (view) => {
       emptiedUsers.put(view, id, user);
@@ -106,6 +112,7 @@ export async function removeUser(
   }
   const command = new DeleteUserCommand({ UserName });
   if (await aws.iam(doing, signal, (iam, options) => step(iam.send(command, options)))) absentUsers.set(id, true);
+  return true;
 }
 
 /** Undefined for what is gone. */

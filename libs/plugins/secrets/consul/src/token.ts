@@ -29,14 +29,20 @@ export const tokenSecret = defineSecretType('token', {
     if (!role) throw badRequest(`issuing role "${name}" not found`);
     return { ttlSeconds: incrementSeconds || role.ttlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   },
-  async revoke(consul: Consul, token: Token, { view, request: { signal } }) {
+  async revoke(consul: Consul, token: Token, { view, warn, request: { signal } }) {
     const { accessor, server } = token;
     const api = await consul.api();
-    await revokeOnServer(consul.mount, { view }, { name: accessor, server }, api.address, async (hasMoved) => {
-      const existed = hasMoved ? await api.hasToken(accessor, token, signal) : undefined;
-      await api.deleteToken(accessor, token, signal);
-      return existed;
-    });
+    await revokeOnServer(
+      consul.mount,
+      { view, warn },
+      { name: accessor, server },
+      api.address,
+      async (mayHaveMoved) => {
+        const existed = mayHaveMoved ? await api.hasToken(accessor, token, signal) : undefined;
+        await api.deleteToken(accessor, token, signal);
+        return existed;
+      },
+    );
   },
 });
 

@@ -49,7 +49,8 @@ async function makeCreds(
   const { user, credential } = await make(database, connection, name, role, withGrace(expiresMs), context);
   await tell(database, context.view, 'creds-create', 'creds', name);
   if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { id: user.id, role: name });
-  return { data: { username: user.username, ...credential }, secret: userSecret.grant(user, terms) };
+  const secret = userSecret.grant({ ...user, server: serverOf(connection) }, terms);
+  return { data: { username: user.username, ...credential }, secret };
 }
 
 async function makeUser(
@@ -89,7 +90,8 @@ async function makeUser(
       await users.make(begun, () =>
         database.ask(dbName, connection, signal, (driver, until) => driver.createUser(wanted, until)),
       );
-      return { user: { ...user, server: serverOf(connection) }, credential: data };
+      const instanceId = await database.ask(dbName, connection, signal, (driver, until) => driver.instanceId(until));
+      return { user: { ...user, instanceId }, credential: data };
     });
   });
 }

@@ -5,6 +5,11 @@ import { connectionNamed, connections } from './connection.ts';
 import { EngineWorld } from './engine-world.fixture.ts';
 import { dataSource } from './mysql/data-source.ts';
 
+/** As in a lease that was imported, or issued by an earlier release. */
+function forgetServer(creds: Awaited<ReturnType<OpenEngine['read']>>): void {
+  for (const name of ['server', 'instanceId']) Reflect.deleteProperty(creds?.secret?.internal ?? {}, name);
+}
+
 describe('revocation with what was accepted earlier', () => {
   let world: EngineWorld;
   beforeAll(async () => {
@@ -45,13 +50,18 @@ describe('revocation with what was accepted earlier', () => {
         revocation_statements: 'DROP SCHEMA IF EXISTS "{{name}}_s"; DROP ROLE IF EXISTS "{{name}}"',
         creation_statements: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`,
       });
-      const creds = await engine.read('creds/app');
-      if (isImported) Reflect.deleteProperty(creds?.secret?.internal ?? {}, 'server');
+      const [creds, copied] = [await engine.read('creds/app'), await engine.read('creds/app')];
+      if (isImported) [creds, copied].forEach(forgetServer);
       const isValid = () => world.letsIn(creds?.data?.username, creds?.data?.password);
       await engine.update('config/pg', other.connection);
       const { warnings } = engine;
       await expect(engine.revoke(creds)).rejects.toThrow('may still be valid');
       expect([await isValid(), warnings]).toEqual([true, [expect.stringContaining('has leases')]]);
+      await other.run(`CREATE ROLE "${String(copied?.data?.username)}"`);
+      await engine.revoke(copied);
+      expect(engine.warnings).toEqual([expect.stringContaining('may still be valid on the former one')]);
+      expect(await world.letsIn(copied?.data?.username, copied?.data?.password)).toBe(true);
+      expect(await other.rolesLike('v-%')).toEqual([]);
       await engine.delete('config/pg');
       expect(engine.warnings).toEqual([expect.stringContaining('has leases')]);
       await engine.update('config/pg', {
@@ -60,10 +70,41 @@ describe('revocation with what was accepted earlier', () => {
       });
       await engine.revoke(creds);
       expect(await isValid()).toBe(false);
+      expect(engine.warnings).toHaveLength(isImported ? 1 : 0);
       expect([...(await engine.stored()).keys()].join()).not.toContain('removed-credential');
     } finally {
       await other.close();
     }
+  });
+
+  it('warns of a missing user only if its server is unknown', async () => {
+    const engine = await world.open({ conflicts: true });
+    const [older, newer] = [await engine.read('creds/app'), await engine.read('creds/app')];
+    forgetServer(older);
+    await engine.update('config/pg', {
+      ...world.connection,
+      connection_url: world.url.replace('127.0.0.1', 'localhost'),
+    });
+    for (const creds of [newer, newer, older]) {
+      await engine.revoke(creds);
+      expect(engine.warnings).toEqual([]);
+    }
+    await engine.revoke(older);
+    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
+  });
+
+  it('issues and revokes on a server that does not tell its start time', async () => {
+    await world.run('ALTER FUNCTION pg_postmaster_start_time RENAME TO hidden');
+    const engine = await world.open();
+    const creds = await engine.read('creds/app');
+    await engine.update('config/pg', {
+      ...world.connection,
+      connection_url: world.url.replace('127.0.0.1', 'localhost'),
+    });
+    await engine.revoke(creds);
+    await world.run('ALTER FUNCTION hidden RENAME TO pg_postmaster_start_time');
+    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    expect(await world.letsIn(creds?.data?.username, creds?.data?.password)).toBe(false);
   });
 
   it('revokes at a new address a user whose name only the statements know', async () => {
@@ -73,6 +114,7 @@ describe('revocation with what was accepted earlier', () => {
       revocation_statements: 'DROP ROLE "{{name}}_ro"',
     });
     const creds = await engine.read('creds/app');
+    Reflect.deleteProperty(creds?.secret?.internal ?? {}, 'instanceId');
     await engine.update('config/pg', {
       ...world.connection,
       connection_url: world.url.replace('127.0.0.1', 'localhost'),

@@ -1,15 +1,23 @@
+import { createHash } from 'node:crypto';
 import { RequestError, warnOfLeases } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import type { LeaseServer, RequestContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
-import { externalServerOf } from './external/external-connection.ts';
+import { externalServerOf, shownConfig } from './external/external-connection.ts';
 import { statementsOf } from '@coffer/sdk';
 
-/** The hosts and ports of a connection. Undefined for an external plugin, and for settings that are invalid now. */
+/** Any setting of a plugin may be its address, or a secret that is not recognized: so only a digest is shown. */
+function pluginServerOf(connection: Connection): string {
+  const settings = externalServerOf({ ...connection, details: shownConfig(connection) });
+  const digest = createHash('sha256').update(settings).digest('hex').slice(0, 8);
+  return `the server of ${connection.pluginName} (configuration ${digest})`;
+}
+
+/** The hosts and ports of a connection. Undefined for settings that are invalid now. */
 export function serverOf(connection: Connection): string | undefined {
-  if (connection.external) return undefined;
+  if (connection.external) return pluginServerOf(connection);
   try {
     return driverTypeOf(connection).loginOf(settingsOf(connection)).server;
   } catch (error) {
@@ -21,11 +29,25 @@ export function serverOf(connection: Connection): string | undefined {
 /** Statements such as `DROP ROLE "{{name}}_ro"` may give the user another name than the lease has. */
 const DERIVED_NAME = /([\w.@-]{0,63})\{\{(?:user)?name\}\}([\w.@-]*)/g;
 
-interface LeasedUser {
+interface LeasedUser extends LeaseServer {
+  readonly instanceId?: string | undefined;
   readonly username: string;
   readonly dbName: string;
   readonly database?: string | undefined;
   readonly revocationStatements: readonly string[];
+}
+
+/** As `serverOf`, but the lease's own address if the new one leads to the same running server. @throws RequestError */
+export async function currentServer(
+  database: Database,
+  connection: Connection,
+  { dbName, server, instanceId }: LeasedUser,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const configured = serverOf(connection);
+  if (configured === server || !instanceId) return configured;
+  const found = await database.askToRemove(dbName, connection, signal, (driver, until) => driver.instanceId(until));
+  return found === instanceId ? server : configured;
 }
 
 /** Whether the server has a user; undefined if it cannot tell. @throws RequestError if it is unreachable */
@@ -59,8 +81,7 @@ export function warnOfUsers(
   before?: Connection,
   after?: Connection,
 ): Promise<void> {
-  const addressOf = (connection: Connection): string =>
-    connection.external ? externalServerOf(connection) : (serverOf(connection) ?? '');
+  const addressOf = (connection: Connection): string => serverOf(connection) ?? '';
   const addresses = { connection: name, before: before && addressOf(before), after: after && addressOf(after) };
   return warnOfLeases(mount, context, addresses, ({ dbName }) => dbName === name);
 }

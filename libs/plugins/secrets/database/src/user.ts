@@ -12,7 +12,7 @@ import { allowsRole, connectionForRole, connectionNamed, connections } from './c
 import type { Database } from './database.ts';
 import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import { roles } from './role.ts';
-import { serverOf, userExists } from './user-server.ts';
+import { currentServer, userExists } from './user-server.ts';
 
 /** A user of a database, as a lease keeps it. */
 export interface User extends LeaseServer {
@@ -23,6 +23,8 @@ export interface User extends LeaseServer {
   readonly dbName: string;
   /** Where users belong to a database, as in MongoDB: the one that it was created in. */
   readonly database?: string | undefined;
+  /** See `DatabaseDriver.instanceId`. */
+  readonly instanceId?: string | undefined;
   /** Of the role as it was, which may be gone by then. */
   readonly revocationStatements: readonly string[];
   /** An operator's template may make the same name again. */
@@ -126,10 +128,11 @@ export const userSecret = defineSecretType('creds', {
     }
     return terms;
   },
-  async revoke(database: Database, user: User, { view, request }) {
+  async revoke(database: Database, user: User, { view, warn, request }) {
     const stored = await connections.get(view, user.dbName);
     const lease = { name: user.username, server: user.server, connection: user.dbName };
-    await revokeOnServer(database.mount, { view }, lease, stored && serverOf(stored), async (hasMoved) => {
+    const current = stored && (await currentServer(database, stored, user, request.signal));
+    await revokeOnServer(database.mount, { view, warn }, lease, current, async (mayHaveMoved) => {
       const holder = user.mayComeAgain ? await namedUsers.get(view, nameKey(user)) : undefined;
       // The name was free for another one, so this user is gone.
       if (holder?.id !== undefined && holder.id !== user.id) return false;
@@ -139,7 +142,7 @@ export const userSecret = defineSecretType('creds', {
       const isSame = role?.dbName === user.dbName && allowsRole(connection, user.role);
       const { revocationStatements } = isSame ? role : user;
       const revoked = { ...user, revocationStatements };
-      const existed = hasMoved ? await userExists(database, connection, revoked, request.signal) : undefined;
+      const existed = mayHaveMoved ? await userExists(database, connection, revoked, request.signal) : undefined;
       await remove(database, view, revoked, request.signal);
       if (user.mayComeAgain) namedUsers.delete(view, nameKey(user));
       return existed;

@@ -5,6 +5,7 @@ import type { ApiRequest, Environment, PodFiles } from '@coffer/kubernetes-api';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { CERTIFICATE, config } from './config.ts';
+import type { Config } from './config.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -69,6 +70,11 @@ export class Cluster {
     if (answer.status >= 200 && answer.status < 300) return body;
     const message = typeof body.message === 'string' ? body.message : `status ${String(answer.status)}`;
     throw new ApiFailure(doing, answer.status, message);
+  }
+
+  /** The address of the API server; undefined without a configuration. */
+  addressOf(found: Config | undefined): string | undefined {
+    return found && (found.host || ownClusterUrl(this.environment)).replace(/^https:\/\/|\/$/gi, '');
   }
 
   /** @throws RequestError where the mount may not have it sent there */

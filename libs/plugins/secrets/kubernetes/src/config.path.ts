@@ -1,5 +1,6 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, returns, warnOfLeases } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { CERTIFICATE, config } from './config.ts';
 import type { Config } from './config.ts';
@@ -47,7 +48,7 @@ export const configPath = definePath('config', {
   update: {
     summary: 'Update the configuration',
     response: returns.empty,
-    handler: async (_: Cluster, sent, context): Promise<undefined> => {
+    handler: async (cluster: Cluster, sent, context): Promise<undefined> => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
       const before = (await config.get(view)) ?? NOTHING;
@@ -64,14 +65,16 @@ export const configPath = definePath('config', {
       const leadsElsewhere = after.host !== before.host || after.caCert !== before.caCert;
       if (before.token !== '' && sent.service_account_jwt === undefined && leadsElsewhere)
         guard({ credential: 'service_account_jwt', change: 'kubernetes_host or kubernetes_ca_cert changes' });
+      await warnOfAccounts(cluster, context, after);
       config.put(view, after);
     },
   },
   delete: {
     summary: 'Delete the configuration; existing leases cannot be revoked until a new one is written',
     response: returns.empty,
-    handler: (_: Cluster, _fields, { view }): undefined => {
-      config.delete(view);
+    handler: async (cluster: Cluster, _fields, context): Promise<undefined> => {
+      await warnOfAccounts(cluster, context);
+      config.delete(context.view);
     },
   },
 });
@@ -80,4 +83,10 @@ export const configPath = definePath('config', {
 function checkHost(host: string): void {
   if (host !== '' && !isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
     throw badRequest(`kubernetes_host: ${JSON.stringify(host)} is neither a URL nor host:port`);
+}
+
+/** See `warnOfLeases`. @param after left out if the configuration is deleted */
+async function warnOfAccounts(cluster: Cluster, context: RequestContext, after?: Config): Promise<void> {
+  const addresses = { before: cluster.addressOf(await config.get(context.view)), after: cluster.addressOf(after) };
+  await warnOfLeases(cluster.mount, context, addresses, ({ objects }) => Array.isArray(objects) && objects.length > 0);
 }

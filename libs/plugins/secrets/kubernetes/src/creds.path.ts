@@ -1,7 +1,8 @@
-import { badRequest, collection, defineIntent, definePath, defineSecretType, field } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import { badRequest, collection, defineIntent, definePath, defineSecretType, field, revokeOnServer } from '@coffer/sdk';
+import type { LeaseServer, Response } from '@coffer/sdk';
 import { allowedNamespace } from './allowed-namespace.ts';
 import type { Cluster } from './cluster.ts';
+import { config } from './config.ts';
 import { makeObjects, plannedObjects, refuseTakenName, removeObjects } from './made-objects.ts';
 import type { MadeObject } from './made-objects.ts';
 import { newObjectName } from './object-name.ts';
@@ -9,7 +10,7 @@ import { roles } from './role.ts';
 import { requestToken } from './token.ts';
 
 /** What is kept with the lease and the intent. Tokens of accounts that were there before cannot be taken back. */
-export interface Made {
+export interface Made extends LeaseServer {
   readonly objects: readonly MadeObject[];
 }
 
@@ -33,8 +34,13 @@ export const makingAccess = defineIntent('access', {
 });
 
 export const tokenSecret = defineSecretType('kube_token', {
-  async revoke(cluster: Cluster, { objects }: Made, { view, request }): Promise<void> {
-    await removeObjects(cluster, objects, request.signal);
+  async revoke(cluster: Cluster, { objects, server }: Made, { view, warn, request }): Promise<void> {
+    const account = objects.at(-1);
+    if (!account) return;
+    const current = cluster.addressOf(await config.get(cluster.mount.view));
+    await revokeOnServer(cluster.mount, { view, warn }, { name: account.path, server }, current, () =>
+      removeObjects(cluster, objects, request.signal),
+    );
     for (const object of objects) leased.delete(view, keyOf(object));
   },
 });
@@ -74,11 +80,13 @@ export const credsPath = definePath('creds/:name', {
         if (role.nameTemplate !== '') await refuseTakenName(cluster, role, access, signal);
         const planned = plannedObjects(role, access);
         if (planned.length > 0) await begin({ objects: planned });
+        const server = cluster.addressOf(await config.get(cluster.mount.view));
         const objects = await makeObjects(cluster, role, access, signal);
         return {
           name,
           namespace,
           objects,
+          server,
           ...(await requestToken(cluster, access, { ttlSeconds, audiences }, signal)),
         };
       });
@@ -96,7 +104,7 @@ export const credsPath = definePath('creds/:name', {
           service_account_token: made.token,
         },
         secret: tokenSecret.grant(
-          { objects: made.objects },
+          { objects: made.objects, server: made.server },
           { ttlSeconds: Math.max(1, Math.min(ttlSeconds, made.ttlSeconds)), maxTtlSeconds: role.maxTtlSeconds },
         ),
       };

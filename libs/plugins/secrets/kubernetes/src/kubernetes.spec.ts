@@ -358,3 +358,18 @@ it.each([
   const engine = await open();
   await expect(engine.update('roles/web', { ...WEB, ...fields })).rejects.toThrow(message);
 });
+
+it('revokes a service account only in the cluster that has it', async () => {
+  const engine = await open({ conflicts: true });
+  await engine.update('roles/made', MADE);
+  const creds = await engine.update('creds/made', { kubernetes_namespace: 'apps' });
+  const pointTo = (host: string) => engine.update('config', { kubernetes_host: host, service_account_jwt: STEWARD });
+  const other = new FakeCluster();
+  for (const path of cluster.objects.keys()) if (!path.endsWith('/web')) other.put(path);
+  await pointTo(await other.listen());
+  await expect(engine.revoke(creds).finally(() => other.close())).rejects.toThrow('may still be valid');
+  expect([cluster.objects.size, other.objects.size]).toEqual([4, 3]);
+  await pointTo(url.replace('127.0.0.1', 'localhost'));
+  await engine.revoke(creds);
+  expect(cluster.kinds).toEqual(['serviceaccounts']);
+});

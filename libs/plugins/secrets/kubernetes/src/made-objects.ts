@@ -139,20 +139,28 @@ export async function makeObjects(
 const isRefusal = (error: unknown): boolean =>
   error instanceof ApiFailure ? error.apiStatus < 500 : error instanceof RequestError && error.code === 'bad-request';
 
-/** Removes objects, the last first: the account ends before its role. Some may be gone. @throws RequestError */
+/**
+ * Removes objects, the last first: the account ends before its role. Some may be gone.
+ *
+ * @returns whether any existed
+ * @throws RequestError
+ */
 export async function removeObjects(
   cluster: Cluster,
   objects: readonly MadeObject[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
+  let existed = false;
   for (const { path, uid, attempt = '' } of [...objects].reverse()) {
     if (cluster.refused.get(attempt + path)) continue;
     const body = { apiVersion: 'v1', kind: 'DeleteOptions', ...(uid ? { preconditions: { uid } } : {}) };
     try {
       await cluster.ask(`failed to delete ${path}`, { method: 'DELETE', path, body, signal });
+      existed = true;
     } catch (error) {
       // 409: there is another one of its name by now.
       if (!(error instanceof ApiFailure && (error.apiStatus === 404 || error.apiStatus === 409))) throw error;
     }
   }
+  return existed;
 }

@@ -1,5 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, Response } from '@coffer/sdk';
+import { directoryUrlOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { borrowerOf, checkOutSecret, libraries, libraryAccounts } from './library.ts';
 import type { Library } from './library.ts';
@@ -32,9 +33,10 @@ export const checkOutPath = definePath('library/:name+/check-out', {
         libraryAccounts.put(view, key, { ...account, borrower: { id, ...borrowerOf(caller) } });
         const { ttlSeconds: most, maxTtlSeconds } = library;
         const ttlSeconds = ttl ? Math.min(ttl, most || ttl) : most;
+        const server = await directoryUrlOf(view);
         return {
           data: { service_account_name: username, password: account.password },
-          secret: checkOutSecret.grant({ id, library: name, username }, { ttlSeconds, maxTtlSeconds }),
+          secret: checkOutSecret.grant({ id, library: name, username, server }, { ttlSeconds, maxTtlSeconds }),
         };
       }
       throw badRequest('No service accounts available for check-out.');

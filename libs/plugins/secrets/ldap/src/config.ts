@@ -23,6 +23,10 @@ export interface Config extends RotatingConfig, RootSchedule {
 export const configs = collection<Config>('');
 export const CONFIG = 'config';
 
+/** Undefined if nothing is configured. */
+export const directoryUrlOf = async (view: ReadableView): Promise<string | undefined> =>
+  (await configs.get(view, CONFIG))?.directory.url;
+
 /** @throws RequestError where nothing is configured */
 export async function configOf(view: ReadableView): Promise<Config> {
   const found = await configs.get(view, CONFIG);

@@ -162,10 +162,10 @@ export async function renewAccount(
 export async function revokeAccount(
   ldap: Ldap,
   { id, username = '', ldif, server }: Leased,
-  { view, request }: RequestContext,
+  { view, warn, request }: RequestContext,
 ): Promise<void> {
   const { url } = (await configOf(ldap.mount.view)).directory;
-  await revokeOnServer(ldap.mount, { view }, { name: username, server }, url, async () => {
+  await revokeOnServer(ldap.mount, { view, warn }, { name: username, server }, url, async () => {
     const holder = await leasedAccounts.get(view, accountKey(username));
     // Roles may make the same name in different places: the same removal says that it is the same entry.
     if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return false;

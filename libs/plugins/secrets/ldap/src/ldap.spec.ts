@@ -330,6 +330,16 @@ describe('a library', () => {
   const ann = { caller: { entityId: 'ann', saltedTokenId: 'a' } };
   const bob = { caller: { entityId: 'bob', saltedTokenId: 'b' } };
 
+  it('warns of a check-out that is revoked at a new address', async () => {
+    const engine = await open({ conflicts: true });
+    await engine.update('library/set', { service_account_names: 'one' });
+    const lent = await engine.update('library/set/check-out', {}, ann);
+    await engine.update('config', { ...settings(), url: address().replace('127.0.0.1', 'localhost') });
+    await engine.revoke(lent);
+    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    expect(await letsIn(dn('one'), lent?.data?.password)).toBe(false);
+  });
+
   it('lends each account to one client, and changes its password when it comes back', async () => {
     const engine = await open({ conflicts: true });
     await engine.update('library/set', { service_account_names: 'one,two', ttl: '1h', max_ttl: '2h' });

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { badRequest, collection, definePasswordChange, defineSecretType } from '@coffer/sdk';
-import type { Caller, EntityView, ChangingPassword } from '@coffer/sdk';
+import { badRequest, collection, definePasswordChange, defineSecretType, revokeOnServer } from '@coffer/sdk';
+import type { Caller, EntityView, ChangingPassword, LeaseServer } from '@coffer/sdk';
 import { letsIn, setPassword } from './account-password.ts';
-import { configOf, newPassword } from './config.ts';
+import { configOf, directoryUrlOf, newPassword } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { accountKey } from './managed-accounts.ts';
 
@@ -78,7 +78,7 @@ export const leave = ({ mount }: Ldap, username: string, isMeant: (borrower: Bor
   });
 
 /** A check-out, as its lease keeps it. */
-export interface CheckOut {
+export interface CheckOut extends LeaseServer {
   readonly id: string;
   readonly library: string;
   readonly username: string;
@@ -93,9 +93,13 @@ export const checkOutSecret = defineSecretType('checkout-creds', {
       throw badRequest(`${username} is already checked in, please call check-out to regain it`);
     return { ttlSeconds: incrementSeconds || library.ttlSeconds, maxTtlSeconds: library.maxTtlSeconds };
   },
-  async revoke(ldap: Ldap, { id, username }: CheckOut, { request }): Promise<void> {
-    // It may have been checked in meanwhile, and be somebody else's by now.
-    if (await leave(ldap, username, (borrower) => borrower.id === id))
-      await checkingIn.inTask(ldap, accountKey(username), request.signal);
+  async revoke(ldap: Ldap, { id, username, server }: CheckOut, { view, warn, request }): Promise<void> {
+    const url = await directoryUrlOf(ldap.mount.view);
+    await revokeOnServer(ldap.mount, { view, warn }, { name: username, server }, url ?? server, async () => {
+      // It may have been checked in meanwhile, and be somebody else's by now.
+      if (await leave(ldap, username, (borrower) => borrower.id === id))
+        await checkingIn.inTask(ldap, accountKey(username), request.signal);
+      return undefined;
+    });
   },
 });

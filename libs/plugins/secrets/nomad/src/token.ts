@@ -31,9 +31,9 @@ export const tokenSecret = defineSecretType('token', {
     const { ttlSeconds, maxTtlSeconds } = await leaseTermsOf(view);
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(nomad: Nomad, { accessorId, server }: Token, { view, request }) {
+  async revoke(nomad: Nomad, { accessorId, server }: Token, { view, warn, request }) {
     const api = await nomad.api();
-    await revokeOnServer(nomad.mount, { view }, { name: accessorId, server }, api.address, () =>
+    await revokeOnServer(nomad.mount, { view, warn }, { name: accessorId, server }, api.address, () =>
       api.deleteToken(accessorId, request.signal),
     );
   },

@@ -48,9 +48,9 @@ export const userSecret = defineSecretType('creds', {
     const { ttlSeconds = 0, maxTtlSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(rabbitmq: Rabbitmq, { id, username, server }: User, { view, request }): Promise<void> {
+  async revoke(rabbitmq: Rabbitmq, { id, username, server }: User, { view, warn, request }): Promise<void> {
     const { uri } = await rabbitmq.connection();
-    await revokeOnServer(rabbitmq.mount, { view }, { name: username, server }, uri, async () => {
+    await revokeOnServer(rabbitmq.mount, { view, warn }, { name: username, server }, uri, async () => {
       const holder = await namedUsers.get(view, encodeURIComponent(username));
       // The name was free for another one, so this user is gone.
       if (holder !== undefined && holder !== id) return false;

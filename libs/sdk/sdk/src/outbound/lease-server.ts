@@ -18,37 +18,43 @@ interface OfConnection {
 /** By connection: its address before the first change, which stands for that of the leases that store none. */
 const firstServers = collection<string>('first-server/');
 
-/** Credentials that were removed at a new address, until their leases are deleted: a revocation may be repeated. */
+/** Credentials that were found and removed, until their leases are deleted: a revocation may be repeated. */
 const removed = collection<true>('removed-credential/');
 
 /**
- * Runs a revocation. A missing credential counts as revoked only at the address where it was created.
+ * Runs a revocation, and warns, in the response and the log, if the credential may remain on another server.
  *
  * @param lease `name` identifies the credential, and is no secret
  * @param current the address that is configured now
- * @param remove returns whether the credential existed, or undefined if that is unknown. Only read if `hasMoved`
+ * @param remove returns whether the credential existed, or undefined if that is unknown. Only read if `mayHaveMoved`
  * @throws RequestError `bad-request` if the address has changed and the credential is not there
  */
 export async function revokeOnServer(
   mount: MountContext,
-  { view }: Pick<RequestContext, 'view'>,
+  { view, warn }: Pick<RequestContext, 'view' | 'warn'>,
   { name, server: own, connection = 'default' }: LeaseServer & OfConnection & { readonly name: string },
   current: string | undefined,
-  remove: (hasMoved: boolean) => Promise<boolean | undefined>,
+  remove: (mayHaveMoved: boolean) => Promise<boolean | undefined>,
 ): Promise<void> {
+  if (own !== undefined && own === current) return void (await remove(false));
   const server = own ?? (current === undefined ? undefined : await firstServers.get(view, connection));
-  if (server === undefined || server === current) return void (await remove(false));
+  const hasMoved = server !== undefined && server !== current;
   const key = encodeURIComponent(name);
   const existed = await remove(true);
-  if (existed === undefined)
-    mount.log.warn('revoked a lease at a new address; its credential may remain at the former one', { name, server });
-  else if (existed) await mount.transact((tx) => removed.put(tx, key, true));
-  else if (!(await removed.has(mount.view, key)))
+  if (existed) await mount.transact((tx) => removed.put(tx, key, true));
+  const isMissing = existed === false && !(await removed.has(mount.view, key));
+  if (hasMoved && isMissing)
     throw badRequest(
       `"${name}" was created on ${server}, and the server that is configured now does not have it, so it may still be valid. ` +
-        'Configure the former address again, or remove it there and run "lease revoke -force -prefix" for this lease',
+        'Restore the former configuration, or remove it there and run "lease revoke -force -prefix" for this lease',
     );
   removed.delete(view, key);
+  if (!hasMoved && !isMissing) return;
+  const warning = hasMoved
+    ? `"${name}" was created on ${server}, but revoked at the address that is configured now. If that is a copy or another server, it may still be valid on the former one`
+    : `"${name}" was not found. If it was created on another server or account than the one that is configured now, it may still be valid there`;
+  warn(warning);
+  mount.log.warn(warning);
 }
 
 /**

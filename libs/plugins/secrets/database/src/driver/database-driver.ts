@@ -95,6 +95,8 @@ export interface DatabaseDriver {
   verify(signal: AbortSignal): Promise<void>;
   /** Proves that this program may make users, where the database says so without a change. */
   verifyRights?(signal: AbortSignal): Promise<void>;
+  /** Identifies the running server at any address. A copy of it has another ID. Undefined if it does not tell. */
+  instanceId?(signal: AbortSignal): Promise<string | undefined>;
   /** Whether there is a user, or anything else that has the name for itself. */
   hasUser(name: string, signal: AbortSignal, database?: string): Promise<boolean>;
   /**

@@ -32,6 +32,7 @@ export function timedDriver(
   return {
     verify: (signal) => timed('Initialize', () => driver.verify(signal)),
     verifyRights: async (signal) => driver.verifyRights?.(signal),
+    instanceId: async (signal) => driver.instanceId?.(signal),
     hasUser: (name, signal, database) => driver.hasUser(name, signal, database),
     createUser: (user, signal) => timed('NewUser', () => driver.createUser(user, signal)),
     createNamedUser: (user, signal) =>

@@ -21,6 +21,7 @@ import { beginWork, closeClient, isOpen, openClient } from './open-client.ts';
 import { scramHash } from './scram-hash.ts';
 import { failureOf, isCollision, isRefusal } from './server-failure.ts';
 
+const START_TIME = 'SELECT extract(epoch FROM pg_catalog.pg_postmaster_start_time())::text AS id';
 const CHANGE_PASSWORD = `ALTER ROLE "{{username}}" WITH PASSWORD '{{password}}'`;
 const CHANGE_EXPIRY = `ALTER ROLE "{{name}}" VALID UNTIL '{{expiration}}'`;
 /** There is no such role, table, … */
@@ -86,6 +87,20 @@ export class PostgresqlDriver implements DatabaseDriver {
     return this.#use('failed to query the database', signal, [], async (client) => {
       await client.query('SELECT 1');
     });
+  }
+
+  /** The start time, in microseconds. The system identifier would not do: a physical copy keeps it. */
+  async instanceId(signal: AbortSignal): Promise<string | undefined> {
+    let id: string | undefined;
+    await this.#use('failed to query the database', signal, [], async (client) => {
+      try {
+        id = (await client.query<{ id: string }>(START_TIME)).rows[0]?.id;
+      } catch (error) {
+        // Compatible servers may lack the function, and an administrator may have withdrawn it.
+        if (!isRefusal(error)) throw error;
+      }
+    });
+    return id;
   }
 
   async hasUser(name: string, signal: AbortSignal): Promise<boolean> {
