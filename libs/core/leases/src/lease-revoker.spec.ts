@@ -131,11 +131,13 @@ describe('leases whose secrets cannot be revoked', () => {
     const { clock, leases, grant, faults } = world(undefined, seconds);
     leases.activate();
     faults.revoke = Number.POSITIVE_INFINITY;
-    await grant('ann', 60);
+    const { leaseId } = await grant('ann', 60);
     await clock.advance(48 * HOUR_MS);
     expect(await leases.irrevocable(10)).toHaveLength(1);
     await clock.advance(2 * HOUR_MS);
     expect(await leases.count(ROOT_NAMESPACE, 'all')).toBe(left);
+    const warning = left ? undefined : (expect.stringContaining('may still be valid') as unknown);
+    expect(await leases.revocationWarning(ROOT_NAMESPACE, leaseId)).toEqual(warning);
   });
 
   it('that are irrevocable are tried again each hour', async () => {
