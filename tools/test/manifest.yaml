@@ -420,7 +420,7 @@ tasks:
   auth/certificate-logins: { tier: rotating, seconds: 17 }
   auth/consent-page: { tier: rotating, seconds: 23, needs: [chromium, netns, oathtool] }
   auth/kerberos-login: { tier: rotating, seconds: 9, needs: [curl, kerberos, slapd] }
-  auth/kubernetes-login: { tier: rotating, seconds: 27, needs: [kubernetes] }
+  auth/kubernetes-login: { tier: rotating, seconds: 35, needs: [kubernetes] }
   auth/openid-client: { tier: rotating, seconds: 10 }
   auth/openid-recipes: { tier: rotating, seconds: 11, needs: [curl] }
   auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }
