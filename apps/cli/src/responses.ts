@@ -506,6 +506,7 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly namespace: string;
       readonly lease_id: string;
       readonly token_label: string;
+      readonly remedy?: string;
     }[];
     readonly credentials: readonly {
       readonly status: string;
