@@ -70,6 +70,8 @@ tests:
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x70 }
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 2000000x70 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 2000000x70 }
+      - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="valid"}', values: 3x70 }
+      - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="expired"}', values: 0x70 }
       - { series: 'vault_core_clock_hold_remaining_seconds{instance="a"}', values: 0x29 300-60x5 0x35 }
       - { series: 'vault_seal_unreachable_time{instance="a",seal_wrapper_name="awskms"}', values: 0x29 60000 0x40 }
       - { series: 'vault_seal_recovery_keys_missing{job="vault",instance="a"}', values: 1x10 0x60 }
@@ -87,6 +89,7 @@ tests:
       - { eval_time: 30m, alertname: CofferSlow }
       - { eval_time: 30m, alertname: CofferCertificateExpires }
       - { eval_time: 30m, alertname: CofferScimTokenExpires }
+      - { eval_time: 30m, alertname: CofferSecretExpires }
 
   - name: a cluster in trouble
     interval: 1m
@@ -106,6 +109,7 @@ tests:
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x10 }
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 87000x10 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 0x10 }
+      - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="expiring"}', values: 2x10 }
       - { series: 'vault_events_webhooks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_core_clock_hold_remaining_seconds{instance="b"}', values: 3600-60x10 }
@@ -179,6 +183,13 @@ tests:
             exp_annotations:
               summary: 'Deprovisioning will soon stop: renew the token of the SCIM client okta'
               runbook: docs/concepts/scim.md
+      - eval_time: 10m
+        alertname: CofferSecretExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, mount_point: kv/, state: expiring }
+            exp_annotations:
+              summary: 'kv/ has expiring secrets: 2'
+              runbook: docs/secrets/kv.md#expiry-dates
       - eval_time: 10m
         alertname: CofferWebhookFails
         exp_alerts:

@@ -242,6 +242,14 @@ groups:
           summary: 'Deprovisioning will soon stop: renew the token of the SCIM client {{ $labels.client }}'
           runbook: docs/concepts/scim.md
 
+      - alert: CofferSecretExpires
+        expr: vault_secret_kv_expiry{state=~"expiring|expired"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.mount_point }} has {{ $labels.state }} secrets: {{ $value }}'
+          runbook: docs/secrets/kv.md#expiry-dates
+
       - alert: CofferLeaseCannotBeRevoked
         expr: vault_expire_num_irrevocable_leases > 0
         for: 5m

@@ -73,5 +73,6 @@ export * from './scheduling/wait-queue.ts';
 export * from './crypto/uuid.ts';
 export * from './text/versions.ts';
 export * from './text/visible-text.ts';
+export * from './time/expiry-date.ts';
 export * from './time/iso-time.ts';
 export * from './product-version.ts';

@@ -208,6 +208,11 @@ export const GAUGES = {
     labels: ['namespace', 'mount_point'],
     ofCluster: true,
   },
+  'secret.kv.expiry': {
+    help: 'KV secrets with an expiry date, by state: valid, expiring, expired or unreadable; on the active node.',
+    labels: ['namespace', 'mount_point', 'state'],
+    ofCluster: true,
+  },
   'identity.scim.token_expiration_time_epoch': {
     help: 'Expiry of the last token of a SCIM client, as Unix time in seconds, or 0; on the active node.',
     labels: ['namespace', 'client'],

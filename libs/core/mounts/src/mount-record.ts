@@ -32,10 +32,7 @@ export const NO_TUNING: MountTuning = Object.freeze({
   forceNoCache: false,
 });
 
-/** Where a mount's keys begin in the store. */
-export function storagePrefixOf(entry: Pick<MountEntry, 'table' | 'uuid'>): string {
-  return entry.table === 'auth' ? `auth/${entry.uuid}/` : `logical/${entry.uuid}/`;
-}
+export { storagePrefixOf } from '@coffer/core-records';
 
 /**
  * Read by the transaction: a mount that is made there meanwhile makes it run again.

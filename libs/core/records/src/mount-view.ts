@@ -1,3 +1,4 @@
+import type { MountEntry } from '@coffer/core-api';
 import { assert, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Page, ReadableView, StorageView } from '@coffer/sdk';
@@ -7,6 +8,11 @@ import { encodeJson, parseFrozen, parseFrozenExactly } from './json-record.ts';
 /** A reader that keeps parsed values beside the bytes (the barrier's cache). */
 export interface ParsingReader extends Reader {
   getParsed(key: string, parse: (bytes: Uint8Array) => unknown): MaybePromise<unknown>;
+}
+
+/** Where a mount's keys begin in the store. */
+export function storagePrefixOf(entry: Pick<MountEntry, 'table' | 'uuid'>): string {
+  return entry.table === 'auth' ? `auth/${entry.uuid}/` : `logical/${entry.uuid}/`;
 }
 
 /** A mount's part of a store, for reading. */

@@ -1,3 +1,4 @@
+export { EXPIRY_INDEXED_RECORD } from './expiry/expiry-monitor.ts';
 export * from './recover.path.ts';
 export * from './secrets-service.ts';
 export * from './secrets.part.ts';

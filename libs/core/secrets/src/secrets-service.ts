@@ -1,24 +1,22 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import type { AuditUsage, Authorizer, CoreRequestContext, Mounts, Principal, Quotas, Router } from '@coffer/core-api';
+import type { AuditUsage, Authorizer, CoreRequestContext, Principal, Quotas, Router } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
-import type { Clock } from '@coffer/kernel';
 import { overloaded } from '@coffer/sdk';
 import type { Backend, Transactor } from '@coffer/storage';
 import { ArchiveRoom } from './archive-room.ts';
+import { ExpiryMonitor } from './expiry/expiry-monitor.ts';
+import type { ExpiryMonitorDeps } from './expiry/expiry-monitor.ts';
 import { KnownMetadata } from './known-metadata.ts';
 
 /** Each transfer may hold many megabytes of secrets. */
 const TOO_MANY = 'too many secrets are being moved; try again';
 
-export interface SecretsServiceDeps {
+export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly backend: Pick<Backend, 'subscribe'>;
   readonly router: Router;
-  readonly mounts: () => Pick<Mounts, 'stillServes'>;
   readonly authorizer: Authorizer;
   readonly auditUsage: () => AuditUsage;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
-  readonly transactor: Transactor;
-  readonly clock: Clock;
 }
 
 /** What searching and moving need of the node. */
@@ -34,11 +32,13 @@ export class SecretsService {
   readonly archives = new ArchiveRoom();
   /** Transfers out of snapshots whose archives have come in. */
   readonly recoveries: Semaphore;
-  readonly #backend: SecretsServiceDeps['backend'];
+  readonly #deps: SecretsServiceDeps;
+  #expiry: ExpiryMonitor | undefined;
   #unsubscribe: (() => void) | undefined;
 
-  constructor({ backend, router, mounts, authorizer, auditUsage, quotas, transactor, clock }: SecretsServiceDeps) {
-    this.#backend = backend;
+  constructor(deps: SecretsServiceDeps) {
+    const { router, mounts, authorizer, auditUsage, quotas, transactor, clock } = deps;
+    this.#deps = deps;
     this.router = router;
     this.mounts = mounts;
     this.#authorizer = authorizer;
@@ -62,10 +62,32 @@ export class SecretsService {
   }
 
   start(): void {
-    this.#unsubscribe = this.#backend.subscribe((batch) => this.metadata.applied(batch));
+    this.#unsubscribe = this.#deps.backend.subscribe((batch) => {
+      this.metadata.applied(batch);
+      if (batch.everything && this.#expiry) this.monitorExpiry();
+      else this.#expiry?.applied(batch);
+    });
+  }
+
+  /** Starts to watch expiry dates, from what is stored now. Only on the active node. */
+  monitorExpiry(): void {
+    this.#expiry?.stop();
+    this.#expiry = new ExpiryMonitor(this.#deps);
+    this.#expiry.start();
+  }
+
+  /** Empty on a node that does not watch expiry dates. */
+  expiryCounts(): ReturnType<ExpiryMonitor['counts']> {
+    return this.#expiry?.counts() ?? [];
+  }
+
+  deactivate(): void {
+    this.#expiry?.stop();
+    this.#expiry = undefined;
   }
 
   stop(): void {
+    this.deactivate();
     this.#unsubscribe?.();
     this.metadata.clear();
   }

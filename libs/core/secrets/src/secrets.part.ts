@@ -8,9 +8,12 @@ import { usagePaths } from './usage.path.ts';
 export const secrets = definePart({
   name: 'secrets',
   needs: ['router', 'authorizer'],
-  uses: ['auditUsage', 'mounts', 'quotas'],
-  create: ({ barrier, ...context }) => new SecretsService({ ...context, backend: barrier }),
+  uses: ['auditUsage', 'events', 'mounts', 'namespaces', 'quotas'],
+  create: (context) =>
+    new SecretsService({ ...context, backend: context.barrier, log: context.log.named('core').named('secrets') }),
   start: (service) => service.start(),
+  resume: (service) => service.monitorExpiry(),
+  deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   paths: [searchPath, ...transferPaths, ...usagePaths],
 });

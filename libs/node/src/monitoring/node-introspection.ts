@@ -12,6 +12,7 @@ import { replicationReadings } from '../replication/replication-readings.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
 import type { NodeSnapshots } from '../snapshots/cluster-snapshots.ts';
+import { expiryReadings } from './expiry-readings.ts';
 import { HOLDINGS, LEASES, USAGE, UsageSurvey } from './usage-survey.ts';
 
 /** What a node tells operators, and the services that gather metrics. */
@@ -88,6 +89,7 @@ export class NodeIntrospection implements Introspection {
       ...processReadings(clock.nowMs()),
       ...(cluster?.readings?.() ?? []),
       ...(certificates?.() ?? []),
+      ...(services ? expiryReadings(services) : []),
       ...this.#surveys.flatMap((survey) => survey.readings()),
     ];
     return meter.figures(readings, this.#life.info?.name ?? clusterName ?? '');

@@ -28,6 +28,7 @@ export * from './seal.ts';
 export * from './managed-key.ts';
 export * from './managed-key-provider.ts';
 export * from './secret-tree.ts';
+export * from './expiry-changes.ts';
 export * from './secret-type.ts';
 export * from './storage-view.ts';
 export * from './fields/token-parameters.ts';

@@ -1,5 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
+import { nowMs } from '../../clock.ts';
+import { expiryText } from '../../secrets/expiry-text.ts';
 import type { Metadata, Place } from '../../secrets/store.ts';
 import { ago } from '../../words/time.ts';
 
@@ -29,8 +31,8 @@ export const Notes = ({ metadata, change }: NotesProps): ReactElement => (
     <dl className="notes">
       {Object.entries(metadata.custom_metadata ?? {}).map(([name, value]) => (
         <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
+          <dt>{name === 'expires_at' ? 'Expires' : name}</dt>
+          <dd>{name === 'expires_at' ? expiryText(value, nowMs()) : value}</dd>
         </div>
       ))}
       <div>

@@ -4,6 +4,7 @@ import { lostIdentityRecords } from '@coffer/core-identity';
 import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
+import { EXPIRY_INDEXED_RECORD } from '@coffer/core-secrets';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import type { Comparison } from './comparison.ts';
@@ -26,6 +27,7 @@ const DERIVED = [
   'core/mounts-at-work/',
   'core/moves/',
   'core/receipts/',
+  EXPIRY_INDEXED_RECORD,
 ];
 
 async function lostMount(record: LostRecord, { formerMounts, isBuiltIn }: Comparison): Promise<LostObject | undefined> {

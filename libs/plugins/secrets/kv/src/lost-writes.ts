@@ -1,4 +1,4 @@
-import { lostAccessRecord } from '@coffer/sdk';
+import { EXPIRY_PREFIX, lostAccessRecord } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
 import { parseKeyBytes, versionOf } from './v2/records.ts';
 import type { KeyRecord } from './v2/records.ts';
@@ -62,6 +62,11 @@ async function lostVersionedSecret(record: LostRecord): Promise<LostObject> {
 
 /** `EngineType.lostWrites` of both versions: the two sides may differ by an upgrade. */
 export const lostWrites: LostWritesDeclaration = {
-  records: { 'entries/': lostUnversionedSecret, 'metadata/': lostVersionedSecret, 'versions/': null },
+  records: {
+    'entries/': lostUnversionedSecret,
+    'metadata/': lostVersionedSecret,
+    'versions/': null,
+    [EXPIRY_PREFIX]: null,
+  },
   moves: { 'entries/': 'metadata/' },
 };

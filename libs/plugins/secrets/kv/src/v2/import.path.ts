@@ -1,5 +1,5 @@
 import { parseIsoTime } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, trackExpiry } from '@coffer/sdk';
 import type { OrdinaryAccess, StorageView } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from '../refuse-folder.ts';
@@ -188,6 +188,7 @@ export const importPath = definePath('import/:path*', {
         })),
       };
       keyRecords.put(view, sent.path, after);
+      trackExpiry(view, sent.path, before?.customMetadata, after.customMetadata);
       await tellNewest(engine, view, 'data-write', sent.path, after);
       if (before) await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
     },

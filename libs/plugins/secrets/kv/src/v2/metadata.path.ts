@@ -1,5 +1,15 @@
 import { formatDuration, mergePatch } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  definePath,
+  field,
+  listResponse,
+  pageFields,
+  pageOf,
+  returns,
+  trackExpiry,
+} from '@coffer/sdk';
 import type { DataOf, Page, RequestContext } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
@@ -8,6 +18,7 @@ import { scanResponse } from '../scan-response.ts';
 import { describeAuthor, lastAuthorOf } from './author.ts';
 import { checkAndSetMetadata } from './check-and-set.ts';
 import { checkCustomMetadata } from './custom-metadata.ts';
+import { expiryWarning } from './expiry-warning.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import type { Kv2 } from './kv2.ts';
 import { isNull, orBefore } from './or-before.ts';
@@ -129,6 +140,7 @@ export const metadataPath = definePath('metadata/:path*', {
     synopsis: 'Lists secrets; reads, writes, patches and deletes their metadata.',
     description: 'Deleting the metadata of a secret removes the secret with all its versions.',
   },
+  answerHeaders: ['x-coffer-warning'],
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'The metadata of a secret',
@@ -141,7 +153,7 @@ export const metadataPath = definePath('metadata/:path*', {
   update: {
     summary: 'Write metadata; omitted fields keep their values',
     response: returns.empty,
-    handler: async (engine: Kv2, sent, context): Promise<undefined> => {
+    handler: async (engine: Kv2, sent, context) => {
       const { view, nowMs, warn } = context;
       refuseFolder(sent.path);
       if (setsNothing(sent, context)) return undefined;
@@ -152,21 +164,23 @@ export const metadataPath = definePath('metadata/:path*', {
       checkAndSetMetadata(isNull(context, 'metadata_cas') ? 0 : sent.metadata_cas, config, before);
       warnOfMandates(sent, config, warn);
       const key = before ?? newKey(nowMs);
+      const customMetadata = isCleared ? null : custom === undefined ? key.customMetadata : orNone(custom);
+      trackExpiry(view, sent.path, key.customMetadata, customMetadata);
       keyRecords.put(view, sent.path, {
         ...key,
         ...settingsOf(sent, context, key),
-        customMetadata: isCleared ? null : custom === undefined ? key.customMetadata : orNone(custom),
+        customMetadata,
         metadataVersion: key.metadataVersion + 1,
         updatedMs: nowMs,
       });
       await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
-      return undefined;
+      return expiryWarning(customMetadata);
     },
   },
   patch: {
     summary: 'Merge into the metadata (RFC 7396)',
     response: returns.empty,
-    handler: async (engine: Kv2, sent, context): Promise<undefined> => {
+    handler: async (engine: Kv2, sent, context) => {
       const { view, nowMs, warn } = context;
       if (setsNothing(sent, context)) return undefined;
       const config = await configOf(engine, view);
@@ -174,15 +188,17 @@ export const metadataPath = definePath('metadata/:path*', {
       if (!key) throw new RequestError('not-found');
       warnOfMandates(sent, config, warn);
       checkAndSetMetadata(isNull(context, 'metadata_cas') ? 0 : sent.metadata_cas, config, key);
+      const customMetadata = patchedCustom(context, key);
+      trackExpiry(view, sent.path, key.customMetadata, customMetadata);
       keyRecords.put(view, sent.path, {
         ...key,
         ...settingsOf(sent, context, key),
-        customMetadata: patchedCustom(context, key),
+        customMetadata,
         metadataVersion: key.metadataVersion + 1,
         updatedMs: nowMs,
       });
       await tellSettings(engine, view, 'metadata-patch', `metadata/${sent.path}`);
-      return undefined;
+      return expiryWarning(customMetadata);
     },
   },
   delete: {

@@ -1,3 +1,4 @@
+import { trackExpiry } from '@coffer/sdk';
 import type { AskedRead, AskedRequest, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
 import { admit } from './admit.ts';
 import { isDeletedAt, keyRecords, newKey } from './records.ts';
@@ -84,6 +85,7 @@ export const kv2Secrets: SecretTree = {
   reads,
   deletePath: (name) => `metadata/${name}`,
   events: { written: 'kv-v2/data-write', removed: 'kv-v2/metadata-delete' },
+  expiryEvents: { expiring: 'kv-v2/expiring', expired: 'kv-v2/expired' },
   writes,
   admit,
   customMetadata: async (view, name) => {
@@ -102,6 +104,7 @@ export const kv2Secrets: SecretTree = {
       customMetadata,
       versions: versions.map((version) => recordOf(version, nowMs)),
     });
+    trackExpiry(view, name, undefined, customMetadata);
     for (const { version, data } of versions)
       if (data !== undefined) putData(view, name, version, JSON.stringify(data));
   },
@@ -110,5 +113,6 @@ export const kv2Secrets: SecretTree = {
     if (!key) return;
     for (const record of key.versions) deleteData(view, name, record);
     keyRecords.delete(view, name);
+    trackExpiry(view, name, key.customMetadata, undefined);
   },
 };
