@@ -1,4 +1,5 @@
 import type { ApiClient } from '@coffer/api-client';
+import type { NameKind } from './completion/name-kind.ts';
 import type { FlagSpec, FlagValues } from './flags.ts';
 import type { Printer } from './output/printer.ts';
 import type { ActiveProject } from './project/project-connection.ts';
@@ -55,6 +56,8 @@ export interface Command {
   readonly setupFailureCode?: number;
   /** How many arguments, and how to say so. */
   readonly arguments: { readonly min: number; readonly max: number; readonly text?: string };
+  /** What shell completion offers: for every argument, or by position. */
+  readonly completes?: NameKind | readonly (NameKind | undefined)[];
   run(context: CommandContext): Promise<number> | number;
 }
 

@@ -1,4 +1,5 @@
 import { parseTruth } from '@coffer/kernel';
+import type { NameKind } from './completion/name-kind.ts';
 import { DurationError, durationString, parseDuration, wholeSeconds } from './go-duration.ts';
 
 /** One flag of a command. */
@@ -10,6 +11,8 @@ export interface FlagSpec {
   readonly help: string;
   readonly aliases?: readonly string[];
   readonly hidden?: boolean;
+  /** What shell completion offers for its value. */
+  readonly completes?: NameKind;
   /** Values of the kind `texts` are not trimmed: they name keys. */
   readonly keepsSpaces?: boolean;
 }

@@ -8,7 +8,6 @@ import type { Command } from './command.ts';
 import { commandWords, globalWords } from './command-words.ts';
 import type { GlobalWords } from './command-words.ts';
 import { COMMANDS, GROUPS } from './commands/index.ts';
-import { complete } from './completion.ts';
 import { howToAskWhy } from './commands/policy/policy-explain.ts';
 import { connectionOf } from './connection.ts';
 import type { Connection } from './connection.ts';
@@ -50,11 +49,8 @@ interface Session {
 export async function main(argv: readonly string[], called: string): Promise<number> {
   const program = basename(called) === 'vault' ? 'vault' : 'coffer';
   if (process.env.COMP_LINE !== undefined) {
-    streams.out(
-      complete(process.env.COMP_LINE, Number(process.env.COMP_POINT ?? process.env.COMP_LINE.length))
-        .map((word) => `${word}\n`)
-        .join(''),
-    );
+    const { complete } = await import('./completion/complete.ts');
+    streams.out((await complete(process.env, argv)).map((word) => `${word}\n`).join(''));
     return 0;
   }
   const losses = argumentLosses(argv);

@@ -81,6 +81,7 @@ const generateConfig: Command = {
     {
       name: 'path',
       kind: 'texts',
+      completes: 'kv-path',
       value: 'string',
       help: 'Path of a secret in a KV mount, or "prefix/*" for all secrets under a prefix. This can be given several times.',
     },

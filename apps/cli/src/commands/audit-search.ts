@@ -11,10 +11,10 @@ type FoundEntry = Data<'POST sys/internal/audit/search'>['entries'][number];
 const PAGE = 1000;
 
 /** Flags that the server takes as they are, with its names for them. */
-const FILTERS: readonly (readonly [flag: string, field: string, help: string])[] = [
-  ['path', 'path', 'Request path. A trailing "*" matches a prefix.'],
+const FILTERS: readonly (readonly [flag: string, field: string, help: string, completes?: FlagSpec['completes']])[] = [
+  ['path', 'path', 'Request path. A trailing "*" matches a prefix.', 'api-path'],
   ['operation', 'operation', 'Operation: read, create, update, patch, delete, list or scan.'],
-  ['mount', 'mount', 'Mount path of the secrets engine or auth method, such as auth/userpass.'],
+  ['mount', 'mount', 'Mount path of the secrets engine or auth method, such as auth/userpass.', 'api-folder'],
   ['name', 'display_name', 'Display name of the caller, such as userpass-ann.'],
   ['entity-id', 'entity_id', 'Entity ID of the caller.'],
   ['address', 'remote_address', 'Client address.'],
@@ -34,7 +34,7 @@ const TIMES: readonly (readonly [flag: string, field: string, help: string])[] =
 ];
 
 const textFlags = (flags: typeof FILTERS, value: string): readonly FlagSpec[] =>
-  flags.map(([name, , help]) => ({ name, kind: 'text', value, help }));
+  flags.map(([name, , help, completes]) => ({ name, kind: 'text', value, help, ...(completes && { completes }) }));
 
 export const auditSearch: Command = {
   name: 'audit search',

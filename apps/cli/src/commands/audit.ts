@@ -81,6 +81,7 @@ const auditDisable: Command = {
   usage: '[options] PATH',
   help: 'Disables an audit device.\n\n    $ vault audit disable file/',
   http: true,
+  completes: 'audit-device',
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const path = mountPath(args[0] ?? '');

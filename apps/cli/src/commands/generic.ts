@@ -88,6 +88,7 @@ const read: Command = {
   http: true,
   output: 'field',
   raw: true,
+  completes: ['api-path'],
   arguments: { min: 1, max: many, text: '1' },
   async run(context) {
     const [at = '', ...pairs] = context.args;
@@ -122,6 +123,7 @@ const list: Command = {
   http: true,
   output: 'format',
   flags: pageFlags,
+  completes: 'api-folder',
   arguments: { min: 1, max: 1 },
   run: async (context) => listAt(context, await pathOf(context, context.args[0] ?? '', 'list'), 'list'),
 };
@@ -201,6 +203,7 @@ const write: Command = {
   http: true,
   output: 'field',
   flags: [force],
+  completes: ['api-path'],
   arguments: { min: 1, max: many, text: '1' },
   run: (context) => writeAt(context, 'PUT'),
 };
@@ -220,6 +223,7 @@ const remove: Command = {
   help: 'Deletes data from the server at the given path.\n\n    $ vault delete secret/my-secret',
   http: true,
   output: 'field',
+  completes: ['api-path'],
   arguments: { min: 1, max: many },
   async run(context) {
     const { client, print } = context;

@@ -178,6 +178,7 @@ const dismiss: Command = {
   usage: '[options] PATH',
   help: 'Accepts the leaked values that a KV secret still holds, such as a user name, and ends its mark. PATH is as "incident exposed" lists it. Exits with 2 if the secret is not marked.\n\n    $ vault incident dismiss secret/shop/db',
   http: true,
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run({ client, print, args: [path = ''] }) {
     const failure = 'Error dismissing the mark';

@@ -10,6 +10,7 @@ import { operatorUsageCommands } from './operator/operator-usage.ts';
 import { tokenListCommands } from './token-list.ts';
 import { versionHistoryCommands } from './version-history.ts';
 import { genericCommands } from './generic.ts';
+import { kvExpiryCommands } from './kv/kv-expiry.ts';
 import { kvMetadataCommands } from './kv/kv-metadata.ts';
 import { kvRestoreCommands } from './kv/kv-restore.ts';
 import { kvSearchCommands } from './kv/kv-search.ts';
@@ -63,6 +64,7 @@ export const COMMANDS: readonly Command[] = [
   ...genericCommands,
   ...kvCommands,
   ...kvMetadataCommands,
+  ...kvExpiryCommands,
   ...kvRestoreCommands,
   ...kvSearchCommands,
   ...kvUsageCommands,

@@ -61,6 +61,7 @@ function disable(kind: MountKind): Command {
     usage: '[options] PATH',
     help: `Disables the ${kind.noun} at the given path and deletes its data.\n\n    $ vault ${kind.word} disable my-path`,
     http: true,
+    completes: [kind.word === 'auth' ? 'auth-mount' : 'mount'],
     arguments: { min: 1, max: 1 },
     async run({ client, args, print }) {
       const path = mountPath(args[0] ?? '');
@@ -184,6 +185,7 @@ function tune(kind: MountKind): Command {
     help: `Changes the settings of the ${kind.noun} at the given path.\n\n    $ vault ${kind.word} tune -default-lease-ttl=72h my-path/`,
     http: true,
     flags: tuneFlags(kind),
+    completes: [kind.word === 'auth' ? 'auth-mount' : 'mount'],
     arguments: { min: 1, max: 1 },
     async run({ client, flags, args, print }) {
       const path = mountPath(args[0] ?? '');
@@ -216,6 +218,7 @@ function move(kind: MountKind): Command {
     usage: '[options] SOURCE DESTINATION',
     help: `Moves the ${kind.noun} with its data. Its leases are revoked.\n\n    $ vault ${kind.word} move old/ new/`,
     http: true,
+    completes: [kind.word === 'auth' ? 'api-folder' : 'mount'],
     arguments: { min: 2, max: 2 },
     async run(context) {
       const { client, args, print } = context;
@@ -257,6 +260,7 @@ const authHelp: Command = {
   usage: '[options] TYPE | PATH',
   help: 'Prints how to log in with an auth method.\n\n    $ vault auth help userpass',
   http: true,
+  completes: 'auth-mount',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, args, print, program } = context;

@@ -28,6 +28,7 @@ export const namespaceUsage: Command = {
     '    $ vault write sys/quotas/tenant/ns1 max_mounts=100',
   http: true,
   output: 'format',
+  completes: 'namespace',
   arguments: { min: 0, max: 1 },
   async run({ client, args: [child = ''], print }) {
     const path = [...child.split('/').filter(Boolean), 'sys/quotas/usage'].join('/');

@@ -64,6 +64,7 @@ const namespaceLookup: Command = {
   help: 'Shows a namespace.\n\n    $ vault namespace lookup ns1',
   http: true,
   output: 'format',
+  completes: 'namespace',
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const answer = await withErrorPrefix(
@@ -110,6 +111,7 @@ const namespacePatch: Command = {
       help: 'Custom metadata key to remove; may be given several times.',
     },
   ],
+  completes: 'namespace',
   arguments: { min: 1, max: 1 },
   async run({ client, flags, args, print }) {
     if (!flags.has('custom-metadata') && !flags.has('remove-custom-metadata'))
@@ -133,6 +135,7 @@ const namespaceDelete: Command = {
   help: 'Deletes a namespace and all its data. Use -preview to see what would be deleted:\n\n    $ vault namespace delete -preview ns1\n    $ vault namespace delete ns1',
   http: true,
   flags: [{ name: 'preview', kind: 'bool', help: 'Show what would be deleted, without deleting anything.' }],
+  completes: 'namespace',
   arguments: { min: 1, max: 1 },
   async run({ client, flags, args, print }) {
     const path = `${(args[0] ?? '').trim().replace(/\/+$/, '')}/`;
@@ -164,6 +167,7 @@ const namespaceLock: Command = {
   help: 'Locks the API of the current namespace or a child namespace, including all its descendants.\n\n    $ vault namespace lock ns1/ns2',
   http: true,
   output: 'format',
+  completes: 'namespace',
   arguments: { min: 0, max: 1 },
   async run({ client, args, print }) {
     const answer = await withErrorPrefix(
@@ -184,6 +188,7 @@ const namespaceUnlock: Command = {
   help: 'Unlocks the API of a locked namespace.\n\n    $ vault namespace unlock -unlock-key=KEY ns1/ns2',
   http: true,
   output: 'format',
+  completes: 'namespace',
   arguments: { min: 0, max: 1 },
   async run({ client, flags, args, print }) {
     const body = { unlock_key: flags.text('unlock-key') ?? '' };

@@ -10,6 +10,7 @@ const pathHelp: Command = {
   help: 'Retrieves the help of a path.\n\n    $ vault path-help database/roles/',
   http: true,
   output: 'format',
+  completes: ['api-path'],
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const path = cleanPath(args[0] ?? '');

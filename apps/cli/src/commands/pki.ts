@@ -30,6 +30,7 @@ const issue: Command = {
   http: true,
   output: 'format',
   flags: newIssuerFlags,
+  completes: ['api-path', 'pki-mount'],
   arguments: { min: 3, max: many, text: 'an issuer, a mount, and data as key=value' },
   run: async (context) => (await import('../pki/issue.ts')).issue(context),
 };
@@ -42,6 +43,7 @@ const reissue: Command = {
   http: true,
   output: 'format',
   flags: newIssuerFlags,
+  completes: ['api-path', 'api-path', 'pki-mount'],
   arguments: { min: 3, max: many, text: 'an issuer, a template and a mount' },
   run: async (context) => (await import('../pki/issue.ts')).reissue(context),
 };
@@ -53,6 +55,7 @@ const verifySign: Command = {
   help: 'Compares two certificates of PKI mounts:\n\n  - signature_match: the key of the first has signed the second\n  - subject_match: the second names the first as its issuer\n  - key_id_match: the authority key ID of the second matches the first\n  - path_match: the first is in the chain that the mount keeps for the second\n  - trust_match: the second verifies with the first as a trust anchor\n\n    $ vault pki verify-sign pki_root/issuer/default pki_web/issuer/web',
   http: true,
   output: 'format',
+  completes: 'api-path',
   arguments: { min: 2, max: 2 },
   run: async (context) => (await import('../pki/compare-issuers.ts')).verifySign(context),
 };
@@ -72,6 +75,7 @@ const listIntermediates: Command = {
     yesByDefault('indirect_sign', 'The child must verify with the parent as a trust anchor.'),
     { name: 'use_names', kind: 'bool', help: 'Print issuer names instead of IDs.' },
   ],
+  completes: 'api-path',
   arguments: { min: 1, max: many, text: 'a parent' },
   run: async (context) => (await import('../pki/compare-issuers.ts')).listIntermediates(context),
 };
@@ -84,6 +88,7 @@ const expiring: Command = {
   http: true,
   output: 'format',
   flags: [{ name: 'within', kind: 'text', value: 'duration', help: 'How far to look ahead. The default is 90d.' }],
+  completes: 'pki-mount',
   arguments: { min: 0, max: many },
   run: async (context) => (await import('../pki/expiring.ts')).expiring(context),
 };
@@ -112,6 +117,7 @@ const healthCheck: Command = {
     { name: 'list', kind: 'bool', help: 'Print all checks with their settings, and run none.' },
   ],
   setupFailureCode: 1,
+  completes: 'pki-mount',
   arguments: { min: 0, max: 1, text: 'a mount' },
   async run(context: CommandContext) {
     if (context.args.length === 0 && !context.flags.bool('list'))

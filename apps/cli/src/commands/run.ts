@@ -27,6 +27,7 @@ export const runCommand: Command = {
     {
       name: 'path',
       kind: 'texts',
+      completes: 'kv-path',
       value: 'string',
       keepsSpaces: true,
       help: 'Path of a KV secret or of dynamic credentials. May be repeated: later paths override earlier ones.',

@@ -9,6 +9,7 @@ const FLAGS: readonly FlagSpec[] = [
   {
     name: 'mount-point',
     kind: 'text',
+    completes: 'ssh-mount',
     value: 'string',
     help: 'Path of the SSH secrets engine. The default is "ssh/".',
   },
@@ -45,6 +46,7 @@ const FLAGS: readonly FlagSpec[] = [
   {
     name: 'host-key-mount-point',
     kind: 'text',
+    completes: 'ssh-mount',
     value: 'string',
     help: 'Mode "ca": path of the SSH secrets engine that signs host keys. Hosts are then trusted only by its CA. This can also be specified via the COFFER_SSH_HOST_KEY_MOUNT_POINT or VAULT_SSH_HOST_KEY_MOUNT_POINT environment variable.',
   },

@@ -66,7 +66,7 @@ const list: Command = {
   http: true,
   output: 'format',
   flags: [
-    { name: 'policy', kind: 'text', value: 'string', help: 'Only tokens with this policy.' },
+    { name: 'policy', kind: 'text', completes: 'policy', value: 'string', help: 'Only tokens with this policy.' },
     {
       name: 'owner',
       kind: 'text',

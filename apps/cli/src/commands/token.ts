@@ -41,7 +41,13 @@ const create: Command = {
       value: 'duration',
       help: 'Create a periodic token: each renewal resets its TTL to this period.',
     },
-    { name: 'policy', kind: 'texts', value: 'string', help: 'Name of a policy; may be given several times.' },
+    {
+      name: 'policy',
+      kind: 'texts',
+      completes: 'policy',
+      value: 'string',
+      help: 'Name of a policy; may be given several times.',
+    },
     { name: 'renewable', kind: 'bool', help: 'Whether the token can be renewed. The default is true.' },
     { name: 'role', kind: 'text', value: 'string', help: 'Token role to create the token with.' },
     { name: 'ttl', kind: 'duration', value: 'duration', help: 'Initial TTL of the token.' },
@@ -193,6 +199,7 @@ const capabilities: Command = {
   http: true,
   output: 'format',
   flags: [{ name: 'accessor', kind: 'bool', help: 'Treat the first argument as an accessor.' }],
+  completes: ['api-path'],
   arguments: { min: 1, max: 2 },
   async run({ client, flags, args, print }) {
     const [first = '', second] = args;

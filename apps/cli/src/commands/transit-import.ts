@@ -52,6 +52,7 @@ const importing = (name: string, operation: string, what: string, example: strin
   usage: name === 'import' ? 'PATH KEY [options...]' : 'PATH KEY [...]',
   help: `${what}. The key is encrypted with the mount's wrapping key before it is sent.\n\nPATH is the API path of the key. KEY is in base64, or a private key in PEM; "@FILE" reads a file, and "-" standard input. Remaining options are passed to the server unchanged.\n\n    $ vault transit ${name} ${example}`,
   http: true,
+  completes: ['api-path'],
   arguments: { min: 2, max: Number.POSITIVE_INFINITY, text: '2+' },
   async run({ client, probe, args, print, readInput }) {
     const [path = '', key = '', ...pairs] = args;

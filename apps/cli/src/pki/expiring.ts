@@ -2,10 +2,11 @@ import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { parseDurationSeconds, systemClock } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
-import { failure } from '../command-error.ts';
+import { failure, withErrorPrefix } from '../command-error.ts';
 import { cleanPath } from '../commands/generic.ts';
 import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
+import { visibleMounts } from '../visible-mounts.ts';
 import { dayOf, picture } from './months.ts';
 import type { KeyInfo } from '../responses.ts';
 
@@ -27,7 +28,7 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
   if (!(days > 0 && days <= WITHIN_MAX_DAYS))
     throw new UsageError(`Invalid flag -within=${within}: expected a duration of ${String(WITHIN_MAX_DAYS)}d at most`);
   const found: Ending[] = [];
-  for (const mount of args.length > 0 ? args.map(cleanPath) : await visibleMounts(probe))
+  for (const mount of args.length > 0 ? args.map(cleanPath) : await pkiMounts(probe))
     found.push(...(await endingsOf({ client, print }, mount, within, args.length > 0)));
   found.sort((one, other) => one.not_after.localeCompare(other.not_after));
   if (print.value(found)) return 0;
@@ -49,14 +50,9 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
 }
 
 /** PKI mounts that the token may see something of. @throws CommandError */
-async function visibleMounts(client: ApiClient): Promise<readonly string[]> {
-  try {
-    const answer = await client.send({ method: 'GET', path: 'sys/internal/ui/mounts' });
-    const mounts = (answer?.data?.['secret'] ?? {}) as Readonly<Record<string, { readonly type?: string }>>;
-    return Object.entries(mounts).flatMap(([path, { type }]) => (type === 'pki' ? [cleanPath(path)] : []));
-  } catch (error) {
-    throw failure('Cannot list the mounts', error);
-  }
+async function pkiMounts(client: ApiClient): Promise<readonly string[]> {
+  const { secret } = await withErrorPrefix('Cannot list the mounts', visibleMounts(client));
+  return secret.filter(({ type }) => type === 'pki').map(({ path }) => cleanPath(path));
 }
 
 /** @param isNamed whether somebody asked for this mount: then it is a failure that he may not. @throws CommandError */

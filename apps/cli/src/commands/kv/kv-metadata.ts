@@ -59,6 +59,7 @@ function writer(name: string, method: 'PUT' | 'PATCH', synopsis: string, flags: 
     output: 'format',
     flags,
     lateSettings: true,
+    completes: 'kv-path',
     arguments: { min: 1, max: 1 },
     async run(context) {
       const { client, print } = context;
@@ -92,6 +93,7 @@ const get: Command = {
     mountFlag,
     { name: 'attribution', kind: 'bool', help: 'Has no effect: the author of each version is always shown.' },
   ],
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, flags, print } = context;
@@ -136,6 +138,7 @@ const remove: Command = {
   help: 'Deletes all versions and metadata of a key.\n\n    $ vault kv metadata delete -mount=secret foo',
   http: true,
   flags: [mountFlag],
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, print } = context;

@@ -12,6 +12,7 @@ const restore: Command = {
   http: true,
   output: 'format',
   flags: transferFlags,
+  completes: [undefined, 'kv-path', 'kv-path'],
   arguments: { min: 2, max: 3, text: '2 or 3' },
   async run({ args, client, flags, print }) {
     const [bodyFile = '', path = '', to] = args;

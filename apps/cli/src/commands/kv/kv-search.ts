@@ -17,6 +17,7 @@ const search: Command = {
     {
       name: 'path',
       kind: 'text',
+      completes: 'kv-folder',
       value: 'string',
       help: 'Search only under this path prefix, which starts with the mount path.',
     },

@@ -62,6 +62,7 @@ function transferCommand(kind: Kind, verb: string, done: string): Command {
     http: true,
     output: 'format',
     flags: transferFlags,
+    completes: 'kv-path',
     arguments: { min: 2, max: 2 },
     async run(context) {
       const { client, flags, print } = context;

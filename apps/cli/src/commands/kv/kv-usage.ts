@@ -32,6 +32,7 @@ const readers: Command = {
   http: true,
   output: 'format',
   flags: [...FLAGS, { name: 'stale', kind: 'bool', help: 'List only stale readers.' }],
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { flags, print } = context;
@@ -65,6 +66,7 @@ const unread: Command = {
   http: true,
   output: 'format',
   flags: FLAGS,
+  completes: 'kv-folder',
   arguments: { min: 0, max: 1 },
   async run(context) {
     const { print } = context;

@@ -16,6 +16,7 @@ const many = Number.POSITIVE_INFINITY;
 export const mountFlag: FlagSpec = {
   name: 'mount',
   kind: 'text',
+  completes: 'kv-mount',
   value: 'string',
   help: 'Mount path of the KV engine. If omitted, it is taken from the start of the path.',
 };
@@ -68,6 +69,7 @@ const put: Command = {
   http: true,
   output: 'field',
   flags: [mountFlag, casFlag],
+  completes: ['kv-path'],
   arguments: { min: 1, max: many, text: '>1' },
   async run(context) {
     const { client, flags } = context;
@@ -91,6 +93,7 @@ const get: Command = {
   http: true,
   output: 'field',
   flags: [mountFlag, versionFlag],
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, flags, print } = context;
@@ -160,6 +163,7 @@ const patch: Command = {
       help: 'A key to remove; may be given several times.',
     },
   ],
+  completes: ['kv-path'],
   arguments: { min: 1, max: many, text: '>1' },
   async run(context) {
     const { client, flags } = context;
@@ -240,6 +244,7 @@ const remove: Command = {
   http: true,
   output: 'field',
   flags: [mountFlag, versionsFlag],
+  completes: 'kv-path',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, print } = context;
@@ -265,6 +270,7 @@ function versionsCommand(verb: 'undelete' | 'destroy', synopsis: string): Comman
     http: true,
     output: 'format',
     flags: [mountFlag, versionsFlag],
+    completes: 'kv-path',
     arguments: { min: 1, max: 1 },
     async run(context) {
       const { client, print } = context;
@@ -313,6 +319,7 @@ const rollback: Command = {
   http: true,
   output: 'format',
   flags: [mountFlag, versionFlag],
+  completes: 'kv-path',
   arguments: { min: 0, max: many },
   async run(context) {
     const { args, client, flags, print } = context;
@@ -347,6 +354,7 @@ function listing(kind: 'list' | 'scan', synopsis: string, help: string): Command
     http: true,
     output: 'format',
     flags: [mountFlag],
+    completes: 'kv-folder',
     arguments: { min: 0, max: 1, text: '1' },
     async run(context) {
       const [path] = context.args;
@@ -373,6 +381,7 @@ const enableVersioning: Command = {
   help: 'Upgrades a KV mount from version 1 to version 2.\n\n    $ vault kv enable-versioning secret',
   http: true,
   output: 'format',
+  completes: 'kv-mount',
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const path = mountPath(args[0] ?? '');

@@ -110,7 +110,7 @@ const reload: Command = {
   http: true,
   flags: [
     { name: 'plugin', kind: 'text', value: 'string', help: 'Name of the plugin.' },
-    { name: 'mounts', kind: 'texts', value: 'string', help: 'Comma-separated mount paths.' },
+    { name: 'mounts', kind: 'texts', completes: 'mount', value: 'string', help: 'Comma-separated mount paths.' },
     { name: 'type', kind: 'text', value: 'string', help: 'Type of the plugin: "auth", "database" or "secret".' },
     {
       name: 'scope',

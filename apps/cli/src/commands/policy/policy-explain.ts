@@ -45,6 +45,7 @@ export const policyExplain: Command = {
     },
     { name: 'wrap', kind: 'text', value: 'duration', help: 'Response wrapping TTL to assume.' },
   ],
+  completes: ['api-path'],
   arguments: { min: 1, max: Number.POSITIVE_INFINITY, text: '1' },
   async run(context) {
     const { client, args, flags, print, readInput } = context;

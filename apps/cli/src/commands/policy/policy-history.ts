@@ -24,6 +24,7 @@ const history: Command = {
   help: 'Lists who changed a policy and when, the latest change first.\n\n    $ vault policy history app',
   http: true,
   output: 'format',
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { revisions } = await readHistory(context);
@@ -56,6 +57,7 @@ const diff: Command = {
       help: 'The revision to compare it with. The default is the one before.',
     },
   ],
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { flags, print } = context;
@@ -78,6 +80,7 @@ const rollback: Command = {
     { name: 'revision', kind: 'int', value: 'int', help: 'The revision to restore. Required.' },
     { name: 'cas', kind: 'int', value: 'int', help: "Check-and-set: the policy's expected current version." },
   ],
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { client, flags, print } = context;

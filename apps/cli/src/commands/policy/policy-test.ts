@@ -29,6 +29,7 @@ export const policyTest: Command = {
     },
     ...PERIOD_FLAGS,
   ],
+  completes: ['policy', 'api-path'],
   arguments: { min: 1, max: Number.POSITIVE_INFINITY },
   async run(context) {
     const { client, args, print, readInput } = context;

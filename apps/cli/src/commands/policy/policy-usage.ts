@@ -48,6 +48,7 @@ export const policyUsage: Command = {
     { name: 'exact-paths', kind: 'bool', help: 'Replace wildcards by the paths that were used.' },
     { name: 'proposal', kind: 'bool', help: 'Print only the proposed policy; the summary goes to standard error.' },
   ],
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { args, flags, print } = context;

@@ -22,6 +22,7 @@ const write: Command = {
   usage: '[options] NAME PATH',
   help: 'Uploads a policy with the given name from a file, or from standard input if the path is "-".\n\n    $ vault policy write my-policy /tmp/policy.hcl',
   http: true,
+  completes: ['policy'],
   arguments: { min: 2, max: 2 },
   async run({ client, args, print, program, readInput }) {
     const [name = ''] = args;
@@ -47,6 +48,7 @@ const read: Command = {
   help: 'Prints the contents of a policy.\n\n    $ vault policy read my-policy',
   http: true,
   output: 'format',
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const name = foldName((args[0] ?? '').trim());
@@ -88,6 +90,7 @@ const remove: Command = {
   usage: '[options] NAME',
   help: 'Deletes the named policy.\n\n    $ vault policy delete my-policy',
   http: true,
+  completes: 'policy',
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {
     const name = foldName((args[0] ?? '').trim());
