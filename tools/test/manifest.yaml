@@ -451,6 +451,7 @@ tasks:
   clients/run-process: { tier: rotating, seconds: 12, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }
   clients/unknown-members: { tier: rotating, seconds: 1 }
+  clients/vault-action: { tier: rotating, seconds: 4 }
   clients/vault-go: { tier: rotating, seconds: 29, needs: [go] }
   clients/vault-hvac:
     tier: rotating
@@ -485,6 +486,7 @@ tasks:
   cluster/repair: { tier: rotating, seconds: 45 }
   cluster/repeated-reads: { tier: rotating, seconds: 36 }
   cluster/revocation: { tier: rotating, seconds: 26 }
+  cluster/secret-expiry: { tier: rotating, seconds: 45, cores: 0.5 }
   cluster/steady-writes: { tier: rotating, seconds: 88 }
   damage/every-byte: { tier: rotating, seconds: 15 }
 
@@ -769,6 +771,7 @@ tasks:
   vault/agent: { tier: rotating, seconds: 40, needs: [netns, vault] }
   vault/catalog-templates: { tier: rotating, seconds: 7, needs: [consul, netns, vault] }
   vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
+  vault/completion: { tier: rotating, seconds: 25, needs: [netns, shells, vault] }
   vault/cut-over: { tier: rotating, seconds: 54, needs: [hvac, netns, postgresql, vault] }
   vault/database-drivers: { tier: rotating, seconds: 26, needs: [mongodb, netns, vault] }
   vault/import-auth: { tier: rotating, seconds: 72, needs: [freeradius, netns, openssl, slapd, vault] }
@@ -779,6 +782,7 @@ tasks:
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
   vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
+  vault/kv-expiry: { tier: rotating, seconds: 15, needs: [netns, vault] }
   vault/kv-values: { tier: rotating, seconds: 25, needs: [netns, vault] }
   vault/mfa-providers: { tier: rotating, seconds: 64, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }

@@ -45,6 +45,7 @@ export const REQUIREMENTS = {
   'acme-clients': debian('lego certbot dehydrated uacme'),
   chromium: debian('chromium'),
   curl: debian('curl jq'),
+  shells: debian('bsdutils fish zsh', 'script fish zsh'),
   debootstrap: debian(
     'mmdebstrap debootstrap debian-archive-keyring',
     'mmdebstrap debootstrap /usr/share/keyrings/debian-archive-keyring.gpg',
