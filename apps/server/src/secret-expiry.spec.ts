@@ -151,6 +151,17 @@ describe('expiry dates of KV secrets', () => {
     expect([await eventsAfter(), await gauges()]).toEqual([[], ['root kv/ unreadable 1']]);
   });
 
+  it('can be set by a tenant over its quota, like other small updates', async () => {
+    await ask('sys/namespaces/team');
+    await ask('team/sys/mounts/kv', { type: 'kv-v2' });
+    await ask('team/kv/data/app', { data: {} });
+    await ask('sys/quotas/tenant/team', { max_storage_bytes: 1 });
+    await expect(ask('team/kv/metadata/new', dated(inDays(1)))).rejects.toThrow('tenant quota exceeded');
+    await ask('team/kv/metadata/app', dated(inDays(1)));
+    await pass();
+    await gaugesBecome(['team/ kv/ expiring 1']);
+  });
+
   it('fit the longest name', async () => {
     const [key = ''] = await storedKeys('/metadata/app');
     await ask(`kv/metadata/app${'x'.repeat(KEY_BYTES_MAX - key.length)}`, dated(inDays(1)));

@@ -12,7 +12,15 @@ import type { Violation } from './limits.ts';
 import { GRACE_SECONDS, LOGIN_BYTES_MAX, Overage, storageBoundOf } from './overage.ts';
 import type { Growth, StorageBound } from './overage.ts';
 import type { Change, UsageLedger } from './usage-ledger.ts';
-import { STORED_RESOURCES, addUsage, mountOfKey, namespaceOwner, noUsage, ownerOfKey } from './usage.ts';
+import {
+  STORED_RESOURCES,
+  addUsage,
+  isExpiryChange,
+  mountOfKey,
+  namespaceOwner,
+  noUsage,
+  ownerOfKey,
+} from './usage.ts';
 import type { Usage } from './usage.ts';
 
 /** How long a tenant's first writes wait for its count, even those that may pass without it. */
@@ -158,8 +166,10 @@ export class QuotaGuard {
   }
 
   #boundOf(tx: Transaction, changes: readonly Change[], isOfPlugin: boolean): StorageBound {
-    // Its history must not keep a policy from being tightened: that may use the reserve.
-    const growth = this.#growthOf(changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY)));
+    // Its history must not keep a policy from being tightened: that may use the reserve. So may a new expiry date.
+    const growth = this.#growthOf(
+      changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY) && !isExpiryChange(key)),
+    );
     if (growth.mounts > 0 || growth.namespaces > 0) return 'limit';
     if (this.#logins.has(tx) || isRationedRevocation(tx)) return 'reserve';
     const writer = writerOf(tx);

@@ -9,7 +9,7 @@ import {
   placeOf,
 } from '@coffer/core-records';
 import type { BuiltInMount, MountEntry } from '@coffer/core-api';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { ROOT_NAMESPACE, expiryChanges } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 
 /** The resources that are counted from storage. */
@@ -42,6 +42,9 @@ const MOUNT_DATA = new RegExp(`^(?:logical/|auth/|${DUTIES})([^/]+)/`);
 
 /** The UUID of the mount whose data a key is. */
 export const mountOfKey = (key: string): string | undefined => MOUNT_DATA.exec(key)?.[1];
+
+/** Whether a key tells the core that the expiry date of a secret has changed. */
+export const isExpiryChange = (key: string): boolean => key.replace(MOUNT_DATA, '').startsWith(expiryChanges.prefix);
 
 /** Undefined for the records of the root namespace and of the cluster. */
 export function ownerOfKey(key: string): string | undefined {
