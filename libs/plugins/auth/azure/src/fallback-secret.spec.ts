@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClientOptions } from '@coffer/http-client';
 import { openEngine } from '@coffer/testing';
@@ -83,7 +84,8 @@ it('retries a new secret with backoff, and never falls back once it has worked',
 it('accepts a write while Entra ID does not respond', async () => {
   cloud.mood = 'silent';
   const writing = write('original');
-  while (cloud.asked.length === 0) await new Promise(setImmediate);
+  const ended = Promise.allSettled([writing]).then(() => true);
+  while (cloud.asked.length === 0) if (await Promise.race([ended, setTimeout(5, false)])) break;
   await engine.clock.advance(5000);
   await writing;
   cloud.mood = 'well';
