@@ -1,3 +1,5 @@
+import { isWindows } from '@coffer/kernel';
+
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** For each variable that the launcher may change: `=` and the caller's value, or empty if it was not set. */
@@ -10,7 +12,13 @@ const SAVED = 'COFFER_SAVED_';
 export function callerEnvironment(own: Environment = process.env): Environment {
   // /proc/self/environ in base64, from before the shell dropped or added anything.
   if (own.COFFER_CALLER_ENVIRON) return restore(parseEnviron(own.COFFER_CALLER_ENVIRON));
-  return restore(own);
+  return isWindows ? ignoringCase(restore(own)) : restore(own);
+}
+
+/** As `process.env` on Windows, where `PATH` is usually spelled `Path`. */
+function ignoringCase(env: Environment): Environment {
+  const values = new Map(Object.entries(env).map(([name, value]) => [name.toUpperCase(), value]));
+  return new Proxy(env, { get: (_, name) => values.get(String(name).toUpperCase()) });
 }
 
 function parseEnviron(base64: string): Environment {

@@ -1,4 +1,6 @@
 import { homedir } from 'node:os';
+import { isWindows } from '@coffer/kernel';
 
 /** A path as shells read it: `~` is the home folder. */
-export const inHome = (path: string): string => path.replace(/^~(?=\/|$)/, homedir());
+export const inHome = (path: string): string =>
+  path.replace(isWindows ? /^~(?=[/\\]|$)/ : /^~(?=\/|$)/, () => homedir());

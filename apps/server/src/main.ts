@@ -4,6 +4,7 @@ import { LOG } from './logging/logging.module.ts';
 import { heading } from './process/heading.ts';
 import { setLaterOptions } from './process/later-options.ts';
 import { keepPidFile } from './process/pid-file.ts';
+import { platformWarning } from './process/platform-warning.ts';
 import { keepFilesPrivate } from './process/private-files.ts';
 import { reload } from './process/reload.ts';
 import { explainStartFailure } from './process/start-failure.ts';
@@ -68,8 +69,8 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
   const heedAsUsual = flags.dev ? exitWhenTold() : undefined;
   const server = await startFromFlags(flags, systemRuntime, say);
   logStrayErrors(server.get<Log>(LOG));
-  const swap = flags.dev ? undefined : swapWarning();
-  if (swap !== undefined) server.get<Log>(LOG).warn(swap);
+  for (const warning of flags.dev ? [] : [platformWarning(), swapWarning()])
+    if (warning !== undefined) server.get<Log>(LOG).warn(warning);
   setLaterOptions(systemClock);
   const settings = reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);

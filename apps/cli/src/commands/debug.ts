@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { openRequest } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import { systemProgram } from '@coffer/kernel';
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
@@ -200,7 +201,13 @@ const debug: Command = {
 /** @returns the archive, which takes the place of the folder @throws CommandError where there is no `tar` */
 function pack(folder: string): string {
   const archive = `${folder}.tar.gz`;
-  const { status, stderr, error } = spawnSync('tar', ['-czf', archive, '-C', dirname(folder), basename(folder)]);
+  const { status, stderr, error } = spawnSync(systemProgram('tar'), [
+    '-czf',
+    archive,
+    '-C',
+    dirname(folder),
+    basename(folder),
+  ]);
   if (status !== 0) throw new CommandError(`Error archiving ${folder}: ${error?.message ?? String(stderr)}`, 1);
   rmSync(folder, { recursive: true });
   return archive;

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isWindows } from '@coffer/kernel';
 import type { RunningTrial } from './bring-up.ts';
 import { statusOf } from './link-sites.ts';
 import { short } from './start-error.ts';
@@ -17,7 +18,7 @@ The root token and the unseal key are in ${short(join(data, 'init.json'))}. Do n
 
 Try it in another terminal:
 
-  export VAULT_ADDR=${active.url} VAULT_TOKEN=${token}
+  ${setVariables(active.url, token)}
   ${program} status
   ${program} kv put -mount=secret hello name=world`;
 
@@ -56,3 +57,8 @@ ${access(primary.site, program)}
   ${program} operator replication switch ${secondary.site.active.url}
 `;
 }
+
+const setVariables = (address: string, token: string): string =>
+  isWindows
+    ? `$env:VAULT_ADDR='${address}'; $env:VAULT_TOKEN='${token}'`
+    : `export VAULT_ADDR=${address} VAULT_TOKEN=${token}`;

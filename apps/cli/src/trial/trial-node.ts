@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ApiClient } from '@coffer/api-client';
 import type { ApiRequest } from '@coffer/api-client';
-import { systemClock } from '@coffer/kernel';
+import { isWindows, systemClock } from '@coffer/kernel';
 import { proxyFromEnvironment } from '@coffer/outbound';
 import { StartError, short } from './start-error.ts';
 
@@ -63,8 +63,12 @@ export class TrialNode {
     writeFileSync(config, this.#config(nodes.filter((node) => node !== this)));
     const log = openSync(this.logFile, 'a', 0o600);
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_/.test(name)));
-    // In a process group of its own: Ctrl-C reaches only this program, which stops the nodes.
-    this.#child = spawn(PROGRAM, ['server', `-config=${config}`], { stdio: ['ignore', log, log], detached: true, env });
+    const args = ['server', `-config=${config}`];
+    const options: SpawnOptions = { stdio: ['ignore', log, log], env };
+    // In a process group of its own, Ctrl-C reaches only this program, which stops the nodes. Windows has no groups.
+    this.#child = isWindows
+      ? spawn(process.execPath, [`${PROGRAM}.cjs`, ...args], options)
+      : spawn(PROGRAM, args, { ...options, detached: true });
     closeSync(log);
     this.#child.once('error', (error) => {
       this.#onExit(error.message);

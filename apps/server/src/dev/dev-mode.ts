@@ -18,7 +18,7 @@ import {
   REQUEST_DURATION_MS,
 } from '../settings/settings.ts';
 import type { ListenerSettings, ServerSettings, StorageSettings } from '../settings/settings.ts';
-import { Secret, makeFoldersSync } from '@coffer/kernel';
+import { Secret, isWindows, makeFoldersSync } from '@coffer/kernel';
 import type { LogLevel } from '@coffer/kernel';
 import type { SeedRequest } from '@coffer/config';
 import type { CofferNode } from '@coffer/node';
@@ -165,6 +165,11 @@ function storeToken(token: string): void {
   writeAnew(join(folder, '.vault-token'), token, 0o600);
 }
 
+const setVariable = (name: string, value: string): string =>
+  isWindows
+    ? `    PowerShell: $env:${name}='${value}'\n    cmd.exe:    set "${name}=${value}"`
+    : `    $ export ${name}='${value}'`;
+
 /** What the operator sees, as Vault prints it. */
 export function devBanner(options: DevOptions, unsealKey: string, rootToken: string): string {
   const scheme = options.tls ? 'https' : 'http';
@@ -182,8 +187,8 @@ export function devBanner(options: DevOptions, unsealKey: string, rootToken: str
     '',
     'You may need to set the following environment variables:',
     '',
-    `    $ export VAULT_ADDR='${address}'`,
-    ...(options.tls ? [`    $ export VAULT_CACERT='${options.tls.caFile}'`] : []),
+    setVariable('VAULT_ADDR', address),
+    ...(options.tls ? [setVariable('VAULT_CACERT', options.tls.caFile)] : []),
     '',
     'The unseal key and root token are displayed below in case you want to',
     'seal/unseal Coffer or re-authenticate.',

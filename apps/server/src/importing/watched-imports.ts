@@ -8,7 +8,7 @@ import type {
   ImportState,
   ImportStatus,
 } from '@coffer/core-system';
-import { wipe } from '@coffer/kernel';
+import { isWindows, wipe } from '@coffer/kernel';
 import type { Clock, Secret } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { BodyStream } from '@coffer/sdk';
@@ -127,6 +127,7 @@ export class WatchedImports implements ImportJobs {
     orderFor: (api: string) => ImportOrder | Promise<ImportOrder>,
     first: ImportState = 'reading',
   ): Promise<ReturnType<StartWork>> {
+    if (isWindows) throw badRequest('a server on Windows cannot run imports: run "coffer operator import" instead');
     const { state, begunBy } = this.#status;
     if (!OVER.has(state))
       throw badRequest(`an import started by ${begunBy ?? 'another user'} is running: stop it first`);

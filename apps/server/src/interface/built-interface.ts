@@ -1,6 +1,6 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { createHash } from 'node:crypto';
-import { extname, join } from 'node:path';
+import { extname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** A file of the interface. */
@@ -49,7 +49,7 @@ async function filesIn(folder: string): Promise<InterfaceFiles> {
     for (const [end, coding] of COMPRESSED)
       if (names.includes(name + end)) forms.set(coding, await readFile(join(folder, name + end)));
     const etag = `"${createHash('sha256').update(plain).digest('base64url').slice(0, 22)}"`;
-    files.set(name, { contentType: TYPES[extname(name)] ?? '', etag, forms });
+    files.set(name.replaceAll(sep, '/'), { contentType: TYPES[extname(name)] ?? '', etag, forms });
   }
   return files;
 }

@@ -1,7 +1,7 @@
 import { accessSync, closeSync, constants, openSync, statSync } from 'node:fs';
 import { lstat, open, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { Rotation, archivesOf, moveAside } from '@coffer/log-rotation';
 import type { RotationRules } from '@coffer/log-rotation';
 
@@ -167,4 +167,4 @@ export function checkLogFile(settings: LogFileSettings): void {
 const fileOf = ({ path }: LogFileSettings): string => (isFolder(path) ? join(path, NAME) : path);
 
 const isFolder = (path: string): boolean =>
-  path.endsWith('/') || (statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false);
+  path.endsWith('/') || path.endsWith(sep) || (statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false);

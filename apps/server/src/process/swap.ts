@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 /** Reads a file of `/proc` or `/sys`. @returns undefined where this system has none */
 export type ReadSystemFile = (path: string) => string | undefined;
 
-const readSystemFile: ReadSystemFile = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
+export const readSystemFile: ReadSystemFile = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
 
 /** @returns a warning where Linux may write this process's memory to swap: Node cannot lock its memory */
 export function swapWarning(read: ReadSystemFile = readSystemFile): string | undefined {

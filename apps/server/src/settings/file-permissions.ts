@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { ConfigError, filesOf } from '@coffer/config';
+import { isWindows } from '@coffer/kernel';
 
 const WRITABLE_BY_OTHERS = 0o022;
 
@@ -13,6 +14,7 @@ export function checkFilePermissions(configPaths: readonly string[]): void {
     const { uid, mode } = statSync(path);
     const reject = (expected: string): ConfigError =>
       new ConfigError(path, undefined, `the file permissions check is enabled: expected ${expected}`);
+    if (isWindows) throw reject('file owners and modes, which Windows does not have');
     if (uid !== process.getuid?.()) throw reject(`the server's user as its owner, not ${String(uid)}`);
     if (mode & WRITABLE_BY_OTHERS) throw reject('no write permission for group or others');
   }

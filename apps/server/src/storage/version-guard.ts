@@ -1,6 +1,6 @@
 import { open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { SerialQueue } from '@coffer/kernel';
+import { SerialQueue, syncPath } from '@coffer/kernel';
 import { COFFER_VERSION, DATA_FORMAT } from '@coffer/node/version';
 import { StorageError } from '@coffer/storage';
 
@@ -109,8 +109,7 @@ export async function writeWhole(path: string, text: string): Promise<void> {
       await file.close();
     }
     await rename(next, path);
-    const directory = await open(dirname(path));
-    await directory.sync().finally(() => directory.close());
+    await syncPath(dirname(path));
   } catch (cause) {
     throw new StorageError('disk', `${path} cannot be written`, { cause });
   }

@@ -31,6 +31,7 @@ export async function serveSocket(
   service: ServiceDefinition,
   methods: UntypedServiceImplementation,
 ): Promise<OpenSocket> {
+  if (process.platform === 'win32') throw new Error(`${path}: Unix sockets are not supported on Windows`);
   removeFormer(path);
   const server = new Server();
   server.addService(service, methods);

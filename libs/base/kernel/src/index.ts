@@ -46,6 +46,8 @@ export * from './scheduling/maybe-promise.ts';
 export * from './system/memory-limit.ts';
 export * from './system/runtime-self-test.ts';
 export * from './system/special-file.ts';
+export * from './system/sync-path.ts';
+export * from './system/windows.ts';
 export * from './crypto/mixed-random.ts';
 export * from './text/mount-types.ts';
 export * from './text/needle.ts';

@@ -10,6 +10,7 @@ import { isNeverProxied, proxyFromEnvironment } from './proxy-settings.ts';
 import type { Proxy, ProxySettings } from './proxy-settings.ts';
 import { connectToProxy, openTunnel, proxyHeaders } from './proxy-tunnel.ts';
 import type { ProxyDialer } from './proxy-tunnel.ts';
+import { applySystemCa } from './system-ca.ts';
 import type { TlsClientSettings } from './tls-client.ts';
 
 /** Node's agent options, into which those of `tlsClientOptions` are spread, and these. */
@@ -60,6 +61,7 @@ export function outboundAgent(protocol: 'http:' | 'https:', options: OutboundAge
   const base = Object.getPrototypeOf(agent) as AgentHooks;
   if (isSecure) {
     hooks.createConnection = (target) => {
+      if (!('ca' in target && target.ca)) applySystemCa();
       // Node cannot put TLS on a socket that is still trying the addresses of its host.
       if (!belowTls && router.isDirect(target))
         return base.createConnection.call(agent, lookup ? { ...target, lookup } : target);

@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket, TcpNetConnectOpts } from 'node:net';
 import { hostAndPort } from './host.ts';
 import type { Proxy } from './proxy-settings.ts';
+import { applySystemCa } from './system-ca.ts';
 import { tlsClientOptions } from './tls-client.ts';
 import type { TlsClientSettings } from './tls-client.ts';
 import { USER_AGENT } from './user-agent.ts';
@@ -30,6 +31,7 @@ export function connectToProxy(proxy: Proxy, dialer: ProxyDialer, signal: AbortS
     await once(plain, 'connect', { signal });
     if (proxy.protocol !== 'https:') return plain;
     const tls = process.getBuiltinModule('node:tls');
+    applySystemCa();
     const caPem = dialer.caPem && tls.getCACertificates().concat(dialer.caPem);
     const secure = tls.connect({ ...tlsClientOptions({ host, caPem }), socket: plain });
     await once(secure, 'secureConnect', { signal });

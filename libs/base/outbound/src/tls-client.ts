@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import type { ConnectionOptions, PeerCertificate, SecureContextOptions } from 'node:tls';
 import { normalizePem } from '@coffer/kernel';
 import { bareHost } from './host.ts';
+import { applySystemCa } from './system-ca.ts';
 
 /** An empty string counts as not set. */
 export interface TlsClientSettings {
@@ -26,7 +27,10 @@ export interface TlsClientSettings {
 export function trustAnchors(
   caPem: TlsClientSettings['caPem'],
 ): Pick<SecureContextOptions, 'ca' | 'allowPartialTrustChain'> {
-  if (caPem === undefined || caPem === '') return { allowPartialTrustChain: true };
+  if (caPem === undefined || caPem === '') {
+    applySystemCa();
+    return { allowPartialTrustChain: true };
+  }
   return {
     ca: typeof caPem === 'string' ? normalizePem(caPem) : caPem.map(normalizePem),
     allowPartialTrustChain: true,

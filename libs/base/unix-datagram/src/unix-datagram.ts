@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
+import { createRequire } from 'node:module';
 import { getSystemErrorName } from 'node:util';
-import koffi from 'koffi';
+import type Koffi from 'koffi';
 import type { KoffiFunc } from 'koffi';
 
 // Node has no datagram sockets in the file system. These are the values of `socket(2)` and `unix(7)` on Linux.
@@ -13,20 +14,35 @@ const PATH_BYTES_MAX = 107;
 
 type Call = (socket: number, address: Buffer, length: number) => number;
 
-const libc = koffi.load(null);
-const socket = libc.func('int socket(int, int, int)') as (domain: number, type: number, protocol: number) => number;
-const close = libc.func('int close(int)') as (socket: number) => number;
-const calls = {
-  bind: libc.func('int bind(int, const uint8_t *, uint32_t)') as Call,
-  connect: libc.func('int connect(int, const uint8_t *, uint32_t)') as Call,
-};
-
 /** `pollfd`: a descriptor, the events asked for, and those that came. */
 const POLLFD_BYTES = 8;
 const POLLOUT = 4;
-const poll = libc.func('int poll(const uint8_t *, unsigned long, int)') as KoffiFunc<
-  (asked: Buffer, count: number, timeoutMs: number) => number
->;
+
+interface Libc {
+  readonly errno: () => number;
+  readonly socket: (domain: number, type: number, protocol: number) => number;
+  readonly close: (socket: number) => number;
+  readonly bind: Call;
+  readonly connect: Call;
+  readonly poll: KoffiFunc<(asked: Buffer, count: number, timeoutMs: number) => number>;
+}
+
+function loadLibc(): Libc {
+  const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
+  const library = koffi.load(null);
+  return {
+    errno: () => koffi.errno(),
+    socket: library.func('int socket(int, int, int)'),
+    close: library.func('int close(int)'),
+    bind: library.func('int bind(int, const uint8_t *, uint32_t)'),
+    connect: library.func('int connect(int, const uint8_t *, uint32_t)'),
+    poll: library.func('int poll(const uint8_t *, unsigned long, int)'),
+  };
+}
+
+let loaded: Libc | undefined;
+/** Loaded at the first use, which only Linux gets to. */
+const libc = (): Libc => (loaded ??= loadLibc());
 
 function addressOf(path: string): Buffer {
   // `@name` is not in the file system: the kernel keeps such names, which begin with a zero byte (unix(7)).
@@ -41,7 +57,7 @@ function addressOf(path: string): Buffer {
 }
 
 function systemError(syscall: string, path: string): Error {
-  const code = getSystemErrorName(-koffi.errno());
+  const code = getSystemErrorName(-libc().errno());
   return Object.assign(new Error(`${code}: ${syscall} ${path}`), { code, syscall, path });
 }
 
@@ -53,17 +69,17 @@ function systemError(syscall: string, path: string): Error {
  * @returns a file descriptor
  * @throws Error with the `code` of the system, such as `ENOENT`; `ENOTSUP` on another system than Linux
  */
-export function openDatagram(path: string, call: keyof typeof calls): number {
+export function openDatagram(path: string, call: 'bind' | 'connect'): number {
   if (process.platform !== 'linux') {
     const message = `Unix datagram sockets are supported on Linux only, not on ${process.platform}`;
     throw Object.assign(new Error(message), { code: 'ENOTSUP' });
   }
   const address = addressOf(path);
-  const opened = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | constants.O_NONBLOCK, 0);
+  const opened = libc().socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | constants.O_NONBLOCK, 0);
   if (opened < 0) throw systemError('socket', path);
-  if (calls[call](opened, address, address.length) === 0) return opened;
+  if (libc()[call](opened, address, address.length) === 0) return opened;
   const error = systemError(call, path);
-  close(opened);
+  libc().close(opened);
   throw error;
 }
 
@@ -74,6 +90,6 @@ export function untilWritable(opened: number, timeoutMs: number): Promise<void> 
   new Int32Array(buffer, byteOffset, 1)[0] = opened;
   new Int16Array(buffer, byteOffset + 4, 1)[0] = POLLOUT;
   return new Promise((resolve, reject) => {
-    poll.async(asked, 1, timeoutMs, (error: Error | null) => (error ? reject(error) : resolve()));
+    libc().poll.async(asked, 1, timeoutMs, (error: Error | null) => (error ? reject(error) : resolve()));
   });
 }

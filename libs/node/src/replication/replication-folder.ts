@@ -3,7 +3,7 @@ import { open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { NO_MEMBERS, encodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
-import { makeFolders } from '@coffer/kernel';
+import { makeFolders, syncPath } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
 import { PART_OF_FREE_SPACE } from '../snapshots/cluster-snapshots.ts';
 
@@ -46,8 +46,7 @@ export class ReplicationFolder {
     const time = new Date(this.#means.clock.nowMs()).toISOString().replace(/[-:.]/g, '');
     const path = join(this.#path, `before-${time}.snap`);
     await rename(await this.#write(archive), path);
-    const folder = await open(this.#path);
-    await folder.sync().finally(() => folder.close());
+    await syncPath(this.#path);
     return path;
   }
 

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeFolders } from '@coffer/kernel';
+import { makeFolders, syncPath } from '@coffer/kernel';
 import type { KeptSnapshot, SnapshotStore } from './snapshot-store.ts';
 
 const PARTIAL = '.partial';
@@ -46,12 +46,7 @@ export class LocalStore implements SnapshotStore {
       await rm(partial, { force: true });
       throw error;
     }
-    const folder = await open(this.#folder, 'r');
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+    await syncPath(this.#folder);
   }
 
   read(name: string): Promise<AsyncIterable<Uint8Array>> {

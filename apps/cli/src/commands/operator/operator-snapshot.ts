@@ -1,22 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import {
-  accessSync,
-  closeSync,
-  constants,
-  createReadStream,
-  createWriteStream,
-  existsSync,
-  fsyncSync,
-  openSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { accessSync, constants, createReadStream, createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
-import { jsonObjectIn, specialFileAt, visibleLine } from '@coffer/kernel';
+import { jsonObjectIn, specialFileAt, syncPath, visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
@@ -58,16 +47,6 @@ export function openable(path: string, mode: number, failure: string): void {
   }
 }
 
-/** So that a file is there after a power failure, too. */
-function sync(path: string): void {
-  const handle = openSync(path, 'r');
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
-}
-
 const save: Command = {
   name: 'operator raft snapshot save',
   synopsis: 'Saves a snapshot of the current state of the Raft cluster into a file',
@@ -105,9 +84,9 @@ const save: Command = {
           `Error taking the snapshot: it is damaged, so ${file} was not replaced. Use a new file name.`,
           2,
         );
-      sync(partial);
+      await syncPath(partial);
       renameSync(partial, file);
-      sync(dirname(file));
+      await syncPath(dirname(file));
     } finally {
       rmSync(partial, { force: true });
     }

@@ -12,7 +12,7 @@ const PROGRAM = fileURLToPath(new URL('./coffer.mjs', import.meta.url));
 /** It holds the source's secrets, so it must not outlive a command that is killed. */
 const EXIT_WITH_PARENT = 'data:text/javascript,process.once("disconnect",()=>process.kill(process.pid,"SIGKILL"))';
 /** Printed once it listens: until then, another program could have the port. */
-const READY = 'export VAULT_ADDR=';
+const READY = 'VAULT_ADDR=';
 const OUTPUT_LENGTH_MAX = 8192;
 const TIMEOUT_MS = 120_000;
 

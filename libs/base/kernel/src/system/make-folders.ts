@@ -9,11 +9,15 @@ import { dirname } from 'node:path';
 
 const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
+/** For the root of a drive, Windows reports EPERM. */
+const exists = (path: string, error: unknown): boolean =>
+  codeOf(error) === 'EEXIST' || (codeOf(error) === 'EPERM' && dirname(path) === path);
+
 /** As `mkdir -p`. @param mode of each folder that is created @throws NodeJS.ErrnoException */
 export async function makeFolders(path: string, mode = 0o777): Promise<void> {
   const make = (): Promise<void> =>
     mkdir(path, { mode }).catch(async (error: unknown) => {
-      if (codeOf(error) !== 'EEXIST' || !(await stat(path)).isDirectory()) throw error;
+      if (!exists(path, error) || !(await stat(path)).isDirectory()) throw error;
     });
   try {
     await make();
@@ -30,7 +34,7 @@ export function makeFoldersSync(path: string, mode = 0o777): void {
     try {
       mkdirSync(path, { mode });
     } catch (error) {
-      if (codeOf(error) !== 'EEXIST' || !statSync(path).isDirectory()) throw error;
+      if (!exists(path, error) || !statSync(path).isDirectory()) throw error;
     }
   };
   try {

@@ -2,9 +2,19 @@ import { lstatSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { devNull } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { isWindows } from './windows.ts';
 
 /** `other` is any other device or file descriptor, a FIFO or a socket. */
 export type SpecialFile = 'null' | 'stdout' | 'stderr' | 'other';
+
+/** Node would create regular files of these names. */
+const WINDOWS_NAMES: ReadonlyMap<string, SpecialFile> = new Map([
+  ['nul', 'null'],
+  [devNull, 'null'],
+  ['/dev/null', 'null'],
+  ['/dev/stdout', 'stdout'],
+  ['/dev/stderr', 'stderr'],
+]);
 
 /** As in Linux. */
 const SYMLINKS_MAX = 40;
@@ -19,6 +29,7 @@ const DESCRIPTOR = /^\/(?:dev|proc\/(\d+)(?:\/task\/\d+)?)\/fd\/(\d+)$/;
  * @throws NodeJS.ErrnoException
  */
 export function specialFileAt(path: string, symlinksLeft = SYMLINKS_MAX): SpecialFile | undefined {
+  if (isWindows && WINDOWS_NAMES.has(path.toLowerCase())) return WINDOWS_NAMES.get(path.toLowerCase());
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (!found || found.isDirectory() || symlinksLeft === 0) return undefined;
   const absolute = join(realpathSync.native(dirname(path)), basename(path));

@@ -2,7 +2,7 @@ import { constants, fchownSync, lstatSync, statSync } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { open, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { makeFolders, specialFileAt, writeIfSpecial } from '@coffer/kernel';
+import { effectiveMode, makeFolders, rejectOnWindows, specialFileAt, writeIfSpecial } from '@coffer/kernel';
 
 export interface FileOptions {
   /** Undefined: that of the file that is there, or `usualMode`. */
@@ -82,9 +82,11 @@ async function replace(
     try {
       await file.writeFile(bytes);
       if (options.keepsOwner) keepOwner(file.fd, former);
-      if (options.owner !== undefined || options.group !== undefined)
+      if (options.owner !== undefined || options.group !== undefined) {
+        rejectOnWindows('file owners', 'chown');
         await file.chown(options.owner ?? -1, options.group ?? -1);
-      await file.chmod(mode);
+      }
+      await file.chmod(effectiveMode(mode));
       await file.sync();
     } finally {
       await file.close();

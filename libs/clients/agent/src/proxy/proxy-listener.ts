@@ -2,7 +2,7 @@ import { chmodSync, chownSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { ConfigError } from '@coffer/config';
-import { HTTP_IDLE_TIMEOUT_MS, NotTextError, listenHost, readPemFile } from '@coffer/kernel';
+import { HTTP_IDLE_TIMEOUT_MS, NotTextError, listenHost, readPemFile, rejectOnWindows } from '@coffer/kernel';
 import { clientTrustAnchors } from '@coffer/outbound';
 import type { AgentListenerConfig } from '../config/agent-config.ts';
 import { idOf } from '../files/owner.ts';
@@ -24,6 +24,7 @@ export class ProxyListener {
   /** @throws NodeJS.ErrnoException for an address in use, … */
   async open(): Promise<void> {
     const { address, isUnix } = this.#config;
+    if (isUnix) rejectOnWindows('Unix sockets', 'listen');
     if (isUnix) removeOldSocket(address);
     const at = address.lastIndexOf(':');
     const host = address.slice(0, at).replace(/^\[|\]$/g, '');

@@ -5,6 +5,7 @@ import { open, realpath, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { PluginFileCheck, PluginSettings } from '@coffer/core-api';
+import { rejectOnWindows } from '@coffer/kernel';
 
 const WRITABLE_BY_OTHERS = 0o022;
 const EXECUTABLE = 0o111;
@@ -24,6 +25,7 @@ export class PluginFile {
 
   /** The caller closes `handle`. @throws Error for what is no executable file within the plugin directory */
   static async open({ directory, fileCheck }: PluginSettings, command: string): Promise<PluginFile> {
+    rejectOnWindows('external plugins', 'spawn');
     if (directory === undefined) throw new Error('plugin_directory is not configured on this node');
     if (command.split('/').includes('..')) throw new Error('command: path cannot contain parent references');
     const root = await resolved(directory, 'plugin_directory');

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { chmodSync, chownSync, lstatSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { ListenOptions, Server } from 'node:net';
-import { listenHost } from '@coffer/kernel';
+import { listenHost, rejectOnWindows } from '@coffer/kernel';
 
 /** The file of a Unix socket. What is left out is as the process creates it. */
 export interface SocketFile {
@@ -44,6 +44,7 @@ function bind(server: Server, options: ListenOptions): Promise<void> {
 }
 
 async function listenAtFile(server: Server, { path, mode, uid = -1, gid = -1 }: SocketFile): Promise<void> {
+  rejectOnWindows('Unix sockets', 'listen');
   if (await isStaleSocket(path)) rmSync(path);
   // The file is private until it has its owner and mode. `listen` creates it at once.
   const umask = process.umask(OWNER_ONLY_UMASK);

@@ -76,7 +76,8 @@ async function jwtFor(session: LoginSession, audience: string): Promise<string> 
 function credentialsOf({ config, env }: LoginSession): CredentialsFile | undefined {
   const given = textOf(config.credentials) || env.GOOGLE_CREDENTIALS || env.GOOGLE_APPLICATION_CREDENTIALS;
   if (given) return readCredentials(given, unusable);
-  const directory = env.CLOUDSDK_CONFIG || (env.HOME && join(env.HOME, '.config', 'gcloud'));
+  const settings = process.platform === 'win32' ? env.APPDATA : env.HOME && join(env.HOME, '.config');
+  const directory = env.CLOUDSDK_CONFIG || (settings && join(settings, 'gcloud'));
   const path = directory && join(directory, 'application_default_credentials.json');
   return path && existsSync(path) ? readCredentials(path, unusable) : undefined;
 }

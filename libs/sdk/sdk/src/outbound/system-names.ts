@@ -1,4 +1,4 @@
-import { Resolver } from 'node:dns/promises';
+import { Resolver, lookup } from 'node:dns/promises';
 import type { LookupAddress } from 'node:dns';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
@@ -45,12 +45,24 @@ export async function systemAddresses(
   const name = domainToASCII(host);
   const family = isIP(name || host);
   if (family !== 0) return [{ address: name || host, family }];
+  if (process.platform !== 'linux' && files === FILES) return lookUp(name);
   const known = hostsNamed(name.replace(/\.$/, ''), await textOf(files.hosts));
   if (known.length > 0) return known;
   if (/(^|\.)localhost\.?$/.test(name)) return LOOPBACK;
   const settings = resolverSettings(await textOf(files.resolver), hostname());
   const found = name === '' ? [] : await firstFound(fullNames(name, settings), settings.servers, signal);
   return found.length === 0 && name === hostname().toLowerCase() ? ownAddresses() : reachableFirst(found);
+}
+
+/** Windows has neither file, and on macOS they omit the DNS servers of a VPN. @throws NoAnswer */
+async function lookUp(name: string): Promise<readonly LookupAddress[]> {
+  try {
+    return name === '' ? [] : reachableFirst(await lookup(name, { all: true }));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOTFOUND') return [];
+    throw new NoAnswer(name, String(code));
+  }
 }
 
 /** A file that is not there says nothing, as for the system. */

@@ -3,9 +3,10 @@ import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeFolders, memoryBytesMax } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
-import { Level as LevelDatabase } from 'level';
+import type { Level as LevelDatabase } from 'level';
 import { damagedDisk, withWayBack } from './check-files.ts';
 import { installRebuilt, REBUILT } from './files/database-files.ts';
+import { loadLevel } from './files/load-level.ts';
 import { FolderInUseError, isInUse, isLockError, whileLocked } from './files/lock-folder.ts';
 import { type Progress, verifyFiles } from './files/verify-files.ts';
 
@@ -59,11 +60,12 @@ export async function openLevel(
   path: string,
   create: boolean,
 ): Promise<{ readonly db: Level; readonly synced: Progress }> {
+  const Database = await loadLevel();
   const synced = await prepare(path, create).catch((error: unknown) => {
     throw error instanceof StorageError ? error : diskError('the storage directory cannot be used', error);
   });
   const options = { ...LEVEL_OPTIONS, maxFileSize: await tableBytes(path), createIfMissing: create };
-  const db = new LevelDatabase<string, Uint8Array>(path, options) as Level;
+  const db = new Database<string, Uint8Array>(path, options) as Level;
   await db.open().catch((error: unknown) => {
     throw openingFailed(error);
   });

@@ -1,6 +1,7 @@
 import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { REBUILDING, REBUILT, discardRebuilding, syncPath } from './files/database-files.ts';
+import { syncPath } from '@coffer/kernel';
+import { REBUILDING, REBUILT, discardRebuilding } from './files/database-files.ts';
 import { manifestName, numberOf } from './files/manifest-file.ts';
 import { writeSynced } from './files/synced-file.ts';
 import { levelError, openLevel, type Level } from './open-level.ts';

@@ -15,7 +15,7 @@ import {
 import type { Stats } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, sep } from 'node:path';
-import { makeFoldersSync, writeIfSpecial } from '@coffer/kernel';
+import { effectiveMode, makeFoldersSync, writeIfSpecial } from '@coffer/kernel';
 import { TemplateError, fromBytesText, renderSockaddr, timeInLayout, toBytesText } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { idOf } from '../../files/owner.ts';
@@ -95,7 +95,7 @@ function writeToFile(given: readonly string[]): Value {
   const path = fromBytesText(name);
   const flags = more.length === 2 ? (more[0] ?? '') : '';
   if (!/^0?[0-7]{3,4}$/.test(permissions)) throw new TemplateError(`expected octal permissions, got "${permissions}"`);
-  const mode = Number.parseInt(permissions, 8);
+  const mode = effectiveMode(Number.parseInt(permissions, 8));
   const text = Buffer.from(`${more.at(-1) ?? ''}${flags.includes('newline') ? '\n' : ''}`, 'latin1');
   try {
     if (writeIfSpecial(path, text)) return '';
@@ -129,7 +129,7 @@ function writeToFile(given: readonly string[]): Value {
 function isUnchanged(path: string, text: Buffer, { mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>): boolean {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (!found?.isFile() || found.size !== text.length || (found.mode & 0o7777) !== mode) return false;
-  const owner = [uid, formerOwner(path)[0], process.geteuid?.()].find((id) => id !== -1);
+  const owner = [uid, formerOwner(path)[0], process.geteuid?.() ?? 0].find((id) => id !== -1);
   if (found.uid !== owner || ![-1, found.gid].includes(gid)) return false;
   try {
     return readFileSync(path).equals(text);

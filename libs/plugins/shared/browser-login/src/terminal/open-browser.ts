@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process';
 /** The program that opens an address in the browser that a person likes best. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   darwin: ['open'],
-  win32: ['rundll32', 'url.dll,FileProtocolHandler'],
+  // By its name alone, Windows would prefer a program in the working directory.
+  win32: [`${process.env.SystemRoot ?? 'C:\\Windows'}\\System32\\rundll32.exe`, 'url.dll,FileProtocolHandler'],
 };
 
 /** @param failed hears why, if it does not work: there may be no screen */

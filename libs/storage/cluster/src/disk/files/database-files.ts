@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { copyFile, link, open, readdir, rename, rm } from 'node:fs/promises';
+import { copyFile, link, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncPath } from '@coffer/kernel';
 import { isTable, isWal } from '../check-files.ts';
 import { SYNCED_FILE } from './synced-file.ts';
 
@@ -18,12 +19,6 @@ export const databaseFolder = (folder: string): string =>
 /** The names of the files that hold a folder's data. All functions here throw errors of the file system. */
 export async function databaseFiles(folder: string): Promise<string[]> {
   return (await readdir(folder)).filter(isDatabaseFile);
-}
-
-/** Makes a file's contents, or a folder's names, durable. */
-export async function syncPath(path: string): Promise<void> {
-  const file = await open(path);
-  await file.sync().finally(() => file.close());
 }
 
 /** Puts the files of a database that is not open into another folder, too. Within a volume, that takes no space. */

@@ -1,9 +1,10 @@
-import { existsSync } from 'node:fs';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
+import { mkdtemp, open, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { isWindows } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
-import { Level } from 'level';
+import { loadLevel } from './load-level.ts';
 
 /** A server, or another command, has the database open. */
 export class FolderInUseError extends StorageError {
@@ -24,6 +25,8 @@ export const isLockError = (error: unknown): boolean =>
  * @throws FolderInUseError; errors of the file system; what `work` throws
  */
 export async function whileLocked<T>(folder: string, work: () => Promise<T>, scratchParent = folder): Promise<T> {
+  if (isWindows) return whileOpenExclusively(join(folder, 'LOCK'), work);
+  const Level = await loadLevel();
   const scratch = await mkdtemp(join(scratchParent, 'coffer-lock-'));
   try {
     await symlink(resolve(folder, 'LOCK'), join(scratch, 'LOCK'));
@@ -35,6 +38,17 @@ export async function whileLocked<T>(folder: string, work: () => Promise<T>, scr
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
+}
+
+/** Node does not export this flag of libuv. */
+const UV_FS_O_EXLOCK = 0x1000_0000;
+
+/** LevelDB's lock on Windows, where a symbolic link needs a privilege. */
+async function whileOpenExclusively<T>(path: string, work: () => Promise<T>): Promise<T> {
+  const lock = await open(path, constants.O_RDWR | constants.O_CREAT | UV_FS_O_EXLOCK).catch((error: unknown) => {
+    throw (error as NodeJS.ErrnoException).code === 'EBUSY' ? new FolderInUseError() : error;
+  });
+  return work().finally(() => lock.close());
 }
 
 /** Whether another process is known to have the database open. Nothing in the folder changes. */

@@ -1,16 +1,11 @@
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { syncPath } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { isTable, isWal } from '../../disk/check-files.ts';
 import { unlessCorrupt } from '../../disk/corrupt.ts';
 import { IDENTITY_KEY } from '../../disk/disk-keys.ts';
-import {
-  databaseFiles,
-  deleteDatabase,
-  installRebuilt,
-  linkDatabase,
-  syncPath,
-} from '../../disk/files/database-files.ts';
+import { databaseFiles, deleteDatabase, installRebuilt, linkDatabase } from '../../disk/files/database-files.ts';
 import { whileLocked } from '../../disk/files/lock-folder.ts';
 import { decodeIdentity, type DiskIdentity } from '../../disk/identity.ts';
 import { checkOwner } from '../../disk/load-disk.ts';

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { isWindows } from '@coffer/kernel';
 import { isTable } from '../../disk/check-files.ts';
 import { databaseFiles, databaseFolder } from '../../disk/files/database-files.ts';
 import { isInUse } from '../../disk/files/lock-folder.ts';
@@ -27,7 +28,7 @@ export async function verifyFolder(path: string): Promise<FolderVerdict> {
   const scratch = await mkdtemp(join(tmpdir(), 'coffer-verify-'));
   try {
     for (const name of await databaseFiles(folder))
-      await (isTable(name) ? symlink : copyFile)(join(folder, name), join(scratch, name));
+      await (isTable(name) && !isWindows ? symlink : copyFile)(join(folder, name), join(scratch, name));
     const { db, synced } = await openLevel(scratch, true);
     const { identity, expected } = await verifyDatabase(db, { batchMin: synced.batch }).finally(() => db.close());
     if (!expected) return identity ? 'no-digest' : 'empty';
