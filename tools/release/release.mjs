@@ -19,6 +19,7 @@ import { isDebians, makeDebianPackage } from './debian.mjs';
 import { manifestOf } from './packages.mjs';
 import { OWN_PLATFORM, PLATFORMS } from './platforms.mjs';
 import { obtainRuntime } from './runtime.mjs';
+import { addToPortablePackage, packPortablePackage } from './portable-package.mjs';
 import { stage } from './stage.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -91,9 +92,11 @@ const files = platforms.flatMap((platform) => {
   const debian = isDebians(platform)
     ? [makeDebianPackage({ root, staged, version, platform, into: out, level: values.level })]
     : [];
+  addToPortablePackage({ staged, scratch });
   rmSync(staged, { recursive: true });
   return [archive, ...debian];
 });
+files.push(packPortablePackage({ root, scratch, into: out, tarFlags: REPRODUCIBLE }));
 
 const sums = files.map(
   (file) => `${createHash('sha256').update(readFileSync(file)).digest('hex')}  ${basename(file)}\n`,

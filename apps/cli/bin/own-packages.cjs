@@ -6,7 +6,7 @@
  */
 const { existsSync } = require('node:fs');
 const { isBuiltin, registerHooks } = require('node:module');
-const { dirname, join, resolve } = require('node:path');
+const { dirname, isAbsolute, join, resolve } = require('node:path');
 const { fileURLToPath, pathToFileURL } = require('node:url');
 
 const root = resolve(__dirname, '../../..');
@@ -14,7 +14,8 @@ const rootUrl = pathToFileURL(join(root, '/')).href;
 const bundleUrl = `${rootUrl}apps/cli/dist/bundle/`;
 
 /** What is no path, no address and no module of Node's own: Node searches for it. */
-const isSearched = (specifier) => !isBuiltin(specifier) && !/^(\.{0,2}(\/|$)|(file|data|node):)/.test(specifier);
+const isSearched = (specifier) =>
+  !isBuiltin(specifier) && !isAbsolute(specifier) && !/^(\.{0,2}(\/|$)|(file|data|node):)/.test(specifier);
 
 /** Whether a folder between the one that asks and the root has the package. What lies above is not even looked at. */
 function isInstalled(specifier, parentUrl) {

@@ -1,0 +1,83 @@
+#!/usr/bin/env node
+/**
+ * The entry point of the portable npm package. Short commands run in this process. Others need flags or an environment
+ * that Node reads only at its start, and so restart: through the shell launcher beside this file, where there is a shell.
+ */
+const { existsSync, readFileSync, writeFileSync } = require('node:fs');
+const { basename, join } = require('node:path');
+
+const [major, minor] = process.versions.node.split('.').map(Number);
+if (major < 24 || (major === 24 && minor < 5)) {
+  process.stderr.write(`coffer: Node ${process.version} is too old. Install the latest Node 24.\n`);
+  process.exit(1);
+}
+
+const LAUNCHER = join(__dirname, 'coffer');
+const OWN_PACKAGES = join(__dirname, 'own-packages.cjs');
+const PROGRAM = join(__dirname, '../dist/bundle/coffer.mjs');
+const COMPILE_CACHE = join(__dirname, '../../../node_modules/.cache/coffer');
+const IGNORED_VARIABLES = /^coffer_ignored='(.*)'/m.exec(readFileSync(LAUNCHER, 'utf8'))[1].split(' ');
+/** They run for long, or start threads and processes that inherit Node's flags. */
+const RESTARTED_COMMANDS = ['server', 'agent', 'proxy', 'operator', 'mcp'];
+
+const { env } = process;
+const args = process.argv.slice(2);
+const isWindows = process.platform === 'win32';
+const calledAs = basename(process.argv[1]) === 'vault' ? 'vault' : 'coffer';
+
+/** Saves the caller's values as the launcher does, for caller-environment.ts. */
+function hardenEnvironment() {
+  const changes = {
+    ...Object.fromEntries(IGNORED_VARIABLES.map((name) => [name, undefined])),
+    NODE_OPTIONS: env.COFFER_NODE_OPTIONS,
+    NODE_COMPILE_CACHE: COMPILE_CACHE,
+    // For this process, @coffer/outbound applies it before the first TLS connection.
+    NODE_USE_SYSTEM_CA: '1',
+    COFFER_CALLED_AS: calledAs,
+    COFFER_CALLER_ENVIRON: undefined,
+  };
+  for (const [name, value] of Object.entries(changes)) {
+    env[`COFFER_SAVED_${name}`] = name in env ? `=${env[name]}` : '';
+    if (value) env[name] = value;
+    else delete env[name];
+  }
+}
+
+function excludeMemoryFromCoreDumps() {
+  if (process.platform !== 'linux' || env.COFFER_CORE_DUMPS) return;
+  try {
+    writeFileSync('/proc/self/coredump_filter', '0');
+  } catch (error) {
+    // Some sandboxes have no writable /proc.
+    if (!['ENOENT', 'EACCES', 'EPERM', 'EROFS'].includes(error.code)) throw error;
+  }
+}
+
+function runHere() {
+  // Without a listener, it opens a debugger.
+  process.on('SIGUSR1', () => undefined);
+  hardenEnvironment();
+  require('node:module').enableCompileCache(COMPILE_CACHE);
+  require(OWN_PACKAGES);
+  void import(require('node:url').pathToFileURL(PROGRAM).href);
+}
+
+function restart() {
+  const { replaceProcess } = require('./replace-process.cjs');
+  if (!isWindows && existsSync('/bin/sh')) {
+    const script = 'coffer_node=$1 coffer_launcher=$2; shift 2; . "$coffer_launcher"';
+    // Given no Node, the launcher takes the one in the PATH, and tests which of V8's flags it has.
+    const node = major === 24 ? process.execPath : '';
+    replaceProcess('/bin/sh', ['-c', script, join(__dirname, calledAs), node, LAUNCHER, ...args]);
+    return;
+  }
+  hardenEnvironment();
+  const memory = (args[0] === 'server' && env.COFFER_MEMORY_OPTIONS?.match(/\S+/g)) || [];
+  const flags = ['--disable-sigusr1', '--use-system-ca', ...memory, '--require', OWN_PACKAGES];
+  replaceProcess(process.execPath, [...flags, PROGRAM, ...args]);
+}
+
+excludeMemoryFromCoreDumps();
+const hasNodeSettings = [...IGNORED_VARIABLES, 'COFFER_NODE_OPTIONS'].some((name) => env[name]);
+if (hasNodeSettings || RESTARTED_COMMANDS.includes(args[0])) restart();
+else runHere();
