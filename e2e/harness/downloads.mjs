@@ -9,6 +9,7 @@ import {
 } from '../../libs/testing/dist/databases/index.js';
 import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildControllerClients } from '../controllers/clients.mjs';
+import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { programOf, supportedReleases } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
@@ -24,11 +25,13 @@ const DOWNLOADS = {
   kubernetes: kubernetesPrograms,
   mongodb: mongodbPrograms,
   moto: () => pythonPrograms('e2e-moto', motoRequirements),
+  musl: muslRuntime,
   nomad: nomadPrograms,
   async releases() {
     for (const release of supportedReleases) await programOf(release);
   },
   vault: () => condaPrograms('vault', ['vault=2.0.1', 'terraform=1.15', 'terraform-provider-vault=5.9.0']),
+  wine: wineRuntime,
 };
 
 const [name] = process.argv.slice(2);

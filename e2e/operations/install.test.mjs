@@ -8,7 +8,7 @@ import { cleanEnvironment } from '../harness/cluster.mjs';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
 import { blocksOf, inOwnTerminal, runScript } from '../harness/printed-commands.mjs';
-import { root } from '../harness/program.mjs';
+import { node, root } from '../harness/program.mjs';
 import { PATH, copySource } from './source-copy.mjs';
 
 const printed = (heading) => blocksOf('getting-started/install.md', heading).join('');
@@ -86,6 +86,13 @@ describe('installing', { skip: !isPossible() && 'needs root and overlayfs', time
 
     it('from the archive', () => {
       assertServes(`${printed('Archive')}head -n 1 ~/coffer/LICENSE${SERVE}`);
+    });
+
+    it('from the portable tarball', () => {
+      const licence = 'head -n 1 ~/portable/lib/node_modules/coffer/LICENSE';
+      // The checkout is hidden while the server runs.
+      const setUp = `mkdir -p ~/portable/bin; cp '${node}' ~/portable/bin; export npm_config_prefix=~/portable npm_config_offline=true\n`;
+      assertServes(`${setUp}${printed('Portable tarball')}${licence}${SERVE}`, `${folder}/portable/bin:${PATH}`);
     });
 
     it('by apt', () => {

@@ -63,6 +63,7 @@ subjects:
   openapi: []
   operations: [apps/server, libs/base/config, libs/base/metrics, libs/base/outbound, deploy, tools/release, Dockerfile]
   pki: [libs/plugins/secrets/pki, libs/plugins/secrets/acme, libs/formats/x509]
+  platforms: [apps/cli, libs/base/kernel, libs/clients/agent, tools/release]
   plugins: [libs/core/plugins, libs/integrations/plugin-protocol]
   releases: [apps/server, libs/node, libs/sdk, helm, releases.json]
   replication: [libs/storage/replication, libs/node, libs/core/pipeline]
@@ -152,9 +153,21 @@ tasks:
     run: e2e/harness/downloads.mjs kubernetes
   setup/mongodb: { tier: setup, seconds: 15, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs mongodb }
   setup/moto: { tier: setup, seconds: 60, needs: [python], check: true, run: e2e/harness/downloads.mjs moto }
+  setup/musl:
+    tier: setup
+    seconds: 25
+    needs: [root, debootstrap, patchelf, python]
+    check: true
+    run: e2e/harness/downloads.mjs musl
   setup/nomad: { tier: setup, seconds: 5, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
   setup/releases: { tier: setup, seconds: 110, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
   setup/vault: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
+  setup/wine:
+    tier: setup
+    seconds: 65
+    needs: [root, debootstrap, patchelf]
+    check: true
+    run: e2e/harness/downloads.mjs wine
 
   lint: { tier: core, seconds: 220, needs: [history], check: true, run: tools/test/lint.mjs }
   format: { tier: core, seconds: 180, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
@@ -399,8 +412,8 @@ tasks:
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, vault], run: e2e/access/vault.mjs --seed=1 }
 
-  agent/caller-environment: { tier: rotating, seconds: 6 }
   agent/agent: { tier: rotating, seconds: 27 }
+  agent/caller-environment: { tier: rotating, seconds: 6 }
   agent/changes: { tier: rotating, seconds: 12 }
   agent/go-tables: { tier: rotating, seconds: 10, needs: [go] }
   agent/go-templates: { tier: rotating, seconds: 4, needs: [go] }
@@ -648,6 +661,10 @@ tasks:
     needs: [acme-clients, go, java, knot, openssl, python, strongswan]
     env: { COFFER_LINT_ALL: dist/linted-certificates }
   pki/post-quantum: { tier: rotating, seconds: 8, needs: [micromamba, openssl] }
+
+  platforms/linux: { tier: rotating, seconds: 60, needs: [openssl] }
+  platforms/musl: { tier: rotating, seconds: 60, needs: [musl, openssl] }
+  platforms/wine: { tier: rotating, seconds: 150, needs: [netns, openssl, wine] }
 
   plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }

@@ -67,6 +67,7 @@ export const REQUIREMENTS = {
   // The task runs in namespaces with a daemon and a token of its own.
   opencryptoki: debian('opencryptoki opensc', 'pkcsslotd pkcs11-tool'),
   openssl: debian('openssl'),
+  patchelf: debian('patchelf'),
   pebble: debian('pebble'),
   pgbouncer: debian('pgbouncer'),
   'pkcs11-compiler': debian('g++ libp11-kit-dev', 'g++ /usr/include/p11-kit-1/p11-kit/pkcs11.h'),

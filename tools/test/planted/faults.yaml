@@ -195,8 +195,8 @@ snapshot-file-not-synced:
 backup-rename-not-synced:
   kind: durability
   file: libs/node/src/replication/replication-folder.ts
-  find: folder.sync().finally(() => folder.close())
-  replace: folder.close()
+  find: await syncPath(this.#path);
+  replace: ''
   test:
     file: libs/node/src/snapshots/durable-files.spec.ts
     name: a secondary's backup is synced, renamed, and its directory synced
