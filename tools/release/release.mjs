@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /**
- * Makes a release of this checkout: an archive for each platform that needs nothing else, Debian packages, and their checksums.
+ * Makes a release of this checkout: an archive for each platform that needs nothing else, Debian packages, the portable npm
+ * tarball, and their checksums.
  *
  *   node tools/release/release.mjs [--platform=linux-x64,linux-arm64,…] [--out=dist/release] [--level=9, of gzip]
  *                                     [--key=FILE, Ed25519 in PEM, that signs the checksums]
