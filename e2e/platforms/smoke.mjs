@@ -20,7 +20,7 @@ function script(name, source) {
 }
 
 /** Wine's cmd.exe does not understand an escaped space in a program's path. */
-const callable = (path) => (process.env.WINEPATH ? `.\\${basename(path)}` : path);
+const callable = (path) => (process.env.WINECONFIGDIR ? `.\\${basename(path)}` : path);
 
 /** @returns {string} the arguments that start an agent with this configuration */
 function agent(config, sinks = []) {

@@ -7,8 +7,9 @@ const { existsSync, readFileSync, writeFileSync } = require('node:fs');
 const { basename, join } = require('node:path');
 
 const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 24 || (major === 24 && minor < 5)) {
-  process.stderr.write(`coffer: Node ${process.version} is too old. Install the latest Node 24.\n`);
+// Those with the APIs used here. The program itself tests for the fault in JSON.parse.
+if (!((major === 22 && minor >= 19) || (major === 24 && minor >= 5) || major > 24)) {
+  process.stderr.write(`coffer: Node ${process.version} is not supported. Use 24.24 or later, or a 22 from 22.19.\n`);
   process.exit(1);
 }
 
@@ -66,8 +67,8 @@ function restart() {
   const { replaceProcess } = require('./replace-process.cjs');
   if (!isWindows && existsSync('/bin/sh')) {
     const script = 'coffer_node=$1 coffer_launcher=$2; shift 2; . "$coffer_launcher"';
-    // Given no Node, the launcher takes the one in the PATH, and tests which of V8's flags it has.
-    const node = major === 24 ? process.execPath : '';
+    // Given no Node, the launcher takes the one in the PATH, and tests which of the server's V8 flags it has.
+    const node = major === 24 || args[0] !== 'server' ? process.execPath : '';
     replaceProcess('/bin/sh', ['-c', script, join(__dirname, calledAs), node, LAUNCHER, ...args]);
     return;
   }
