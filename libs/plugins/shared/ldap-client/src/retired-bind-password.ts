@@ -52,6 +52,7 @@ export const bindCredential = <C extends BindConfig>(
   pendingOf: (config) => (config.nextPassword ? withPassword(config, config.nextPassword) : undefined),
   withCredential: (config, from) => withPassword(config, from.directory.bindPassword),
   isMoved,
+  acceptsFormer: true,
   authenticate: (config, signal) => bind(config, bindNameOf(config), signal),
 });
 

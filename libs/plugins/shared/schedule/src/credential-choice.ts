@@ -13,6 +13,7 @@ export class CredentialChoice<C> {
   readonly #sinceMs: number;
   #retryAtMs = Number.NEGATIVE_INFINITY;
   #accepted: C | undefined;
+  #isConfirmed = false;
   #choosing: Promise<C | undefined> | undefined;
 
   constructor(mount: MountContext, authenticate: Authenticate<C>, configured: C, fallbacks: readonly C[]) {
@@ -23,14 +24,23 @@ export class CredentialChoice<C> {
     this.#sinceMs = mount.clock.monotonicMs();
   }
 
-  /** The one that the server last accepted, if any. Concurrent calls share their logins. */
-  choose(): Promise<C | undefined> {
-    return (this.#choosing ??= this.#tryEach().finally(() => (this.#choosing = undefined)));
+  /** The configured credential works, and the fallbacks are no longer needed. */
+  get isConfirmed(): boolean {
+    return this.#isConfirmed;
   }
 
-  async #tryEach(): Promise<C | undefined> {
+  /**
+   * The one that the server last accepted, if any. Concurrent calls share their logins.
+   *
+   * @param isFinal whether a login with the configured credential confirms it
+   */
+  choose(isFinal: boolean): Promise<C | undefined> {
+    return (this.#choosing ??= this.#tryEach(isFinal).finally(() => (this.#choosing = undefined)));
+  }
+
+  async #tryEach(isFinal: boolean): Promise<C | undefined> {
     const { configured, fallbacks } = this;
-    if (this.#accepted === configured) return configured;
+    if (this.#isConfirmed) return configured;
     const nowMs = this.#mount.clock.monotonicMs();
     const isRetry = nowMs >= this.#retryAtMs;
     // The interval doubles.
@@ -40,6 +50,7 @@ export class CredentialChoice<C> {
       if (!(await isAccepted(this.#mount, this.#authenticate, candidate))) continue;
       if (isRetry && candidate !== configured)
         this.#mount.log.warn('the configured root credential does not work; using the one that it replaced');
+      this.#isConfirmed = isFinal && candidate === configured;
       return (this.#accepted = candidate);
     }
     return this.#accepted;

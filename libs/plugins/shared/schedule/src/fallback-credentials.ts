@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { equalInConstantTime } from '@coffer/kernel';
+import { equalInConstantTime, trustedMs } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
 import type { Collection, MountContext, RequestContext, Singleton, StorageView } from '@coffer/sdk';
 import { isAccepted } from './credential-check.ts';
@@ -12,6 +12,8 @@ export const IMPORT_HEADER = 'x-coffer-import-run';
 
 const ROOT = 'root';
 const REPLACED_MAX = 4;
+/** Active Directory accepts a former password for an hour, and clouds accept a deleted key for minutes. */
+const GRACE_MS = 2 * 3_600_000;
 
 /** Stored apart from the configuration, which an older node rewrites without the members that it does not know. */
 interface Fallbacks<C> {
@@ -19,6 +21,8 @@ interface Fallbacks<C> {
   readonly written: { readonly salt: string; readonly digest: string } | undefined;
   /** Whole configurations, which bind each secret to its server and account. Newest first. */
   readonly replaced: readonly C[];
+  /** Until then, a credential that works may still be one that a rotation has just replaced. */
+  readonly graceEndMs?: number;
 }
 
 /** How a configuration `C` holds its root credential. */
@@ -34,6 +38,8 @@ export interface CredentialSpec<C> {
   /** Whether `after` names another server or account, or weakens the server's verification. */
   readonly isMoved: (before: C, after: C) => boolean;
   readonly authenticate: Authenticate<C>;
+  /** The server may accept a former credential long after a rotation. */
+  readonly acceptsFormer?: boolean;
 }
 
 /** `CredentialSpec.configs` for a mount with one configuration. */
@@ -68,7 +74,7 @@ export class FallbackCredentials<C> {
   /** Call it with each write. It contacts the server only if a credential is at stake, and then warns of a failure. */
   async record({ view, request, warn }: RequestContext, write: ConfigWrite<C>, name = ROOT): Promise<void> {
     const { before, after, isVerified } = write;
-    const { secretOf, authenticate } = this.#spec;
+    const { secretOf, authenticate, acceptsFormer, isMoved } = this.#spec;
     if (secretOf(after) === '') return this.clear(view, name);
     const held = this.#heldBy(before);
     const stored = held.length > 0 ? await this.#records.get(view, name) : undefined;
@@ -80,11 +86,14 @@ export class FallbackCredentials<C> {
     const written =
       isImport || this.#isAmong(former, after) ? known : { salt, digest: digestOf({ salt }, secretOf(after)) };
     let replaced = former.filter((one) => !this.#isAmong(this.#heldBy(after), one)).slice(0, REPLACED_MAX);
+    // A move stores even a credential that is known to be outdated.
+    const hasGrace = (one: C): boolean => acceptsFormer === true || isMoved(one, after);
     if (replaced.length > 0 && !isImport) {
-      if (isVerified || (await isAccepted(this.#mount, authenticate, after))) replaced = [];
+      if (isVerified || (await isAccepted(this.#mount, authenticate, after))) replaced = replaced.filter(hasGrace);
       else warn(this.#warningOf(replaced, after));
     }
-    this.#records.put(view, name, { written, replaced });
+    const graceEndMs = replaced.some(hasGrace) ? this.#mount.clock.nowMs() + GRACE_MS : 0;
+    this.#records.put(view, name, { written, replaced, graceEndMs });
   }
 
   /** Call it when the configuration is deleted. */
@@ -95,22 +104,24 @@ export class FallbackCredentials<C> {
 
   /** The configuration with each kept credential that belongs to its server and account. */
   async list(config: C, name = ROOT): Promise<readonly C[]> {
-    return this.#applicable(await this.#replaced(name), config);
+    return this.#applicable((await this.#records.get(this.#mount.view, name))?.replaced ?? [], config);
   }
 
   /** The configuration to connect with: `config` itself, unless only a replaced credential works. */
   async resolve(config: C, name = ROOT): Promise<C> {
-    const replaced = await this.#replaced(name);
+    const { replaced = [], graceEndMs = 0 } = (await this.#records.get(this.#mount.view, name)) ?? {};
     if (replaced.length === 0) this.#choices.delete(name);
     if (replaced.length === 0 || this.#spec.secretOf(config) === '') return config;
     const fallbacks = this.#applicable(replaced, config);
+    const isFinal = trustedMs(this.#mount.clock) >= graceEndMs;
+    if (!isFinal && fallbacks.length === 0) return config;
     let choice = this.#choices.get(name);
     if (!choice || !isDeepStrictEqual([choice.configured, choice.fallbacks], [config, fallbacks])) {
       choice = new CredentialChoice(this.#mount, this.#spec.authenticate, config, fallbacks);
       this.#choices.set(name, choice);
     }
-    const accepted = await choice.choose();
-    if (accepted !== choice.configured) return accepted ?? config;
+    const accepted = await choice.choose(isFinal);
+    if (!choice.isConfirmed) return accepted === undefined || accepted === choice.configured ? config : accepted;
     if (this.#mount.system.isActive())
       await this.#keepOnly(config, config, name).catch((error: unknown) => {
         this.#mount.log.warn('failed to delete a replaced root credential; the next use retries', { error });
@@ -135,10 +146,6 @@ export class FallbackCredentials<C> {
       if (working !== expected) configs.put(view, name, working);
       this.#records.put(view, name, { ...stored, replaced: [] });
     });
-  }
-
-  async #replaced(name: string): Promise<readonly C[]> {
-    return (await this.#records.get(this.#mount.view, name))?.replaced ?? [];
   }
 
   #applicable(replaced: readonly C[], config: C): readonly C[] {
