@@ -1,6 +1,6 @@
-/* Warnings that withdrawn access may still work in another region. Any screen's write can bring them. */
+/* Warnings that withdrawn access may still work in another region or on another server, from any screen's write. */
 
-const ABOUT_SITES = /(?:performance secondar|former primary).{1,200} may (?:honor|serve)/;
+const ABOUT_SITES = /(?:performance secondar|former primary).{1,200} may (?:honor|serve)|may still be valid/;
 
 let current: readonly string[] = [];
 const listeners = new Set<() => void>();

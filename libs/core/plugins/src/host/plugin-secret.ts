@@ -56,8 +56,9 @@ export const pluginSecret = defineSecretType('plugin', {
     const ttlSeconds = incrementSeconds || renewed.ttlSeconds;
     return { ttlSeconds, maxTtlSeconds: renewed.maxTtlSeconds, internal: { ...renewed } };
   },
-  async revoke(mount: PluginMount, kept: Kept, { request, relativePath }) {
-    await send(mount, 'revoke', { kept, path: relativePath, data: request.data }, {}, request.signal);
+  async revoke(mount: PluginMount, kept: Kept, { request, relativePath, warn }) {
+    const reply = await send(mount, 'revoke', { kept, path: relativePath, data: request.data }, {}, request.signal);
+    for (const warning of reply?.warnings ?? []) warn(`the secret may still be valid, as the plugin warns: ${warning}`);
   },
 });
 

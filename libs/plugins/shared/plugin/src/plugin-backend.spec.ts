@@ -198,6 +198,13 @@ describe('faults of an engine', () => {
     ]);
   });
 
+  it('pass on the warning of a revocation', async () => {
+    const revoke = (_: Sample, _internal: unknown, { warn }: { warn: (text: string) => void }) => warn('not confirmed');
+    const { ask } = mounted({ secretTypes: [{ type: 'user', revoke }] });
+    const { secret } = (await ask('read', 'creds/a')).response ?? {};
+    expect((await ask('revoke', 'creds/a', {}, { secret })).response?.warnings).toEqual(['not confirmed']);
+  });
+
   it('fail a revocation with an error, also one that clients would get as a raw response', async () => {
     const revoke = () => Promise.reject(new RequestError('not-found'));
     const { ask } = mounted({ secretTypes: [{ type: 'user', revoke }] });

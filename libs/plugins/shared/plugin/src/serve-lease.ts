@@ -32,9 +32,16 @@ function leased(
   return [type, JSON.parse(kept.internal) as JsonObject, work];
 }
 
-export async function revokeLease(running: RunningEngine, wire: WireRequest, signal: AbortSignal): Promise<undefined> {
+export async function revokeLease(
+  running: RunningEngine,
+  wire: WireRequest,
+  signal: AbortSignal,
+): Promise<WireResponse | undefined> {
   const [type, internal, work] = leased(running, wire, signal);
-  await running.transact(work, async (context) => type.revoke(running.live.engine, internal, context));
+  return running.transact(work, async (context, warnings) => {
+    await type.revoke(running.live.engine, internal, context);
+    return warnings.length > 0 ? { data: 'null', warnings } : undefined;
+  });
 }
 
 /** For a secret whose request the server has cancelled: it gets no lease. @throws what the engine throws */
