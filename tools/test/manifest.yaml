@@ -662,9 +662,9 @@ tasks:
     env: { COFFER_LINT_ALL: dist/linted-certificates }
   pki/post-quantum: { tier: rotating, seconds: 8, needs: [micromamba, openssl] }
 
-  platforms/linux: { tier: rotating, seconds: 60, needs: [openssl] }
-  platforms/musl: { tier: rotating, seconds: 60, needs: [musl, openssl] }
-  platforms/wine: { tier: rotating, seconds: 150, needs: [netns, openssl, wine] }
+  platforms/linux: { tier: rotating, seconds: 105, needs: [openssl] }
+  platforms/musl: { tier: rotating, seconds: 90, needs: [musl, openssl] }
+  platforms/wine: { tier: rotating, seconds: 190, needs: [netns, openssl, wine] }
 
   plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
