@@ -78,7 +78,7 @@ export interface SecretTree {
   /** Texts that operators attached; left out where there is no such thing. */
   readonly customMetadata?: (view: ReadableView, name: string) => MaybePromise<WholeSecret['customMetadata']>;
   /** Event types for expiry dates in custom metadata, which the core sends. The engine must call `trackExpiry`. */
-  readonly expiryEvents?: { readonly expiring: MountEvent['type']; readonly expired: MountEvent['type'] };
+  readonly expiryEvents?: Readonly<Record<'expiring' | 'expired', MountEvent['type']>>;
   readonly take: (view: ReadableView, name: string) => MaybePromise<WholeSecret | undefined>;
   /** The secret as the mount's settings let it be stored. Left out: as it is. */
   readonly admit?: (arriving: ArrivingSecret) => MaybePromise<WholeSecret>;
