@@ -14,7 +14,7 @@ import { obtainRuntime } from '../../tools/release/runtime.mjs';
 import { blocksOf } from '../harness/printed-commands.mjs';
 import { freePort, node, root } from '../harness/program.mjs';
 
-/** No newer Node need exist: the pinned executable is relabelled, with a version of the same length. */
+/** No newer Node need exist: the pinned executable is relabelled. */
 const NEWER = NODE_VERSION.replace(/\.\d+/, (minor) => minor.replace(/\d/g, '9'));
 const NAME = `node-v${NEWER}-${OWN_PLATFORM}`;
 const pinned = downloadNode(root, OWN_PLATFORM);
@@ -33,11 +33,9 @@ const refuses = (stderr, ...args) =>
 before(async () => {
   fs.cpSync(pinned, join(folder, NAME), { recursive: true });
   const program = join(folder, NAME, 'bin/node');
-  fs.writeFileSync(
-    program,
-    fs.readFileSync(program, 'latin1').replaceAll(`node.js/v${NODE_VERSION}`, `node.js/v${NEWER}`),
-    'latin1',
-  );
+  // Node does not start if its own version string changes, so the new label is appended.
+  const unlabelled = fs.readFileSync(program, 'latin1').replaceAll('node.js/v', 'NODE.JS/v');
+  fs.writeFileSync(program, `${unlabelled}node.js/v${NEWER}`, 'latin1');
   sh(`openssl req -x509 -newkey ed25519 -nodes -subj /CN=mirror -addext subjectAltName=IP:127.0.0.1 -keyout tls.key -out tls.pem
     mkdir -p good/v${NEWER} altered/v${NEWER} forged/v${NEWER}
     tar -c ${NAME} | gzip -1 >good/v${NEWER}/${NAME}.tar.gz
