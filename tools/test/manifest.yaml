@@ -18,7 +18,7 @@
 budgets: { changed: 110, fast: 450, ci: 2340 }
 
 # Into how many parts the rotating tier is divided.
-shares: 12
+shares: 18
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
