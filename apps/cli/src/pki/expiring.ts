@@ -44,7 +44,7 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
   print.line(
     rows.length > 0
       ? titledTable(['Expires (UTC)', 'Days', 'Name', 'Mount'], rows)
-      : 'No certificate expires in this period.',
+      : `No certificate expires in this period${args.length > 0 ? '' : ' in the mounts that the token may list'}.`,
   );
   return 0;
 }
