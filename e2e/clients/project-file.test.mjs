@@ -48,6 +48,7 @@ it('gives commands the address, namespace, login and paths, also in a subdirecto
   assert.equal(await run('run printenv A B'), 'dev\ndev\n');
   assert.equal(await run('run -env=prod printenv A B'), 'dev\nprod\n');
   assert.equal(await run('run -path=kv/prod printenv A B', 1), 'prod\n');
+  assert.equal(await run('run -set=B=${A}! printenv A B'), 'dev\ndev!\n');
   assert.match(await run('run -env=qa true', 1), /no environment "qa".*dev, prod/);
   assert.equal(await run('kv get -field=B kv/prod'), 'prod');
   await run('login root');
@@ -68,6 +69,15 @@ it('asks before the first login, and again when the auth method changes', async 
   await run(LOGIN);
   await run(init('-force -login-path=other'), 0, { HOME: newFolder() });
   assert.match(await run(LOGIN, 1), /-yes to send your credentials .* at "other"/);
+});
+
+it('cannot put the token into a variable', async () => {
+  const env = { VAULT_ADDR: server.url, VAULT_TOKEN: 'root' };
+  for (const path of ['auth/token/lookup-self', 'team/auth/token/lookup-self', 'sys/mounts'])
+    for (const dev of [{ paths: [path] }, { variables: { URL: `https://a.test/\${${path}#id}` } }]) {
+      writeFileSync(join(cwd, '.coffer.json'), JSON.stringify({ address: server.url, environments: { dev } }));
+      assert.match(await run('run -env=dev true', 2, env), /is not in a secrets engine/);
+    }
 });
 
 it('sends a new address nothing before consent, and never an existing token', async (t) => {

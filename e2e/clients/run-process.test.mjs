@@ -44,6 +44,7 @@ it('says why a program cannot start', async () => {
     [['echo $KEY'], 127, /"echo \$KEY": command not found/],
     [['/etc/passwd'], 126, /permission denied/],
     [[...large.map((path) => `-path=secret/${path}`), 'true'], 126, /together exceed/],
+    [['-output-policy', 'true'], 1, /not a single request/],
     [[], 1, /Give the command/],
     [['-watch-interval=1s', 'true'], 1, /needs -watch/],
     [['-path=secret/data/app', 'true'], 2, /leave out "data\/"/],

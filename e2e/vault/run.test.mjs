@@ -84,7 +84,7 @@ for (const [name, startServer] of Object.entries({ Coffer: startDevServer, Vault
     it("resolves references with the caller's token, and only to KV secrets and named paths", async () => {
       for (const [reference, message] of Object.entries({
         '${secret/billing#KEY}': /Error reading secret\/billing[^]*permission denied/,
-        '${auth/token/lookup-self#id}': /neither a KV secret/,
+        '${auth/token/lookup-self#id}': /not in a secrets engine/,
         '${secret/../../auth/token/lookup-self#id}': /Invalid path/,
         '${database/creds/shop#password}': /neither a KV secret/,
       })) {
@@ -117,7 +117,8 @@ for (const [name, startServer] of Object.entries({ Coffer: startDevServer, Vault
       const flags = ['-path=secret/shop/linked', '-path=database/creds/shop', '-resolve-references'];
       for (const token of [narrow, 'root']) {
         const result = await start([...flags, 'sh', '-c', 'psql "$URL" -wAtc "SELECT 1"; exit 3'], token).ended;
-        assert.deepEqual([result.code, result.stdout, result.stderr, users()], [3, '1\n', '', '0']);
+        assert.deepEqual([result.code, result.stdout, users()], [3, '1\n', '0']);
+        assert.doesNotMatch(result.stderr, /WARNING|Error/);
       }
     });
 
@@ -169,6 +170,25 @@ for (const [name, startServer] of Object.entries({ Coffer: startDevServer, Vault
       const [, login] = await running.printed(/login .+\nlogin (.+)\n/);
       assert.ok(works(login));
       await end(running);
+    });
+
+    it('replaces credentials that an operator has revoked', async () => {
+      const running = start(['-watch', '-watch-interval=1s', '-path=database/creds/shop', ...SHOW_LOGIN]);
+      await running.printed(/login/);
+      await api('sys/leases/revoke-prefix/database/creds/shop', {});
+      assert.ok(works((await running.printed(/login .+\nlogin (.+)\n/))[1]));
+      assert.doesNotMatch(await end(running), /WARNING/);
+    });
+
+    it('says that it waits for a revocation, and gives up on Ctrl-C', async (t) => {
+      const running = start(['-path=database/creds/shop', ...SHOW_LOGIN]);
+      await running.printed(/login/);
+      process.kill(server.process.pid, 'SIGSTOP');
+      t.after(() => process.kill(server.process.pid, 'SIGCONT'));
+      running.child.stdin.end();
+      await running.printed(/waiting for the server to revoke/);
+      running.child.kill('SIGINT');
+      assert.equal((await running.ended).signal, 'SIGINT');
     });
 
     it('warns when the database does not revoke the credentials', async () => {

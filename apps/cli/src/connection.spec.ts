@@ -47,8 +47,18 @@ it("uses the user's token for the user's address, and the file's namespace only 
   expect(await settingsOf(A, own)).toMatchObject({ token: 'own', namespace: 'team/' });
   expect(await settingsOf(A, { VAULT_NAMESPACE: 'x' })).toMatchObject({ token: 'of-a', namespace: 'x/' });
   const other = { address: 'https://b.test', token: 'stored', namespace: undefined };
-  for (const name of ['VAULT_ADDR', 'VAULT_AGENT_ADDR'])
-    expect(await settingsOf(A, { [name]: other.address })).toMatchObject(other);
+  for (const name of ['VAULT_ADDR', 'VAULT_AGENT_ADDR']) {
+    await expect(connect(A, { [name]: other.address })).rejects.toThrow('-namespace');
+    expect(await settingsOf(A, { [name]: other.address, VAULT_NAMESPACE: 'root' })).toMatchObject(other);
+  }
+});
+
+it('warns of another address, and of a namespace that the user has not approved', async () => {
+  const warningOf = async (project: object) => (await connect(project, { VAULT_ADDR: A.address })).warning;
+  expect(await warningOf(A)).toBeUndefined();
+  expect(await warningOf({ address: A.address })).toBeUndefined();
+  expect(await warningOf({ ...A, namespace: 'other' })).toContain('namespace "other"');
+  expect(await warningOf({ address: 'https://b.test' })).toContain('Using https://a.test, not https://b.test');
 });
 
 it("keeps the token in the user's token helper, and takes no other token from it", async () => {

@@ -20,7 +20,7 @@ export const runCommand: Command = {
   name: 'run',
   synopsis: 'Run a program with secrets in its environment',
   usage: '[options] -- COMMAND [ARGS...]',
-  help: 'Starts a program with each key of the secrets as an environment variable, and exits with its exit code. Dynamic credentials are renewed while it runs, and revoked when it exits. No secret is written to disk.\n\n    $ vault run -path=secret/shop/dev -- npm run dev\n\nWithout -path or -set, the paths come from the project file ("vault project init"):\n\n    $ vault run -env=staging -watch -- python app.py',
+  help: 'Starts a program with each key of the secrets as an environment variable, and exits with its exit code. Dynamic credentials are renewed while it runs, and revoked when it exits. No secret is written to disk.\n\n    $ vault run -path=secret/shop/dev -- npm run dev\n\nWithout -path, the paths come from the project file (see "project init"):\n\n    $ vault run -env=staging -watch -- python app.py',
   http: true,
   foreignWords: true,
   flags: [

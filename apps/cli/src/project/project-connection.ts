@@ -37,6 +37,13 @@ export async function projectConnection(
       `Nothing was sent: ${file} names the server ${address}, which you have not approved.\n` +
         'Run "coffer login", or set VAULT_ADDR to use a token that you have already.',
     );
+  const hasOwnNamespace = flags.has('namespace') || fromEnvironment(env, 'NAMESPACE') !== undefined;
+  // It may be another name of the same server, where a write would go to the root namespace.
+  if (addressSource === 'override' && project.namespace !== undefined && !hasOwnNamespace)
+    throw new SetupError(
+      `Nothing was sent: ${file} names the namespace "${project.namespace}" of ${project.address}, not of ${address}.\n` +
+        'Choose one with -namespace or VAULT_NAMESPACE ("root" for none), or set COFFER_PROJECT=off.',
+    );
 
   const helper = async (): Promise<TokenHelper> => {
     const saved = await savedLogin(server, env);
@@ -49,12 +56,17 @@ export async function projectConnection(
     COFFER_NAMESPACE: fromEnvironment(env, 'NAMESPACE') ?? server.namespace,
     ...(isOfFile && { COFFER_ADDR: address, COFFER_MFA: '', VAULT_MFA: '' }),
   };
-  const unused = `VAULT_TOKEN is not used, because the address comes from ${file}. To use it, set VAULT_ADDR too.`;
+  const isNewNamespace = project.namespace !== undefined && !hasOwnNamespace && !asksForApproval && !isApproved(server);
+  const warnings = {
+    file: ownToken && `VAULT_TOKEN is not used, because the address comes from ${file}. To use it, set VAULT_ADDR too.`,
+    user: isNewNamespace ? `Using the namespace "${project.namespace}" of ${file}.` : undefined,
+    override: `Using ${address}, not ${project.address} of ${file}.`,
+  };
   return {
     settings: clientSettings(flags, variables, token),
     helper,
     project: { ...project, addressSource },
-    warning: isOfFile && ownToken !== undefined ? unused : undefined,
+    warning: warnings[addressSource],
   };
 }
 

@@ -30,7 +30,23 @@ export class Credentials {
   add(secret: ReadSecret, onExpiring: () => void): void {
     this.#secrets.add(secret);
     if (secret.response.lease_id) this.renewToken();
-    void this.#renew(secret.path, secret.response, onExpiring);
+    void this.#renew(secret.path, secret.response, () => this.#secrets.has(secret), onExpiring);
+  }
+
+  /** Those whose leases the server no longer has: an operator has revoked them, or the machine has slept. */
+  async ended(): Promise<readonly ReadSecret[]> {
+    const ended: ReadSecret[] = [];
+    for (const secret of this.#secrets) {
+      const { lease_id } = secret.response;
+      try {
+        if (lease_id) await this.#client.send({ method: 'PUT', path: 'sys/leases/lookup', body: { lease_id } });
+      } catch (error) {
+        // Of any other failure, the next renewal warns.
+        if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;
+        if (error instanceof ApiError && error.status === 400) ended.push(secret);
+      }
+    }
+    return ended;
   }
 
   /** Starts to renew the token, unless that has been done. */
@@ -70,8 +86,11 @@ export class Credentials {
       const response = await this.#client.send({ method: 'GET', path: 'auth/token/lookup-self' });
       const auth = authOf(token, response?.data ?? {});
       if (auth.lease_duration === 0) return;
-      await this.#renew('the token', { auth }, () =>
-        this.#warn('The token cannot be renewed further, and its leases end with it. Log in, and start again.'),
+      await this.#renew(
+        'the token',
+        { auth },
+        () => true,
+        () => this.#warn('The token cannot be renewed further, and its leases end with it. Log in, and start again.'),
       );
     } catch (error) {
       if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;
@@ -79,15 +98,17 @@ export class Credentials {
     }
   }
 
-  async #renew(name: string, response: ApiResponse, onExpiring: () => void): Promise<void> {
+  async #renew(name: string, response: ApiResponse, isInUse: () => boolean, onExpiring: () => void): Promise<void> {
     const { signal } = this.#stop;
     const warn: Log['warn'] = (_, fields) => this.#warn(`Error renewing ${name}: ${messageOf(fields?.error)}`);
+    // The server warns of each renewal that the maximum TTL has shortened.
+    const client = new ApiClient({ ...this.#client.settings, onWarnings: undefined });
     await keepLease(
       response,
       TIMING,
       { clock: systemClock, random: systemRandom, log: { ...silentLog, warn } },
-      { client: () => this.#client, pause: (delayMs) => pause(systemClock, delayMs, signal) },
+      { client: () => client, pause: async (delayMs) => (await pause(systemClock, delayMs, signal)) && isInUse() },
     );
-    if (!signal.aborted) onExpiring();
+    if (!signal.aborted && isInUse()) onExpiring();
   }
 }

@@ -55,6 +55,7 @@ export class ProgramSecrets {
       await pause(systemClock, failure === undefined ? intervalMs : backoff.next(), this.#wake.signal);
       if (this.#isClosed) return undefined;
       this.#wake = new AbortController();
+      for (const secret of await this.#credentials.ended()) this.#expiring.add(secret);
       try {
         const next = await this.read();
         if (changedNames(current, next).length > 0) return next;

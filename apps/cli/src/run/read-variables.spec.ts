@@ -3,7 +3,8 @@ import { readVariables } from './read-variables.ts';
 import type { VariableSources } from './run-options.ts';
 
 async function read(stored: Record<string, Record<string, string>>, sources: Partial<VariableSources> = {}) {
-  const get = (path: string) => {
+  const get = (given: string) => {
+    const path = given.replace('kv/', '');
     const [data, isKv] = [stored[path], path !== 'db'];
     if (!data) return Promise.reject(new CommandError(`No value found at ${path}`));
     return Promise.resolve({ path, values: new Map(Object.entries(data)), isKv, isStatic: isKv, response: {} });
@@ -14,14 +15,14 @@ async function read(stored: Record<string, Record<string, string>>, sources: Par
 
 describe('references', () => {
   it('stay text unless they are asked for', async () => {
-    const app = { A: '${B}', B: '$${other#C}' };
+    const app = { A: '${B}', B: '$${kv/other#C}' };
     expect(await read({ app }, { resolvesReferences: false })).toEqual(app);
   });
 
   it('are resolved in the secret that holds them, and only once', async () => {
     const other = { URL: '${HOST}/$${HOST}', HOST: '$&other', BROKEN: '${NONE}' };
-    const { A } = await read({ app: { A: '${other#URL} ${HOST} $HOST ${HOST:-x} ${', HOST: 'app' }, other });
-    expect(A).toBe('$&other/${HOST} app $HOST ${HOST:-x} ${');
+    const { A } = await read({ app: { A: '${kv/other#URL} ${HOST} $HOST ${HOST:-x} ${a#b} ${', HOST: 'app' }, other });
+    expect(A).toBe('$&other/${HOST} app $HOST ${HOST:-x} ${a#b} ${');
   });
 
   it('are not looked for in generated passwords, or in keys that are overridden', async () => {
@@ -41,13 +42,13 @@ describe('references', () => {
 
   it.each([
     [{ A: '${A}' }, /"A" of app refers to \$\{A\}:\n.*cycle/],
-    [{ A: '${other#B}' }, /"A" of app.*\n.*"B" of other.*\n.*cycle/],
-    [{ A: '${none#B}' }, /"A" of app.*\nNo value found at none/],
+    [{ A: '${kv/other#B}' }, /"A" of app.*\n.*"B" of other.*\n.*cycle/],
+    [{ A: '${kv/none#B}' }, /"A" of app.*\nNo value found at none/],
     [{ A: '${constructor}' }, /app has no key "constructor"/],
     [chain(40, 1, 'x'), /nested more than 32 deep/],
     [chain(30, 10, 'x'), /exceeds 1 MiB/],
   ])('fail with the way to the fault: %#', async (app, message) => {
-    await expect(read({ app, other: { B: '${app#A}' } })).rejects.toThrow(message);
+    await expect(read({ app, other: { B: '${kv/app#A}' } })).rejects.toThrow(message);
   });
 });
 

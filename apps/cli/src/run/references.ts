@@ -3,7 +3,7 @@ import { CommandError } from '../command-error.ts';
 import type { ReadSecret, SecretCache } from './secret-cache.ts';
 
 /** `$${`, which is a literal `${`; `${KEY}`; `${PATH#KEY}`. */
-const REFERENCE = /\$\$\{|\$\{(?:([\w.-]+)|([^{}#\n]+)#([^{}\n]+))\}/g;
+const REFERENCE = /\$\$\{|\$\{(?:([\w.-]+)|([^{}#\n/]*\/[^{}#\n]+)#([^{}\n]+))\}/g;
 const DEPTH_MAX = 32;
 /** A few values that each repeat the one before would otherwise fill the memory. */
 const LENGTH_MAX = 1024 * 1024;

@@ -1,4 +1,5 @@
 import type { CommandContext } from '../command.ts';
+import { DryClient } from '../dry-run.ts';
 import { UsageError } from '../flags.ts';
 import type { ProjectEnvironment } from '../project/project-file.ts';
 
@@ -20,16 +21,15 @@ const WATCH_INTERVAL_SECONDS = 5;
 export function runOptions(context: CommandContext): RunOptions {
   const { flags, args, client, project, program } = context;
   if (!args[0]) throw new UsageError(`Give the command to run: ${program} run -path=secret/app -- COMMAND`);
+  if (client instanceof DryClient)
+    throw new UsageError('This command is not a single request. It reads as "kv get" and "read" do.');
   if (client.settings.wrapTtl) throw new UsageError('-wrap-ttl and VAULT_WRAP_TTL cannot be used with "run".');
   if (flags.has('watch-interval') && !flags.bool('watch')) throw new UsageError('-watch-interval needs -watch.');
   const seconds = flags.has('watch-interval') ? flags.seconds('watch-interval') : WATCH_INTERVAL_SECONDS;
   if (seconds < 1) throw new UsageError('-watch-interval must be at least 1s.');
-  const usesProject = flags.has('env') || !(flags.has('path') || flags.has('set'));
+  const usesProject =
+    flags.has('env') || (!flags.has('path') && (project?.defaultEnvironment !== undefined || !flags.has('set')));
   const { paths, variables } = usesProject ? projectEnvironment(context) : { paths: [], variables: [] };
-  if (usesProject && project?.addressSource === 'override')
-    context.print.error(
-      `WARNING! Reading from ${client.settings.address}, not from the address and namespace in ${project.file}.`,
-    );
   return {
     paths: [...paths, ...flags.texts('path')],
     variables: [...variables, ...Object.entries(flags.map('set'))],

@@ -8,6 +8,8 @@ import { runOptions } from './run-options.ts';
 
 /** While no program runs, these end the command, and other signals are ignored. */
 const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGBREAK'];
+/** Longer than a usual revocation, which a repeated Ctrl-C should not interrupt. */
+const NOTICE_AFTER_MS = 3000;
 
 /** `coffer run`. @returns the program's exit code @throws UsageError, CommandError */
 export async function runProgram(context: CommandContext): Promise<number> {
@@ -33,7 +35,13 @@ export async function runProgram(context: CommandContext): Promise<number> {
     }
     return next;
   } finally {
-    await secrets.close();
+    const cancelNotice = systemClock.after(NOTICE_AFTER_MS, () => {
+      releaseSignals();
+      context.print.error(
+        'coffer run: waiting for the server to revoke the credentials. Ctrl-C leaves them valid until they expire.',
+      );
+    });
+    await secrets.close().finally(cancelNotice);
     releaseSignals();
     // A shell ends its script on Ctrl-C only if the command dies of the signal.
     if (program?.signal === 'SIGINT') process.kill(process.pid, 'SIGINT');

@@ -17,6 +17,8 @@ export interface ReadSecret {
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
 const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
+/** Through the others, a cloned project file could put the user's token into a URL. */
+const isSecretsEngine = ({ type }: FoundMount): boolean => type !== undefined && !/^(ns_)?(token|system)$/.test(type);
 
 /** Reads each path once, so that a user name and its password come from the same lease. */
 export class SecretCache {
@@ -36,7 +38,7 @@ export class SecretCache {
    * One call at a time.
    *
    * @param isNamedByUser otherwise, only KV secrets and paths that were read before are allowed. The author of a
-   *   reference could else put the reader's token, or new credentials, into a URL
+   *   reference could else put new credentials into a URL
    * @throws CommandError that names the path
    */
   async get(given: string, isNamedByUser: boolean): Promise<ReadSecret> {
@@ -49,6 +51,7 @@ export class SecretCache {
       const mount = this.#mounts.get(path) ?? (await findMount(this.#clients.probe, path));
       this.#mounts.set(path, mount);
       if (isKvMount(mount)) return await this.#read(path, mount);
+      if (!isSecretsEngine(mount)) throw new CommandError(`${path} is not in a secrets engine`);
       if (!isNamedByUser) throw new CommandError(`${path} is neither a KV secret nor a path of this command`);
       if (this.#isClosed) throw new CommandError(`${path} was not read, because the command is ending`);
       return await (this.#dynamicRead = this.#read(path, mount));
