@@ -174,7 +174,8 @@ function exportCases() {
     await put('lines', { A: `${HIDDEN}\nb`, B: 'b' });
     writeFileSync(inFolder('out'), 'a longer, older file', { mode: 0o644 });
     await kv('export secret/lines', { code: 1, says: /-target must name/ });
-    await kv('export -target=node -keys=B -output=out secret/lines', { says: /^$/ });
+    await kv('export -target=node -keys=B -output=out secret/lines', { code: 1, says: /-force/ });
+    await kv('export -target=node -keys=B -force -output=out secret/lines', { says: /^$/ });
     await kv('export -target=docker -output=out secret/lines', { code: 1, says: /"A": .*line break/ });
     assert.deepEqual(
       [readFileSync(inFolder('out'), 'utf8'), statSync(inFolder('out')).mode & 0o777],

@@ -11,6 +11,8 @@ const QUOTED: Readonly<Record<string, RegExp>> = {
 };
 const LINE = /[^\n]*/y;
 const LINE_END = /[^\S\n]*(?:#[^\n]*)?(?:\n|$)/y;
+/** The last line of wrapped base64 without quotes: its padding looks like an assignment. */
+const BASE64_TAIL = /(?<=[A-Za-z\d+/]{60}\n)(?![A-Z\d]+=$)(?=(?:.{4})+$)[A-Za-z\d+/]+==?$/my;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$', '`': '`' };
 
 function unescaped(value: string, quote: string): string {
@@ -40,7 +42,7 @@ export function parseDotenv(text: string): Record<string, string> {
     const start = at;
     const failure = (reason: string): ImportError =>
       new ImportError(`Line ${String(text.slice(0, start).split('\n').length)}: ${reason}`);
-    const key = take(ASSIGNMENT)?.[1];
+    const key = take(BASE64_TAIL) ? undefined : take(ASSIGNMENT)?.[1];
     // A URL on a line of its own is a value, and must not be printed as a key.
     if (key === undefined || key.includes('://'))
       throw failure('expected KEY=value. Put a value of several lines in quotes.');

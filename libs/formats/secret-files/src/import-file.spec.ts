@@ -68,6 +68,8 @@ it.each([
   ['A=1\n\nA=hunter2', 'Line 3: A is defined twice'],
   ['A="hunter2\nB=2', 'Line 1: the value of A has no closing quote'],
   ['A="a"hunter2', 'continues after its closing quote'],
+  [`A=${'x'.repeat(64)}\nhunter2=`, 'Line 2: expected KEY=value'],
+  [`A=${'x'.repeat(76)}\nAB==\nB=1`, 'Line 2: expected KEY=value'],
   ['A=“hunter2”', 'typographic quotes'],
   ['A=1\nB=hunter2\0', 'Line 2 has a NUL byte'],
   ['A=\npostgres://app:hunter2@db?ssl=true', 'Line 2: expected KEY=value'],
@@ -87,4 +89,8 @@ it.each([
 ])('rejects %j without quoting a value', (text, message) => {
   expect(() => parse(text)).toThrow(message);
   expect(() => parse(text)).not.toThrow('hunter2');
+});
+
+it('takes an empty variable after a long key for a variable', () => {
+  expect(Object.keys(parseImport(`A=${'a'.repeat(64)}\nLOG=\nlog=`, '.env'))).toEqual(['A', 'LOG', 'log']);
 });

@@ -76,6 +76,7 @@ export const kvValuesCommands: readonly Command[] = [
         value: 'string',
         help: 'File to write, with mode 0600, instead of standard output.',
       },
+      { name: 'force', kind: 'bool', help: 'Replace an -output file that has other contents.' },
     ],
     completes: 'kv-path',
     arguments: { min: 1, max: 1 },

@@ -1,4 +1,4 @@
-import { appendFileSync, chmodSync, fstatSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, fstatSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { TARGETS, exportValues, githubMasks, variableText } from '@coffer/secret-files';
 import type { Target, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
@@ -31,8 +31,12 @@ function githubEnvFile({ env, flags }: CommandContext): string {
   return env.GITHUB_ENV;
 }
 
-function writePrivateFile(file: string, text: string): void {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile()) chmodSync(file, OWNER_ONLY);
+function writePrivateFile(file: string, text: string, mayReplace: boolean): void {
+  if (statSync(file, { throwIfNoEntry: false })?.isFile()) {
+    if (!mayReplace && !['', text].includes(readFileSync(file, 'utf8')))
+      throw new UsageError(`Nothing was exported: ${file} has other contents. Replace them with -force.`);
+    chmodSync(file, OWNER_ONLY);
+  }
   writeFileSync(file, text, { mode: OWNER_ONLY });
 }
 
@@ -72,6 +76,6 @@ export async function runExport(context: CommandContext): Promise<number> {
     print.text(`\n${githubMasks(values)}`);
     appendFileSync(githubEnv, `\n${text}`, { mode: OWNER_ONLY });
   } else if (file === '-') print.text(text);
-  else writePrivateFile(file, text);
+  else writePrivateFile(file, text, flags.bool('force'));
   return 0;
 }
