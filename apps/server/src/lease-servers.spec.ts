@@ -66,6 +66,10 @@ it('reports an unconfirmed revocation until it is dismissed, also one that ran i
   await pointTo('copy');
   await ask('update', 'auth/token/revoke', { token });
   await until(async () => 'errors' in (await ask('update', 'team/sys/leases/lookup', { lease_id })));
+  expect(await ask('update', 'team/sys/leases/lookup', { lease_id })).toMatchObject({
+    errors: ['invalid lease'],
+    data: { revocation_unconfirmed: true },
+  });
   expect(await respond()).toMatchObject({
     contained: false,
     leases: [{ status: 'unknown' }],

@@ -1,5 +1,5 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
@@ -152,8 +152,14 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       response: leaseResponse,
       handler: async (leases: LeaseService, fields, { request, nowMs }) => {
         const lease = await leases.lookUp(request.namespace, idOf(fields));
-        if (!lease) throw badRequest('invalid lease');
-        return { data: describe(lease, nowMs) };
+        if (lease) return { data: describe(lease, nowMs) };
+        // The warning itself names a server, and every token may look up a lease.
+        const isUnconfirmed = await leases.revocationWarning(request.namespace, idOf(fields));
+        throw new RequestError(
+          'bad-request',
+          'invalid lease',
+          isUnconfirmed ? { data: { revocation_unconfirmed: true } } : {},
+        );
       },
     },
     list: {

@@ -264,6 +264,8 @@ export async function writeConnection(
     before && !external && fields.password === undefined
       ? keepPasswordHere(before, wanted, guard)
       : await withValidPassword(database, context, { name, sent: fields.password, before, after: wanted });
+  if (wanted.details.password && !untried.details.password)
+    context.warn('the stored password was discarded: the connection has a new address or user, and does not use it');
   await keepRolePasswordsHere(view, name, before, untried, guard);
   if (!external) newUserName(untried, { DisplayName: '', RoleName: '' }, database.mount);
   const tried = isOffline ? { ...untried, verifies: false } : untried;

@@ -93,6 +93,29 @@ describe('revocation with what was accepted earlier', () => {
     expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
   });
 
+  it('warns of a missing user when another server responds at the same address', async () => {
+    const engine = await world.open({ conflicts: true });
+    const creds = await engine.read('creds/app');
+    Object.assign(creds?.secret?.internal ?? {}, { instanceId: 'other' });
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([]);
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
+  });
+
+  it('warns when a new address discards a password that is not in use', async () => {
+    const engine = await world.open();
+    const moveTo = (host: string, more = {}) =>
+      engine.update('config/pg', {
+        connection_url: `postgresql://other:pw@${host}/db`,
+        verify_connection: false,
+        ...more,
+      });
+    await moveTo('127.0.0.1:1', { password: 'unused' });
+    await moveTo('127.0.0.1:2');
+    expect(engine.warnings).toContainEqual(expect.stringContaining('the stored password was discarded'));
+  });
+
   it('issues and revokes on a server that does not tell its start time', async () => {
     await world.run('ALTER FUNCTION pg_postmaster_start_time RENAME TO hidden');
     const engine = await world.open();

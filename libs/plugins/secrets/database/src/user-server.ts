@@ -43,11 +43,11 @@ export async function currentServer(
   connection: Connection,
   { dbName, server, instanceId }: LeasedUser,
   signal: AbortSignal,
-): Promise<string | undefined> {
-  const configured = serverOf(connection);
-  if (configured === server || !instanceId) return configured;
+): Promise<{ readonly address: string | undefined; readonly isOtherInstance?: boolean }> {
+  const address = serverOf(connection);
+  if (!instanceId) return { address };
   const found = await database.askToRemove(dbName, connection, signal, (driver, until) => driver.instanceId(until));
-  return found === instanceId ? server : configured;
+  return found === instanceId ? { address: server } : { address, isOtherInstance: true };
 }
 
 /** Whether the server has a user; undefined if it cannot tell. @throws RequestError if it is unreachable */

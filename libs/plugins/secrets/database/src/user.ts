@@ -130,9 +130,14 @@ export const userSecret = defineSecretType('creds', {
   },
   async revoke(database: Database, user: User, { view, warn, request }) {
     const stored = await connections.get(view, user.dbName);
-    const lease = { name: user.username, server: user.server, connection: user.dbName };
     const current = stored && (await currentServer(database, stored, user, request.signal));
-    await revokeOnServer(database.mount, { view, warn }, lease, current, async (mayHaveMoved) => {
+    const lease = {
+      name: user.username,
+      server: user.server,
+      connection: user.dbName,
+      isOtherInstance: current?.isOtherInstance,
+    };
+    await revokeOnServer(database.mount, { view, warn }, lease, current?.address, async (mayHaveMoved) => {
       const holder = user.mayComeAgain ? await namedUsers.get(view, nameKey(user)) : undefined;
       // The name was free for another one, so this user is gone.
       if (holder?.id !== undefined && holder.id !== user.id) return false;

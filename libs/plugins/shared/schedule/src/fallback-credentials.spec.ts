@@ -32,13 +32,13 @@ function justRotated(acceptsFormer: boolean) {
       server.passwords.has(password) ? Promise.resolve() : Promise.reject(badRequest('no')),
   });
   let config = ROTATED;
-  const write = async (after: typeof ROTATED) => {
+  const write = async (after: typeof ROTATED, before = config) => {
     const context = { view, request: { headers: {} }, warn: () => undefined } as unknown as RequestContext;
-    await fallbacks.record(context, { before: config, after });
+    await fallbacks.record(context, { before, after });
     configs.put(view, (config = after));
   };
   const used = async () => (await fallbacks.resolve(config)).password;
-  return { server, write, used, isKept: () => JSON.stringify([...stored]).includes('rotated') };
+  return { server, fallbacks, write, used, isKept: () => JSON.stringify([...stored]).includes('rotated') };
 }
 
 it.each([30, 600])('returns to the rotated password when the original has ended after %i minutes', async (minutes) => {
@@ -67,4 +67,14 @@ it('deletes it once the new password has outlasted the grace period', async () =
   expect([await used(), isKept()]).toEqual(['original', true]);
   server.nowMs += 121 * MINUTE_MS;
   expect([await used(), isKept()]).toEqual(['original', false]);
+});
+
+it("keeps another address's password through a rotation", async () => {
+  const { server, fallbacks, write, used } = justRotated(false);
+  await write({ url: 'b', password: 'original' });
+  server.passwords = new Set(['rotated', 'of-b']);
+  await write({ url: 'a', password: 'original' }, { url: 'b', password: 'of-b' });
+  await fallbacks.restore();
+  await write({ url: 'b', password: 'original' }, ROTATED);
+  expect(await used()).toBe('of-b');
 });

@@ -139,12 +139,14 @@ export class FallbackCredentials<C> {
 
   /** Does nothing unless `expected` is still the stored configuration. */
   #keepOnly(working: C, expected: C, name: string): Promise<void> {
-    const { configs } = this.#spec;
+    const { configs, isMoved } = this.#spec;
     return this.#mount.transact(async (view) => {
       const stored = await this.#records.get(view, name);
       if (!stored || !isDeepStrictEqual(await configs.get(view, name), expected)) return;
       if (working !== expected) configs.put(view, name, working);
-      this.#records.put(view, name, { ...stored, replaced: [] });
+      const hasGrace = trustedMs(this.#mount.clock) < (stored.graceEndMs ?? 0);
+      const replaced = stored.replaced.filter((one) => hasGrace && isMoved(one, working));
+      this.#records.put(view, name, { ...stored, replaced });
     });
   }
 

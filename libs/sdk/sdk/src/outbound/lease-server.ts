@@ -21,10 +21,16 @@ const firstServers = collection<string>('first-server/');
 /** Credentials that were found and removed, until their leases are deleted: a revocation may be repeated. */
 const removed = collection<true>('removed-credential/');
 
+interface RevokedCredential extends LeaseServer, OfConnection {
+  /** Identifies it, and is no secret. */
+  readonly name: string;
+  /** The process that responds is not the one that created it, even if the address is the same. */
+  readonly isOtherInstance?: boolean | undefined;
+}
+
 /**
  * Runs a revocation, and warns, in the response and the log, if the credential may remain on another server.
  *
- * @param lease `name` identifies the credential, and is no secret
  * @param current the address that is configured now
  * @param remove returns whether the credential existed, or undefined if that is unknown. Only read if `mayHaveMoved`
  * @throws RequestError `bad-request` if the address has changed and the credential is not there
@@ -32,11 +38,11 @@ const removed = collection<true>('removed-credential/');
 export async function revokeOnServer(
   mount: MountContext,
   { view, warn }: Pick<RequestContext, 'view' | 'warn'>,
-  { name, server: own, connection = 'default' }: LeaseServer & OfConnection & { readonly name: string },
+  { name, server: own, connection = 'default', isOtherInstance }: RevokedCredential,
   current: string | undefined,
   remove: (mayHaveMoved: boolean) => Promise<boolean | undefined>,
 ): Promise<void> {
-  if (own !== undefined && own === current) return void (await remove(false));
+  if (own !== undefined && own === current && !isOtherInstance) return void (await remove(false));
   const server = own ?? (current === undefined ? undefined : await firstServers.get(view, connection));
   const hasMoved = server !== undefined && server !== current;
   const key = encodeURIComponent(name);
