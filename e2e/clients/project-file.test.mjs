@@ -73,7 +73,13 @@ it('asks before the first login, and again when the auth method changes', async 
 
 it('cannot put the token into a variable', async () => {
   const env = { VAULT_ADDR: server.url, VAULT_TOKEN: 'root' };
-  for (const path of ['auth/token/lookup-self', 'team/auth/token/lookup-self', 'sys/mounts'])
+  for (const path of [
+    'auth/token/lookup-self',
+    'team/auth/token/lookup-self',
+    'sys/mounts',
+    'identity/oidc/config',
+    'team/auth/staff/users/developer',
+  ])
     for (const dev of [{ paths: [path] }, { variables: { URL: `https://a.test/\${${path}#id}` } }]) {
       writeFileSync(join(cwd, '.coffer.json'), JSON.stringify({ address: server.url, environments: { dev } }));
       assert.match(await run('run -env=dev true', 2, env), /is not in a secrets engine/);

@@ -65,7 +65,7 @@ it.each([
 });
 
 it.each(
-  `LD_PRELOAD NODE_OPTIONS PATH Path DYLD_INSERT_LIBRARIES BASH_ENV BASH_FUNC_ls%% ENV PYTHONPATH
+  `LD_PRELOAD NODE_OPTIONS PATH Path DYLD_INSERT_LIBRARIES BASH_ENV BASH_FUNC_ls%% VAULT_NAMESPACE ENV PYTHONPATH
   npm_config_script_shell JAVA_TOOL_OPTIONS GIT_SSH_COMMAND https_proxy VAULT_ADDR COFFER_NODE_OPTIONS`.split(/\s+/),
 )('sets %s only with consent', async (name) => {
   const app = { [name]: '/tmp/x' };

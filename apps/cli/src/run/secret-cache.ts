@@ -17,8 +17,11 @@ export interface ReadSecret {
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
 const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
-/** Through the others, a cloned project file could put the user's token into a URL. */
-const isSecretsEngine = ({ type }: FoundMount): boolean => type !== undefined && !/^(ns_)?(token|system)$/.test(type);
+/** Through the others, a cloned project file could put the user's token or identity token into a URL. */
+const isSecretsEngine = (path: string, { type, mount }: FoundMount): boolean =>
+  type !== undefined &&
+  !/^(ns_)?(token|system|identity)$/.test(type) &&
+  !`/${path}/`.includes(`/auth/${mount.replace(/^auth\//, '')}`);
 
 /** Reads each path once, so that a user name and its password come from the same lease. */
 export class SecretCache {
@@ -51,7 +54,7 @@ export class SecretCache {
       const mount = this.#mounts.get(path) ?? (await findMount(this.#clients.probe, path));
       this.#mounts.set(path, mount);
       if (isKvMount(mount)) return await this.#read(path, mount);
-      if (!isSecretsEngine(mount)) throw new CommandError(`${path} is not in a secrets engine`);
+      if (!isSecretsEngine(path, mount)) throw new CommandError(`${path} is not in a secrets engine`);
       if (!isNamedByUser) throw new CommandError(`${path} is neither a KV secret nor a path of this command`);
       if (this.#isClosed) throw new CommandError(`${path} was not read, because the command is ending`);
       return await (this.#dynamicRead = this.#read(path, mount));
