@@ -383,6 +383,9 @@ describe('the password of binddn', () => {
     await engine.update('config', { bindpass: 'former' });
     expect((await login(engine, 'ann'))?.login?.displayName).toBe('ann');
     await engine.update('config', { bindpass: 'another' });
+    expect(engine.warnings).toEqual([expect.stringContaining('is used until the new one works')]);
+    expect((await login(engine, 'ann'))?.login?.displayName).toBe('ann');
+    for (const bindpass of ['', 'another']) await engine.update('config', { bindpass });
     await expect(login(engine, 'ann')).rejects.toThrow('failed to bind with the BindDN user');
   });
 
