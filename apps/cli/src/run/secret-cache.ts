@@ -18,10 +18,8 @@ type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
 const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
 /** Through the others, a cloned project file could put the user's token or identity token into a URL. */
-const isSecretsEngine = (path: string, { type, mount }: FoundMount): boolean =>
-  type !== undefined &&
-  !/^(ns_)?(token|system|identity)$/.test(type) &&
-  !`/${path}/`.includes(`/auth/${mount.replace(/^auth\//, '')}`);
+const isSecretsEngine = (path: string, { type }: FoundMount): boolean =>
+  type !== undefined && !/^(ns_)?(token|system|identity)$/.test(type) && !`/${path}`.includes('/auth/');
 
 /** Reads each path once, so that a user name and its password come from the same lease. */
 export class SecretCache {
