@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { systemClock } from '@coffer/kernel';
+import { isWindows, systemClock, systemProgram } from '@coffer/kernel';
 import { processTable } from './process-table.ts';
 import type { RunningProcess } from './process-table.ts';
 
@@ -14,9 +13,8 @@ const POLL_MS = 50;
  * @returns false if it has exited, or runs as another user
  */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
-  if (process.platform === 'win32') {
-    // By its name alone, it would be looked for in the working directory first.
-    const taskkill = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'taskkill.exe');
+  if (isWindows) {
+    const taskkill = systemProgram('taskkill');
     const { status, error } = spawnSync(taskkill, ['/pid', String(pid), '/t', '/f'], { stdio: 'ignore' });
     if (error) throw error;
     return status === 0;
@@ -36,7 +34,7 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
  * @returns a function that sends SIGTERM to those that still run, and SIGKILL after `graceMs`, and waits for their end
  */
 export function trackProcessTree(root: number): (graceMs: number) => Promise<void> {
-  if (process.platform === 'win32') return () => Promise.resolve(void signalProcess(root, 'SIGKILL'));
+  if (isWindows) return () => Promise.resolve(void signalProcess(root, 'SIGKILL'));
   let tree = withDescendants(({ pid }) => pid === root);
   const stillRunning = (): readonly RunningProcess[] =>
     withDescendants(({ pid, startTime }) => tree.some((known) => known.pid === pid && known.startTime === startTime));
