@@ -6,7 +6,9 @@ import { AWS, until } from '../services.mjs';
 import { hold, notRefused } from './common.mjs';
 import { containersPart } from './containers.mjs';
 
-function freshFolders() {
+/** Stops the last server first: it would write into the new directory, and the next would find itself initialized. */
+async function freshFolders(t) {
+  await t.server?.stop();
   rmSync('/vault/data', { recursive: true, force: true });
   for (const folder of ['/vault/data', '/vault/config', '/vault/certs', '/vault/tls', '/vault/license'])
     mkdirSync(folder, { recursive: true });
@@ -40,7 +42,7 @@ export const composeParts = [
       part: 'VAULT_LOCAL_CONFIG',
       expect: 'a server starts with it, with raft as its storage',
       check: async (t) => {
-        freshFolders();
+        await freshFolders(t);
         const { services } = t.yaml(t.item.text)[0];
         t.kept.compose = undefined;
         t.kept.init = services['vault-init'];
@@ -81,7 +83,7 @@ export const vaultHclParts = chain('vault.hcl', [
     part: 'start',
     expect: 'a server starts with it, speaks TLS with its certificate, is initialised and opened',
     check: async (t) => {
-      freshFolders();
+      await freshFolders(t);
       certificates(t, { '/vault/certs/vault.crt': 'host.pem', '/vault/certs/vault.key': 'host.key' });
       t.server = await t.start({
         name: 'vault',
@@ -130,7 +132,7 @@ const withoutSeal = (config) => config.replace(stanza('seal "awskms"'), '').repl
 
 /** Starts a server with the production configuration, with Raft in the place of Consul; `change` may take more away. */
 async function startProduction(t, name, change, text = withRaft(t.item.text)) {
-  freshFolders();
+  await freshFolders(t);
   certificates(t, {
     '/vault/tls/vault.pem': 'host.pem',
     '/vault/tls/vault-key.pem': 'host.key',
@@ -153,7 +155,7 @@ export const productionParts = [
     expect: 'a server keeps its data in Consul below vault/, is elected there, and is found by its DNS',
     check: async (t) => {
       await t.services.need('consulWithToken');
-      freshFolders();
+      await freshFolders(t);
       certificates(t, {
         '/vault/tls/consul-ca.pem': 'ca.pem',
         '/vault/tls/consul-client.pem': 'host.pem',
