@@ -9,10 +9,9 @@ import { runFreeradius, runPostgresqlWithPasswords, runSlapd } from '../../libs/
 import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
 import { SERVICES } from '../engines/outside-services.mjs';
 import { isLong } from '../harness/long.mjs';
-import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
+import { hvacPython } from '../vault/programs.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'python');
-const requirements = join(here, 'requirements.txt');
 
 function unittest(program, file, environment) {
   return new Promise((resolve, reject) => {
@@ -38,7 +37,7 @@ describe('hvac', () => {
     );
     slapd = await runSlapd({ ldif: readFileSync(join(here, '../../conformance/services/ldap.ldif'), 'utf8') });
     radius = await runFreeradius('s3cret', { ann: 'ann-pw' });
-    program = join(pythonPrograms('e2e-python', requirements), 'python');
+    program = hvacPython();
     cluster = await Cluster.start({ nodes: 3 });
   });
   after(async () => {

@@ -1,6 +1,8 @@
 /** `downloads.mjs NAME` puts a program into node_modules/.cache, for the set-up tasks of the manifest. */
 import {
+  azuritePackages,
   condaPrograms,
+  googleStoragePackages,
   kubernetesPrograms,
   mongodbPrograms,
   motoRequirements,
@@ -16,10 +18,12 @@ import { hvacPython } from '../vault/programs.mjs';
 
 const DOWNLOADS = {
   actionlint: () => condaPrograms('actionlint', ['actionlint']),
+  azurite: azuritePackages,
   consul: () => condaPrograms('consul', ['consul']),
   'controller-clients': buildControllerClients,
   'go-plugins': () => buildPlugins(),
   'google-plugin': () => buildPlugins(['gcp']),
+  'google-storage': googleStoragePackages,
   hvac: hvacPython,
   'hvac-suite': hvacSuite,
   kubernetes: kubernetesPrograms,

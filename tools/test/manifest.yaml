@@ -110,6 +110,7 @@ tasks:
     needs: [micromamba]
     check: true
     run: e2e/harness/downloads.mjs actionlint
+  setup/azurite: { tier: setup, seconds: 30, check: true, run: e2e/harness/downloads.mjs azurite }
   setup/consul: { tier: setup, seconds: 15, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs consul }
   setup/controller-clients:
     tier: setup
@@ -132,6 +133,7 @@ tasks:
     needs: [go]
     check: true
     run: e2e/harness/downloads.mjs google-plugin
+  setup/google-storage: { tier: setup, seconds: 10, check: true, run: e2e/harness/downloads.mjs google-storage }
   setup/hvac: { tier: setup, seconds: 8, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
   setup/hvac-suite:
     tier: setup
@@ -192,7 +194,7 @@ tasks:
   specs/clouds:
     tier: rotating
     seconds: 145
-    needs: [moto, netns, openssl]
+    needs: [azurite, google-storage, moto, netns, openssl]
     specs:
       - apps/server/src/cloud-key-generation.spec.ts
       - libs/encryption/seals/src/awskms/awskms.spec.ts
@@ -410,7 +412,7 @@ tasks:
   in-process/storage/releases: { tier: fast, seconds: 8 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
-  access/vault: { tier: rotating, seconds: 20, needs: [netns, vault], run: e2e/access/vault.mjs --seed=1 }
+  access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }
 
   agent/agent: { tier: rotating, seconds: 27 }
   agent/caller-environment: { tier: rotating, seconds: 6 }
@@ -588,6 +590,7 @@ tasks:
 
   kit/faults: { tier: rotating, seconds: 62 }
   kit/generator: { tier: rotating, seconds: 70 }
+  kit/isolated-tasks: { tier: fast, seconds: 1 }
   kit/lint-rules: { tier: rotating, seconds: 9, needs: [history] }
   kit/manifest: { tier: fast, seconds: 3 }
   kit/outside: { tier: rotating, seconds: 51 }
@@ -742,7 +745,7 @@ tasks:
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
-  snapshots/clouds: { tier: rotating, seconds: 14, needs: [netns] }
+  snapshots/clouds: { tier: rotating, seconds: 14, needs: [azurite, netns] }
   snapshots/damage: { tier: rotating, seconds: 35, needs: [netns, releases, vault] }
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }

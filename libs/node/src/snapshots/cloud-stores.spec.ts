@@ -5,7 +5,7 @@ import type { AzureTarget, GoogleTarget } from '@coffer/core-system';
 import { httpClient } from '@coffer/http-client';
 import type { HttpAnswer, HttpRequest } from '@coffer/http-client';
 import { GoogleCloud, GoogleStorage } from '@coffer/testing/clouds';
-import { AZURITE_ACCOUNT, npmPackages, runAzurite } from '@coffer/testing/databases';
+import { AZURITE_ACCOUNT, googleStoragePackages, runAzurite } from '@coffer/testing/databases';
 import type { RunningAzurite } from '@coffer/testing/databases';
 import { AzureBlobStore } from './azure-blob-store.ts';
 import { GcsStore } from './gcs-store.ts';
@@ -167,7 +167,7 @@ describe('Google Cloud Storage', () => {
       file(name: string): File;
       getFiles(query: object): Promise<[File[]]>;
     }
-    const load = npmPackages('google-storage', '@google-cloud/storage@9.0.0');
+    const load = googleStoragePackages();
     const { Storage } = load('@google-cloud/storage') as {
       Storage: new (options: object) => { bucket(name: string): Bucket };
     };

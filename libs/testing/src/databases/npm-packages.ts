@@ -31,3 +31,6 @@ export function npmPackages(name: string, ...packages: readonly string[]): NodeJ
   if (error || status !== 0) throw new Error(`${name}: ${error?.message ?? ''}${stdout}${stderr}`);
   return createRequire(join(folder, 'package.json'));
 }
+
+/** Google's client, against which the Cloud Storage mock is checked. */
+export const googleStoragePackages = (): NodeJS.Require => npmPackages('google-storage', '@google-cloud/storage@9.0.0');

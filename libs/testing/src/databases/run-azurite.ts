@@ -12,9 +12,11 @@ export interface RunningAzurite {
   readonly url: string;
 }
 
+export const azuritePackages = (): NodeJS.Require => npmPackages('azurite', 'azurite@3.37.0');
+
 /** @param container is created, and can be read without credentials */
 export async function runAzurite(container: string): Promise<RunningAzurite> {
-  const main = npmPackages('azurite', 'azurite@3.37.0').resolve('azurite/dist/src/blob/main.js');
+  const main = azuritePackages().resolve('azurite/dist/src/blob/main.js');
   const { accountName, accountKey } = AZURITE_ACCOUNT;
   const port = await freePort();
   const flags = ['--blobPort', String(port), '--inMemoryPersistence', '--disableTelemetry', '--silent'];
