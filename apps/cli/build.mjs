@@ -26,7 +26,9 @@ const state = stateOf(root, [
   'tsconfig.base.json',
   'package-lock.json',
 ]);
-const isThere = existsSync(join(outdir, 'coffer.mjs')) && existsSync(stamp);
+/** For profiles. The code is the same with them. */
+const wantsSourceMaps = process.argv.includes('--source-maps');
+const isThere = existsSync(join(outdir, wantsSourceMaps ? 'coffer.mjs.map' : 'coffer.mjs')) && existsSync(stamp);
 if (isThere && readFileSync(stamp, 'utf8') === state) process.exit();
 
 /**
@@ -192,6 +194,7 @@ const { metafile } = await build({
   // for a stack trace to say something.
   minifyWhitespace: true,
   lineLimit: 120,
+  ...(wantsSourceMaps && { sourcemap: 'external', sourcesContent: false }),
   legalComments: 'external',
   external: [...PACKAGES, ...NOT_INSTALLED],
   plugins: [

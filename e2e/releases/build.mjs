@@ -1,5 +1,5 @@
 /**
- * `build.mjs COMMIT DIRECTORY` builds a release from git history. `programOf` runs it under a lock.
+ * `build.mjs COMMIT DIRECTORY [--source-maps]` builds a commit. `programOf` runs it under a lock.
  *
  * If this checkout has the locked version of each package that the release runs with, it is only bundled, without the
  * web UI and without the network. Otherwise it gets its own `npm ci` and full build.
@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { extract, releaseOf } from './releases.mjs';
+import { extract } from './releases.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const BUNDLER = /^node_modules\/@?esbuild(\/|$)/;
@@ -67,13 +67,21 @@ function build(tree) {
   }
 }
 
-const [commit, directory] = process.argv.slice(2);
+/** Older commits have no flag for it. @param {string} tree */
+function enableSourceMaps(tree) {
+  const file = join(tree, 'apps/cli/build.mjs');
+  const script = fs.readFileSync(file, 'utf8');
+  fs.writeFileSync(file, script.replace('bundle: true,', "$& sourcemap: 'external', sourcesContent: false,"));
+}
+
+const [commit, directory, flag] = process.argv.slice(2);
 if (!fs.existsSync(directory)) {
   // Not in place: below a node_modules, esbuild ignores tsconfig.json.
   const tree = fs.mkdtempSync(join(tmpdir(), 'coffer-release-'));
   const partial = `${directory}.partial`;
   try {
-    extract(releaseOf(commit), tree);
+    extract({ commit }, tree);
+    if (flag === '--source-maps') enableSourceMaps(tree);
     build(tree);
     fs.chmodSync(tree, 0o755);
     fs.rmSync(partial, { recursive: true, force: true });

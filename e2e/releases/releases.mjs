@@ -37,12 +37,13 @@ export function extract(release, directory, paths = []) {
 }
 
 /** Builds the release at first use. @returns {Promise<string>} the path of its `coffer` */
-export async function programOf(release) {
-  const directory = join(cache, release.commit);
+export async function programOf(release, { sourceMaps = false } = {}) {
+  const flags = sourceMaps ? ['--source-maps'] : [];
+  const directory = join(cache, release.commit + flags.join(''));
   if (!existsSync(directory)) {
     requireHistory(release);
     mkdirSync(cache, { recursive: true });
-    const build = [process.execPath, join(import.meta.dirname, 'build.mjs'), release.commit, directory];
+    const build = [process.execPath, join(import.meta.dirname, 'build.mjs'), release.commit, directory, ...flags];
     await promisify(execFile)('flock', [`${directory}.lock`, ...build], { maxBuffer: Infinity });
   }
   return join(directory, 'apps/cli/bin/coffer');

@@ -13,10 +13,11 @@ const REQUESTS_OF_A_ROUND = 100_000;
 
 const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
 
-async function wrk({ url, file, connections }, seconds) {
-  const flags = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', '10s', '-s', SCRIPT];
-  const { stdout } = await promisify(execFile)('wrk', [...flags, url, '--', file]);
-  return JSON.parse(stdout.trim().split('\n').at(-1));
+/** @returns {{child: import('node:child_process').ChildProcess, result: Promise<object>}} */
+export function startWrk({ url, file, connections }, seconds, timeoutSeconds = 10) {
+  const flags = ['-t1', `-c${connections}`, `-d${seconds}s`, '--timeout', `${timeoutSeconds}s`, '-s', SCRIPT];
+  const running = promisify(execFile)('wrk', [...flags, url, '--', file]);
+  return { child: running.child, result: running.then(({ stdout }) => JSON.parse(stdout.trim().split('\n').at(-1))) };
 }
 
 /**
@@ -35,7 +36,7 @@ export async function measure({ cluster, pods }, { workload, seconds, spread }) 
     return { url, file, connections: Math.floor((CONNECTIONS + index) / nodes.length) };
   });
   const before = cluster.processorSeconds();
-  const runs = await Promise.all(clients.map((client) => wrk(client, seconds)));
+  const runs = await Promise.all(clients.map((client) => startWrk(client, seconds).result));
   const requests = sum(runs.map((run) => run.requests));
   const ofNodes = cluster.processorSeconds().map((used, index) => ((used - before[index]) / requests) * 1e6);
   truncateSync(join(cluster.folder, 'audit.log'));

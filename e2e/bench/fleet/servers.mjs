@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { root } from '../../harness/program.mjs';
+import { freePorts, root } from '../../harness/program.mjs';
 import { FleetCluster } from './cluster.mjs';
 import { fill } from './workloads.mjs';
 
@@ -20,12 +20,12 @@ export function installedPeers() {
 }
 
 /** @returns {Promise<{cluster: FleetCluster, pods: object[]}>} */
-export async function startServer(program, { nodes, apps, port = 23000 }) {
+export async function startServer(program, { nodes, apps, env, port }) {
   const index = clusters.length;
-  const cluster = new FleetCluster(program, join(folder, String(index)));
+  const cluster = new FleetCluster(program, join(folder, String(index)), env);
   clusters.push(cluster);
   console.error(`starting ${cluster.version} on ${nodes} nodes with ${apps} applications`);
-  await cluster.start(nodes, port + index * 20);
+  await cluster.start(nodes, port ? port + index * 20 : await freePorts([...Array(nodes * 2).keys()]));
   const pods = await fill(cluster, apps);
   await cluster.harden();
   return { cluster, pods };

@@ -1,0 +1,138 @@
+/** `npm run bench:compare`: the CPU time of builds side by side. docs/internals/benchmarks.md has the method. */
+import { cpus } from 'node:os';
+import { INSPECT } from '../../harness/inspector.mjs';
+import { quantile } from '../figures.mjs';
+import { startServer } from '../fleet/servers.mjs';
+import { APPS } from '../fleet/workloads.mjs';
+import { markdown } from '../tables.mjs';
+import { needWrk } from '../wrk.mjs';
+import { programOfBuild } from './builds.mjs';
+import { pairedRatio } from './interval.mjs';
+import { USAGE, readOptions } from './options.mjs';
+import { PausedLoad } from './paused-load.mjs';
+import { GROUPINGS, startProfile, sumProfile } from './profile.mjs';
+
+/** @typedef {Awaited<ReturnType<typeof startServer>>} Server */
+/** @typedef {import('./paused-load.mjs').Round} Run */
+
+/** A count, so that a slow build is compiled as far as a fast one. */
+const WARM_UP_REQUESTS = 15_000;
+const WARM_UP_MS = 3000;
+const PROFILE_MS = 5000;
+/** Smaller parts of a profile are summed in one row. */
+const SHOWN_SHARE = 0.01;
+
+let options;
+try {
+  options = readOptions(process.argv.slice(2));
+} catch (error) {
+  console.error(`${error.message}\n\n${USAGE}`);
+  process.exit(2);
+}
+const { builds, workloads, nodes, rounds, roundMs } = options;
+const names = builds.map(({ name }) => name.replace(/^\./, 'this checkout'));
+
+/** @param {Run[]} runs @param {keyof Run} figure @returns {number[]} */
+const valuesOf = (runs, figure) => runs.map((run) => run[figure]);
+/** @param {Run[]} runs @param {keyof Run} figure @returns {number} */
+const medianOf = (runs, figure) => Math.round(quantile(valuesOf(runs, figure), 0.5));
+
+/**
+ * @param {PausedLoad} load @param {number} ms
+ * @returns {Promise<Run>}
+ */
+async function served(load, ms) {
+  const run = await load.round(ms);
+  if (run.requests === 0) throw new Error(`a server responded to no request in ${ms} ms: is the machine busy?`);
+  return run;
+}
+
+/**
+ * Servers take turns, in reverse order every other round.
+ *
+ * @param {Server[]} servers @param {string} workload
+ * @returns {Promise<Run[][]>} of each server
+ */
+async function alternate(servers, workload) {
+  const loads = servers.map((server) => new PausedLoad(server, workload));
+  for (const ms of [WARM_UP_MS, roundMs]) for (const load of loads) await served(load, ms);
+  const runs = loads.map(() => []);
+  const turns = [...loads.entries()];
+  for (let round = 0; round < rounds; round++)
+    for (const [index, load] of turns.reverse()) runs[index].push(await served(load, roundMs));
+  for (const load of loads) await load.end();
+  return runs;
+}
+
+/** @param {string} program @param {import('./builds.mjs').Build} build @returns {Promise<Server>} */
+async function startWarm(program, build) {
+  const env = { ...build.env, COFFER_NODE_OPTIONS: `${INSPECT} ${build.env.COFFER_NODE_OPTIONS ?? ''}` };
+  const server = await startServer(program, { nodes, apps: APPS, env });
+  for (const workload of ['mixed', 'read']) {
+    const load = new PausedLoad(server, workload);
+    for (let sent = 0; sent < WARM_UP_REQUESTS;) sent += (await served(load, WARM_UP_MS)).requests;
+    await load.end();
+  }
+  return server;
+}
+
+/** @param {Server[]} servers @param {Run[][]} runs of each server @returns {string} */
+function costTable(servers, runs) {
+  const rows = runs.map((own, index) => {
+    const { ratio, low, high } = pairedRatio(valuesOf(own, 'microseconds'), valuesOf(runs[0], 'microseconds'));
+    const compared = index === 0 ? '1' : `${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
+    const medians = ['microseconds', 'mainThread'].map((figure) => medianOf(own, figure));
+    return [names[index], compared, ...medians, servers[index].cluster.megabytes()];
+  });
+  const figures = ['CPU, µs a request', "of that, leader's main thread", 'memory, MiB'];
+  return markdown(['build', 'CPU ratio (95 % interval)', ...figures], rows);
+}
+
+/**
+ * Profiling slows a server down, so its samples are scaled to the time that the rounds measured.
+ *
+ * @param {Server} server @param {string} workload @param {Run[]} runs
+ * @returns {Promise<Map<string, number>>} microseconds or bytes for a request
+ */
+async function profileOf(server, workload, runs) {
+  const load = new PausedLoad(server, workload);
+  await served(load, WARM_UP_MS);
+  const stop = await startProfile(server.cluster.nodes[0].process, options.profile);
+  const { requests } = await served(load, PROFILE_MS);
+  const sums = sumProfile(await stop(), GROUPINGS[options.by]);
+  await load.end();
+  const total = sums.values().reduce((sum, each) => sum + each);
+  const scale = options.profile === 'cpu' ? medianOf(runs, 'mainThread') / total : 1 / requests;
+  return new Map([['all', total], ...sums].map(([name, value]) => [name, value * scale]));
+}
+
+/** @param {string} heading @param {Map<string, number>[]} profiles @returns {string} */
+function profileTable(heading, profiles) {
+  const shown = profiles.flatMap((own) =>
+    [...own.keys()].filter((key) => own.get(key) >= own.get('all') * SHOWN_SHARE),
+  );
+  const rows = [...new Set(shown)].map((name) => [name, ...profiles.map((own) => Math.round(own.get(name) ?? 0))]);
+  const [all, ...parts] = rows.sort((a, b) => Math.max(...b.slice(1)) - Math.max(...a.slice(1)));
+  const rest = profiles.map((_, index) => parts.reduce((left, row) => left - row[index + 1], all[index + 1]));
+  return markdown([heading, ...names], [all, ...parts, ['others', ...rest]]);
+}
+
+needWrk();
+const programs = [];
+for (const build of builds) programs.push(await programOfBuild(build));
+const servers = [];
+for (const [index, build] of builds.entries()) servers.push(await startWarm(programs[index], build));
+console.log(`${cpus().length} cores (${cpus()[0].model}), nodes: ${nodes}, ${rounds} rounds of ${roundMs} ms`);
+const measured = new Map();
+for (const workload of workloads) {
+  const runs = await alternate(servers, workload);
+  measured.set(workload, runs);
+  console.log(`\n${workload}:\n\n${costTable(servers, runs)}`);
+}
+for (const [workload, runs] of options.profile === 'none' ? [] : measured) {
+  const profiles = [];
+  for (const [index, server] of servers.entries()) profiles.push(await profileOf(server, workload, runs[index]));
+  const unit = options.profile === 'cpu' ? 'µs' : 'bytes';
+  console.log(`\n${profileTable(`${workload}: leader's main thread, ${unit} a request`, profiles)}`);
+}
+process.exit();
