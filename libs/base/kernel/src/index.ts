@@ -23,6 +23,7 @@ export * from './system/descriptors.ts';
 export * from './time/duration.ts';
 export * from './text/exact-json.ts';
 export * from './text/json-chunks.ts';
+export * from './text/small-value.ts';
 export * from './text/lossy-input.ts';
 export * from './text/merge-patch.ts';
 export * from './crypto/discard.ts';

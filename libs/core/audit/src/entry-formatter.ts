@@ -1,7 +1,7 @@
 import { runningVersion, shownType } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
-import type { AuditEvent, MountEntry } from '@coffer/core-api';
-import { isoTime } from '@coffer/kernel';
+import type { AuditEvent, AuditedNames, MountEntry } from '@coffer/core-api';
+import { isoTime, onceForEach } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response } from '@coffer/sdk';
 import { inertJson, inertMembers, inertText, member } from './audit-line.ts';
@@ -220,17 +220,21 @@ const asLists = (headers: Readonly<Record<string, string>>): Record<string, unkn
       .map(([name, value]) => [name, [value]]),
   );
 
+const headerNamesOf = onceForEach((headers: AuditedHeaders): ShownNames & AuditedNames => {
+  const declared = Object.keys(headers);
+  return { declared, arbitrary: false, clear: new Set(declared), secret: NONE_SHOWN.secret };
+});
+
 function headersOf(request: Request, headers: AuditedHeaders, data: ShownData): string | undefined {
-  const sent: [string, readonly string[]][] = [];
-  for (const [name, { hmac }] of Object.entries(headers)) {
+  const names = headerNamesOf(headers);
+  let sent: Record<string, readonly string[]> | undefined;
+  for (const name of names.declared) {
     // Names are what an operator wrote: `constructor` is no header, and no reason to serve nobody.
     const value = Object.hasOwn(request.headers, name) ? request.headers[name] : undefined;
     if (value === undefined) continue;
     const lines = typeof value === 'string' ? [value] : value;
-    sent.push([name, hmac ? lines.map((line) => data.hash(line)) : lines]);
+    sent ??= Object.create(null) as Record<string, readonly string[]>;
+    sent[name] = headers[name]?.hmac ? lines.map((line) => data.hash(line)) : lines;
   }
-  if (sent.length === 0) return undefined;
-  const names = sent.map(([name]) => name);
-  const shown = { clear: new Set(names), secret: NONE_SHOWN.secret };
-  return data.fields(Object.fromEntries(sent), shown, { declared: names, arbitrary: false });
+  return sent && data.fields(sent, names, names);
 }

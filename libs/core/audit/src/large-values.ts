@@ -1,4 +1,5 @@
 import type { AuditEvent } from '@coffer/core-api';
+import { isSmallValue } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';
 import { MEMBERS_MAX } from './entry-formatter.ts';
 import type { EntryType } from './entry-group.ts';
@@ -12,6 +13,9 @@ import { countMembers, isLeaf } from './shown-data.ts';
 export function largeValuesOf(type: EntryType, { request, response, error }: AuditEvent): readonly (string | object)[] {
   // The two entries of a rejection must be written together.
   if (type === 'response' && error !== undefined) return [];
+  // A response entry reuses the text of its request entry.
+  const data = (type === 'request' ? request.data : response?.data) ?? {};
+  if (!response?.raw && isSmallValue(data)) return [];
   const found: (string | object)[] = [];
   const findLongTexts = (value: unknown): void => {
     if (typeof value === 'string' || value instanceof Uint8Array) {
@@ -19,9 +23,7 @@ export function largeValuesOf(type: EntryType, { request, response, error }: Aud
     } else if (typeof value === 'object' && value !== null && !isLeaf(value))
       Object.values(value).forEach(findLongTexts);
   };
-  // A response entry reuses the text of its request entry.
   if (type === 'response' && !isStreamed(response?.raw?.body)) findLongTexts(response?.raw?.body);
-  const data = (type === 'request' ? request.data : response?.data) ?? {};
   const names = Object.keys(data);
   if (names.length > MEMBERS_MAX) return [...found, data];
   let membersLeft = MEMBERS_MAX;

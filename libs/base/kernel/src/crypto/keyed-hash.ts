@@ -10,8 +10,13 @@ export class KeyedHash {
     this.#key = createSecretKey(key);
   }
 
-  /** 64 hexadecimal digits in lower case. A string is hashed as UTF-8. */
-  hex(data: string | Uint8Array): string {
-    return createHmac('sha256', this.#key).update(data).digest('hex');
+  /**
+   * 64 hexadecimal digits in lower case. A string is hashed as UTF-8.
+   *
+   * @param suffix follows the data, which concatenating them would copy
+   */
+  hex(data: string | Uint8Array, suffix?: string): string {
+    const hmac = createHmac('sha256', this.#key).update(data);
+    return (suffix === undefined ? hmac : hmac.update(suffix)).digest('hex');
   }
 }

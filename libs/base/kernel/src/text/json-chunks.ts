@@ -1,6 +1,7 @@
 import { isBoxedPrimitive } from 'node:util/types';
 import { SLICE_LENGTH, textSlices } from '../scheduling/slices.ts';
 import { isRawJson } from './exact-json.ts';
+import { isSmallValue } from './small-value.ts';
 
 /** The chunk being written. */
 interface Output {
@@ -15,7 +16,7 @@ interface Output {
  */
 export function* jsonChunks(value: unknown, suffix = ''): Generator<string, void> {
   const output = { text: '' };
-  if (isDivisible(value)) yield* write(value, output);
+  if (!isSmallValue(value) && isDivisible(value)) yield* write(value, output);
   else output.text = leafJson(value) ?? 'null';
   yield output.text + suffix;
 }

@@ -25,16 +25,19 @@ export interface ChainField extends ChainLink {
 
 /** The field in one format of entries. */
 export interface FieldFormat {
-  /** The line with the field, up to the HMAC. */
-  readonly begin: (line: string, link: ChainLink) => string;
+  /** The part of a line that precedes the field. */
+  readonly before: (line: string) => string;
+  /** The field, up to the HMAC. */
+  readonly begin: (link: ChainLink) => string;
   readonly end: string;
   readonly marker: string;
   readonly pattern: RegExp;
 }
 
 export const JSON_FIELD: FieldFormat = {
-  begin: (line, { id, seq, prev, prevMs, isLast }) =>
-    `${line.slice(0, -1)},"chain":{"id":"${id}","seq":${String(seq)},` +
+  before: (line) => line.slice(0, -1),
+  begin: ({ id, seq, prev, prevMs, isLast }) =>
+    `,"chain":{"id":"${id}","seq":${String(seq)},` +
     `${isLast ? '"last":true,' : ''}"prev":"${prev}","prev_ms":${String(prevMs)},"hmac":"`,
   end: '"}}',
   marker: '"chain":{',
@@ -52,8 +55,9 @@ const jsonxBegin = (id: string, seq: string, last: string, prev: string, prevMs:
   `<json:string name="hmac">`;
 
 export const JSONX_FIELD: FieldFormat = {
-  begin: (line, { id, seq, prev, prevMs, isLast }) =>
-    line + jsonxBegin(id, String(seq), isLast ? JSONX_LAST : '', prev, String(prevMs)),
+  before: (line) => line,
+  begin: ({ id, seq, prev, prevMs, isLast }) =>
+    jsonxBegin(id, String(seq), isLast ? JSONX_LAST : '', prev, String(prevMs)),
   end: JSONX_END,
   marker: JSONX_MARKER,
   pattern: new RegExp(

@@ -19,7 +19,7 @@ export class ChainKey {
     this.id = this.#hash.hex('key-id').slice(0, KEY_ID_LENGTH);
   }
 
-  hmac(data: string | Uint8Array): string {
-    return this.#hash.hex(data).slice(0, HMAC_LENGTH);
+  hmac(data: string | Uint8Array, suffix?: string): string {
+    return this.#hash.hex(data, suffix).slice(0, HMAC_LENGTH);
   }
 }

@@ -31,10 +31,11 @@ export class HashChain {
   /** @returns the line with its `chain` field */
   append(line: string, nowMs: number, isLast = false): string {
     const link = { id: this.id, seq: this.#seq + 1, prev: this.#prev, prevMs: this.#prevMs, isLast };
-    const covered = this.#format.begin(line, link);
+    const before = this.#format.before(line);
+    const field = this.#format.begin(link);
     this.advance(nowMs);
-    this.#prev = this.#key.hmac(covered);
-    return covered + this.#prev + this.#format.end;
+    this.#prev = this.#key.hmac(before, field);
+    return before + field + this.#prev + this.#format.end;
   }
 
   /** Uses up a number. Called for an entry that never reaches the device, it leaves a gap in the log. */
