@@ -22,8 +22,10 @@ export class CertificateGate {
   /** Inspected handshakes, by the random value of the client's hello. */
   readonly #inspected = new Map<string, ClientSocket>();
   readonly #requesting = new WeakSet<Server>();
+  readonly #batchesReads: boolean;
 
-  constructor(turns: HandshakeTurns) {
+  constructor(turns: HandshakeTurns, { batchesReads = false } = {}) {
+    this.#batchesReads = batchesReads;
     this.#turns = turns;
   }
 
@@ -48,7 +50,7 @@ export class CertificateGate {
 
   /** @param server one that was opened before */
   shakeHands(socket: Socket, server: Server): void {
-    const client = new ClientSocket(socket, this.#turns);
+    const client = new ClientSocket(socket, this.#turns, this.#batchesReads);
     const isInspected = this.#requesting.has(server);
     if (isInspected) client.inspect(this.#inspected);
     server.emit('connection', client);
@@ -63,8 +65,8 @@ const streamBelow = (secured: TLSSocket): ClientSocket =>
 class ClientSocket extends GuardedSocket {
   readonly #plain: Socket;
 
-  constructor(plain: Socket, turns: HandshakeTurns) {
-    super(plain, turns);
+  constructor(plain: Socket, turns: HandshakeTurns, batchesReads: boolean) {
+    super(plain, turns, batchesReads);
     this.#plain = plain;
     plain.setNoDelay(true);
   }

@@ -24,6 +24,7 @@ const SMALL_AT_ONCE = 16;
 export class GuardedSocket extends Duplex {
   readonly #plain: Socket;
   readonly #turns: HandshakeTurns;
+  readonly #batchesReads: boolean;
   #watch: HandshakeWatch | undefined;
   #later: LaterRecords | undefined;
   #hasEnded = false;
@@ -32,17 +33,19 @@ export class GuardedSocket extends Duplex {
   /** Reads what comes here. */
   #secured: TLSSocket | undefined;
 
-  constructor(plain: Socket, turns: HandshakeTurns) {
+  /** @param batchesReads see `#handOnAfterReads`; for ports with many connections */
+  constructor(plain: Socket, turns: HandshakeTurns, batchesReads = false) {
     super({ allowHalfOpen: plain.allowHalfOpen, readableHighWaterMark: ONE_PIECE });
     this.#plain = plain;
     this.#turns = turns;
+    this.#batchesReads = batchesReads;
     // What has come may still wait here, and be answered.
     plain.allowHalfOpen = true;
     plain.on('data', (piece: Buffer) => this.#hear(piece));
     plain.on('end', () => {
       this.#hasEnded = true;
       if (this.#watch) this.#watch.end();
-      else this.push(null);
+      else if (!this.#waits) this.push(null);
     });
     plain.on('error', (error) => this.destroy(error));
     plain.on('close', () => this.destroy());
@@ -87,8 +90,7 @@ export class GuardedSocket extends Duplex {
       if (!later.hasRead(this.#secured?.bytesRead ?? 0)) this.destroy(new Error('too many records without data'));
     });
     if (rest.length > 0) this.#hear(rest);
-    if (this.#hasEnded) this.push(null);
-    else this.#plain.resume();
+    this.#readOn();
   }
 
   #turn(): Promise<void> {
@@ -107,7 +109,9 @@ export class GuardedSocket extends Duplex {
       if (this.#watch.isFull) this.#plain.pause();
     } else if (this.#later) {
       this.#later.add(piece);
-      if (!this.#waits) this.#handOn(this.#later);
+      if (this.#waits) this.#plain.pause();
+      else if (this.#batchesReads && this.#secured) this.#handOnAfterReads(this.#later);
+      else this.#handOn(this.#later);
     }
     // Some protocols talk before TLS begins.
     else if (!this.push(piece)) this.#plain.pause();
@@ -130,11 +134,28 @@ export class GuardedSocket extends Duplex {
   #handOnInTurn(later: LaterRecords): void {
     this.#waits = true;
     this.#plain.pause();
-    void this.#turn().then(() => {
-      this.#waits = false;
-      this.#handOn(later);
-      if (this.readableLength < this.readableHighWaterMark) this._read();
-    });
+    void this.#turn().then(() => this.#endWait(later));
+  }
+
+  /**
+   * Decrypts when the event loop has read all its sockets. Node 24.24 shares one buffer of 64 KiB among streams: a TCP
+   * read needs all of it, and a decrypted record keeps a part. Alternating, they would allocate one for each request.
+   */
+  #handOnAfterReads(later: LaterRecords): void {
+    this.#waits = true;
+    setImmediate(() => this.#endWait(later));
+  }
+
+  #endWait(later: LaterRecords): void {
+    this.#waits = false;
+    this.#handOn(later);
+    this.#readOn();
+  }
+
+  #readOn(): void {
+    if (this.#waits) return;
+    if (this.#hasEnded) this.push(null);
+    else if (this.readableLength < this.readableHighWaterMark) this.#plain.resume();
   }
 
   override _read(): void {

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { SMALL_BYTES } from './body-budget.ts';
 import type { Reservation } from './body-budget.ts';
 
 /** Smaller pieces would slow down snapshots: each takes a turn of the event loop. */
@@ -23,6 +24,7 @@ interface Written {
 export function writeInChunks(socket: Socket, reservation: Reservation): void {
   const [write, writeMany] = [socket._write.bind(socket), socket._writev?.bind(socket)];
   const counted = (bytes: number, done: Done): Done => {
+    if (bytes * COPIES <= SMALL_BYTES) return done;
     reservation.resize(bytes * COPIES);
     return (error) => {
       reservation.resize(0);
