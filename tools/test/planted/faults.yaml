@@ -276,7 +276,7 @@ intent-not-replicated:
 leader-accepts-newer-field:
   kind: upgrade
   file: libs/core/pipeline/src/lifecycle.ts
-  find: await requireDataFormat(run, context);
+  find: if (needsFormatCheck(run, context)) await requireDataFormat(run, context);
   replace: ''
   test:
     file: libs/core/pipeline/src/stages/data-format.stage.spec.ts

@@ -1,3 +1,4 @@
+import type { MaybePromise } from '@coffer/kernel';
 import type { Connection, JsonObject, NamespaceRef, Operation, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Authorization } from './approvals.ts';
@@ -76,20 +77,20 @@ export interface Authorizer {
    */
   authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized>;
   /** As `requireOpen`, but a valid token from above a lock passes it on the paths that declare so. */
-  requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void>;
+  requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): MaybePromise<void>;
   /**
    * @param ignoreLocksBelow see `NamespaceTree.refuseClosed`
    * @throws RequestError `sealed`; `no-route` for a namespace that is gone; `locked`
    */
-  requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): Promise<void>;
+  requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): MaybePromise<void>;
   /** @throws RequestError `missing-token`, `invalid-token`; `permission-denied` outside of the bound CIDRs */
-  authenticate(credentials: Credentials, tx?: Transaction): Promise<TokenEntry>;
+  authenticate(credentials: Credentials, tx?: Transaction): MaybePromise<TokenEntry>;
   /**
    * The policies of an authenticated token. Those of a disabled or deleted entity deny everything.
    *
    * @throws RequestError `invalid-token`, or as `requireOpen`, where the token's own namespace is gone or locked
    */
-  principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal>;
+  principalOf(token: TokenEntry, request: Credentials['request']): MaybePromise<Principal>;
   /** The same without any check, to predict the requests of a token. Without an address, CIDR rules grant nothing. */
-  resolve(token: TokenEntry, connection: Partial<Connection>): Promise<Principal>;
+  resolve(token: TokenEntry, connection: Partial<Connection>): MaybePromise<Principal>;
 }

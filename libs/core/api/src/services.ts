@@ -36,6 +36,8 @@ export interface ResolvedEntity {
   readonly policies: readonly string[];
   /** Those of its groups in descendant namespaces. The same list until the entity or a group changes. */
   readonly descendantPolicies: readonly NamespacePolicies[];
+  /** `Identity.versionOf` in the token's namespace, where that is the entity's own and its policies apply. */
+  readonly version?: string;
 }
 
 /** Entities and their aliases, as far as logins and policies need them. */

@@ -17,6 +17,8 @@ import type { Connection, NamespaceRef } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
 import { isServedWhileLocked } from './declared-effect.ts';
 import { isWithin } from '@coffer/core-router';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { decide } from './decide.ts';
 import { isGrant } from './decision.ts';
 
@@ -52,16 +54,25 @@ export class PolicyAuthorizer implements Authorizer {
     return { principal, decision };
   }
 
-  async requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void> {
+  requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): MaybePromise<void> {
+    // The root namespace cannot be locked.
+    if (access.namespace.id === ROOT_NAMESPACE.id) return this.requireOpen(access);
+    return this.#requireOpenOrExempt(credentials, access, tx);
+  }
+
+  async #requireOpenOrExempt(credentials: Credentials, access: Access, tx?: Transaction): Promise<void> {
     try {
       await this.requireOpen(access);
     } catch (closed) {
       if (!(closed instanceof RequestError && closed.code === 'locked')) throw closed;
       if (!isServedWhileLocked(this.#deps.router().route(access.namespace, access.path)?.path, access)) throw closed;
-      const token = await this.authenticate(credentials, tx).catch((error: unknown) => {
+      let token: TokenEntry;
+      try {
+        token = await this.authenticate(credentials, tx);
+      } catch (error) {
         // A locked namespace does not reveal which of its tokens are valid.
         throw error instanceof RequestError ? closed : error;
-      });
+      }
       await this.requireOpen(access, token.namespace);
       // A grant by the locked namespace's own groups does not come from above the lock.
       const principal = await this.principalOf(token, credentials.request);
@@ -70,33 +81,35 @@ export class PolicyAuthorizer implements Authorizer {
     }
   }
 
-  async requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): Promise<void> {
+  requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): MaybePromise<void> {
     if (this.#isSealed) throw new RequestError('sealed');
-    if (located.namespace.id !== ROOT_NAMESPACE.id)
-      await this.#deps.namespaces().refuseClosed(located, ignoreLocksBelow);
+    if (located.namespace.id === ROOT_NAMESPACE.id) return;
+    return this.#deps.namespaces().refuseClosed(located, ignoreLocksBelow);
   }
 
-  async authenticate(credentials: Credentials, tx?: Transaction): Promise<TokenEntry> {
-    const token = await this.#currentToken(credentials, tx);
-    if (!token) throw new RequestError('invalid-token');
-    if (!isAllowedFrom(credentials.request.connection.remoteAddress, token.boundCidrs))
-      throw new RequestError('permission-denied');
-    return token;
+  authenticate(credentials: Credentials, tx?: Transaction): MaybePromise<TokenEntry> {
+    return whenReady(this.#currentToken(credentials, tx), (token) => {
+      if (!token) throw new RequestError('invalid-token');
+      if (!isAllowedFrom(credentials.request.connection.remoteAddress, token.boundCidrs))
+        throw new RequestError('permission-denied');
+      return token;
+    });
   }
 
-  async principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal> {
-    await this.#requireHome(token, request);
-    return this.resolve(token, request.connection);
+  principalOf(token: TokenEntry, request: Credentials['request']): MaybePromise<Principal> {
+    const checked = token.namespace.id === ROOT_NAMESPACE.id ? undefined : this.#requireHome(token, request);
+    return whenReady(checked, () => this.resolve(token, request.connection));
   }
 
-  async resolve(token: TokenEntry, connection: Partial<Connection>): Promise<Principal> {
+  resolve(token: TokenEntry, connection: Partial<Connection>): MaybePromise<Principal> {
     const { identity, policies, router } = this.#deps;
-    const entity = token.entityId === '' ? NO_ENTITY : await identity().resolve(token);
-    const acl = await policies().aclFor(token, connection.remoteAddress, entity);
-    return { token, entity, acl, router: router(), connection };
+    return whenReady(token.entityId === '' ? NO_ENTITY : identity().resolve(token), (entity) => {
+      const rules = policies().aclFor(token, connection.remoteAddress, entity);
+      return whenReady(rules, (acl) => ({ token, entity, acl, router: router(), connection }));
+    });
   }
 
-  async #currentToken({ request, token }: Credentials, tx: Transaction | undefined): Promise<TokenEntry | undefined> {
+  #currentToken({ request, token }: Credentials, tx: Transaction | undefined): MaybePromise<TokenEntry | undefined> {
     const tokens = this.#deps.tokens();
     // Nothing is stored of an agent's JWT: issuer, registration and ceiling are found by looking it up again.
     if (!token || token.limits) {
@@ -104,14 +117,11 @@ export class PolicyAuthorizer implements Authorizer {
       return tokens.lookup(request.token, token ? { ...request, namespace: token.namespace } : request);
     }
     // Unlike a look-up, this accepts a token whose last use was spent on the request that is being served.
-    const isValid = tx
-      ? await tokens.stillGood(tx, token)
-      : await this.#deps.transactor.run((own) => tokens.stillGood(own, token));
-    return isValid ? token : undefined;
+    const isValid = tx ? tokens.stillGood(tx, token) : this.#deps.transactor.run((own) => tokens.stillGood(own, token));
+    return whenReady(isValid, (valid) => (valid ? token : undefined));
   }
 
   async #requireHome({ namespace }: TokenEntry, request: Located): Promise<void> {
-    if (namespace.id === ROOT_NAMESPACE.id) return;
     // A batch token is not stored, so it is not revoked with its namespace.
     const home = await this.#deps.namespaces().byId(namespace.id);
     if (!home) throw new RequestError('invalid-token');

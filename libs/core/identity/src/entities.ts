@@ -1,4 +1,4 @@
-import { mapInSlices } from '@coffer/kernel';
+import { mapInSlices, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from './alias-index.ts';
@@ -28,9 +28,11 @@ export function entityById(reader: ParsedReader, id: string): MaybePromise<Store
 }
 
 /** The entity of a token, also where it was merged into another one since the login. */
-export async function entityOfToken(reader: ParsedReader, id: string): Promise<StoredEntity | undefined> {
-  const entity = await entityById(reader, id);
-  return entity ?? byIndex(reader, reader.getParsed(mergedKey(id), parseId));
+export function entityOfToken(reader: ParsedReader, id: string): MaybePromise<StoredEntity | undefined> {
+  return whenReady(
+    entityById(reader, id),
+    (entity) => entity ?? byIndex(reader, reader.getParsed(mergedKey(id), parseId)),
+  );
 }
 
 /** Its own id comes first, then those of entities that were merged into it. */

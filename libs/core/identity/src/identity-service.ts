@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { trustedMs } from '@coffer/kernel';
+import { trustedMs, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { idIn } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
@@ -10,7 +10,6 @@ import type {
   LoginEntity,
   Meter,
   MountEntry,
-  NamespacePolicies,
   OffLoop,
   ResolvedEntity,
   Router,
@@ -93,7 +92,11 @@ export const NAME_LENGTH_MAX = 1024;
 export class IdentityService implements Identity {
   readonly #deps: IdentityServiceDeps;
   readonly #memberships: KnownMemberships;
-  readonly #descendantPolicies = new WeakMap<Membership, readonly NamespacePolicies[]>();
+  /** A change of the entity or of a group replaces the key or the membership. */
+  readonly #resolved = new WeakMap<
+    StoredEntity,
+    { readonly membership: Membership; readonly entity: ResolvedEntity }
+  >();
   readonly ancestorMembers: AncestorMembers;
   readonly scimRenewal: ScimTokenRenewal;
   readonly scimExpiry: ScimTokenExpiry;
@@ -341,24 +344,34 @@ export class IdentityService implements Identity {
     return policies.length === 0 ? entity.policies : policies;
   }
 
-  async resolve({
+  resolve({
     entityId,
     namespace,
     noIdentityPolicies,
-  }: Parameters<Identity['resolve']>[0]): Promise<ResolvedEntity> {
-    const entity = await this.#entity(entityId);
-    const [id, isDisabled] = [entity?.id ?? entityId, entity?.disabled ?? entityId !== ''];
-    if (!entity || noIdentityPolicies || entity.namespaceId !== namespace.id)
-      return { id, isDisabled, policies: [], descendantPolicies: [] };
-    const membership = await this.#memberships.of(entity);
-    let descendantPolicies = entity.groupIds.length === 0 ? [] : this.#descendantPolicies.get(membership);
-    if (!descendantPolicies) {
-      const all = await descendantMemberships(this.#deps.namespaces, membership, entity);
-      descendantPolicies = all.filter(({ policies }) => policies.length > 0);
-      this.#descendantPolicies.set(membership, descendantPolicies);
-    }
-    const { policies } = membership.policies.length === 0 ? entity : membership;
-    return { id, isDisabled, policies, descendantPolicies };
+  }: Parameters<Identity['resolve']>[0]): MaybePromise<ResolvedEntity> {
+    return whenReady(this.#entity(entityId), (entity) => {
+      if (entity && !noIdentityPolicies && entity.namespaceId === namespace.id) {
+        const [known, membership] = [this.#resolved.get(entity), this.#memberships.of(entity)];
+        return known?.membership === membership ? known.entity : this.#resolveAnew(entity, membership);
+      }
+      const isDisabled = entity?.disabled ?? entityId !== '';
+      return { id: entity?.id ?? entityId, isDisabled, policies: [], descendantPolicies: [] };
+    });
+  }
+
+  async #resolveAnew(stored: StoredEntity, pending: MaybePromise<Membership>): Promise<ResolvedEntity> {
+    const membership = await pending;
+    const below =
+      stored.groupIds.length === 0 ? [] : await descendantMemberships(this.#deps.namespaces, membership, stored);
+    const entity: ResolvedEntity = {
+      id: stored.id,
+      isDisabled: stored.disabled,
+      policies: (membership.policies.length === 0 ? stored : membership).policies,
+      descendantPolicies: below.filter(({ policies }) => policies.length > 0),
+      version: await this.#versionIn(stored, stored.namespaceId),
+    };
+    this.#resolved.set(stored, { membership, entity });
+    return entity;
   }
 
   async isAgentCeiling({ id }: NamespaceRef, policy: string): Promise<boolean> {
@@ -395,9 +408,12 @@ export class IdentityService implements Identity {
 
   async versionOf(entityId: string, namespace: NamespaceRef): Promise<string> {
     const entity = await this.#entity(entityId);
-    if (!entity) return '';
-    const { version } = await this.#memberships.in(entity, namespace.id);
-    const renamed = (await namedIn(this.#deps.backend, entity, namespace.id)) === entity ? '' : ':id';
+    return entity ? this.#versionIn(entity, namespace.id) : '';
+  }
+
+  async #versionIn(entity: StoredEntity, namespaceId: string): Promise<string> {
+    const { version } = await this.#memberships.in(entity, namespaceId);
+    const renamed = (await namedIn(this.#deps.backend, entity, namespaceId)) === entity ? '' : ':id';
     return `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}${renamed}`;
   }
 

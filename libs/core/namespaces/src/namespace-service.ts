@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { equalInConstantTime, mapInSlices, withoutEndSlashes } from '@coffer/kernel';
+import { equalInConstantTime, mapInSlices, whenReady, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { NAMESPACE_ID_LENGTH, readDataFormat } from '@coffer/core-records';
 import { isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-router';
@@ -86,22 +86,23 @@ export class NamespaceService implements NamespaceTree {
    *
    * @param named how many characters of the path must be names of namespaces, since the header says so
    */
-  async #descend(
+  #descend(
     from: NamespaceRef,
     path: string,
     named: number,
     missing: NamespaceRef,
     whole: string,
-  ): Promise<Located> {
+  ): MaybePromise<Located> {
     const end = (): Located => (named > 0 ? { namespace: missing, path: whole } : { namespace: from, path });
     const slash = path.indexOf('/');
     const name = path.slice(0, Math.max(slash, 0));
     // Mounts and namespaces never have the same path, and most requests are for mounts.
     if (name === '' || this.#reserved.has(name) || (named <= 0 && this.#deps.router.mount(from, path))) return end();
-    const child = await this.#child(this.#deps.backend, from, name);
-    if (!child) return end();
-    const next = { id: child.id, path: child.path };
-    return this.#descend(next, path.slice(slash + 1), named - slash - 1, missing, whole);
+    return whenReady(this.#child(this.#deps.backend, from, name), (child) => {
+      if (!child) return end();
+      const next = { id: child.id, path: child.path };
+      return this.#descend(next, path.slice(slash + 1), named - slash - 1, missing, whole);
+    });
   }
 
   #child(

@@ -1,5 +1,5 @@
-import { AssertionFailure, LogGate } from '@coffer/kernel';
-import type { LogFields, Secret } from '@coffer/kernel';
+import { AssertionFailure, LogGate, whenReady } from '@coffer/kernel';
+import type { LogFields, MaybePromise, Secret } from '@coffer/kernel';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
 import { RequestError } from '@coffer/sdk';
@@ -179,9 +179,13 @@ export class Pipeline {
   }
 
   /** What a write has brought about is told beside its answer, for reads that must see it. */
-  async #render(request: Request, outcome: Outcome): Promise<Rendered> {
-    const rendered = await render(request, outcome);
+  #render(request: Request, outcome: Outcome): MaybePromise<Rendered> {
+    const rendered = render(request, outcome);
     if (isRead(request.operation) || outcome.kind !== 'answered') return rendered;
+    return whenReady(rendered, (response) => this.#withIndex(response));
+  }
+
+  #withIndex(rendered: Rendered): Rendered {
     const services = this.#context.node.services();
     if (!services) return rendered;
     const index = services.stateTokens.issue(services.barrier.appliedIndex());

@@ -225,9 +225,16 @@ export class PolicyService implements PolicyStore {
   }
 
   /** @param edit replaces the rules of the token, and those of each creator */
-  async aclFor(entry: TokenEntry, address?: string, resolved?: ResolvedEntity, edit?: Edit): Promise<Acl> {
-    const entity = resolved ?? (await this.#entityOf(entry));
-    if (entity.isDisabled) return BARRED_ACL;
+  aclFor(entry: TokenEntry, address?: string, resolved?: ResolvedEntity, edit?: Edit): MaybePromise<Acl> {
+    return whenReady(resolved ?? this.#entityOf(entry), (entity) => {
+      if (entity.isDisabled) return BARRED_ACL;
+      const isLimited = entry.creators?.length || entry.parent || entry.creator || entry.limits;
+      return isLimited ? this.#jointAcl(entry, entity, address, edit) : this.#rulesOf(entry, entity, address, edit);
+    });
+  }
+
+  /** The token's rules, within its limits and the rules of its creators. */
+  async #jointAcl(entry: TokenEntry, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
     const own = await this.#rulesOf(entry, entity, address, edit);
     const creators =
       entry.creators ?? (entry.parent || entry.creator ? await this.#deps.tokens().creatorsOf(entry) : []);
@@ -269,12 +276,15 @@ export class PolicyService implements PolicyStore {
     return count > 0 ? { ...own, descendantPolicies, entityViews } : undefined;
   }
 
-  async #rulesOf(holder: PolicyHolder, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
-    const { policies, descendantPolicies: below } = entity;
-    const home = atAddress(await this.#aclOfToken(holder, policies.length === 0 ? NO_POLICIES : policies), address);
-    if (!(home instanceof CompiledAcl)) return home;
-    const acl = below.length === 0 ? home : new LayeredAcl(home, await this.#layersOf(holder, below), address);
-    return edit ? edit(acl, holder) : acl;
+  #rulesOf(holder: PolicyHolder, entity: ResolvedEntity, address?: string, edit?: Edit): MaybePromise<Acl> {
+    return whenReady(this.#aclOfToken(holder, entity), (own) => {
+      const home = atAddress(own, address);
+      if (!(home instanceof CompiledAcl)) return home;
+      const below = entity.descendantPolicies;
+      const acl: MaybePromise<CompiledAcl | LayeredAcl> =
+        below.length === 0 ? home : this.#layersOf(holder, below).then((all) => new LayeredAcl(home, all, address));
+      return edit ? whenReady(acl, (whole) => edit(whole, holder)) : acl;
+    });
   }
 
   async #layersOf(entry: PolicyHolder, sources: readonly NamespacePolicies[]): Promise<Layers> {
@@ -310,10 +320,14 @@ export class PolicyService implements PolicyStore {
     return whenReady(this.#turnFor(namespace, loaded), () => this.#compile(namespace, loaded, limit));
   }
 
-  async #aclOfToken(entry: PolicyHolder, ofEntity: readonly string[]): Promise<Acl> {
-    const { namespace, policies } = entry;
+  #aclOfToken(entry: PolicyHolder, { policies, version }: ResolvedEntity): MaybePromise<Acl> {
+    const ofEntity = policies.length === 0 ? NO_POLICIES : policies;
     const known = this.#resolvedSet(entry, ofEntity);
-    if (known) return this.#aclIn(known, entry);
+    return known ? this.#aclIn(known, entry, version) : this.#loadAcl(entry, ofEntity);
+  }
+
+  async #loadAcl(entry: PolicyHolder, ofEntity: readonly string[]): Promise<Acl> {
+    const { namespace, policies } = entry;
     const names = [...policies, ...ofEntity];
     if (isRoot(namespace, names)) return ROOT_ACL;
     // Taken first: if a policy changes while they are loaded, the result goes into a map that nobody reads any more.
@@ -363,7 +377,7 @@ export class PolicyService implements PolicyStore {
     namespace: NamespaceRef,
     loaded: readonly (LoadedPolicy | undefined)[],
     token: TokenIdentity,
-  ): Promise<CompiledAcl> {
+  ): MaybePromise<CompiledAcl> {
     return this.#aclIn(this.#setOf(namespace, loaded), token);
   }
 
@@ -375,11 +389,12 @@ export class PolicyService implements PolicyStore {
     return set;
   }
 
-  async #aclIn(set: PolicySet, token: TokenIdentity): Promise<CompiledAcl> {
-    const acl = await set.aclFor(token);
-    // At each use, since it grows.
-    this.#sets.set(set.key, set);
-    return acl;
+  #aclIn(set: PolicySet, token: TokenIdentity, entityVersion?: string): MaybePromise<CompiledAcl> {
+    return whenReady(set.aclFor(token, entityVersion), (acl) => {
+      // At each use, since it grows.
+      this.#sets.set(set.key, set);
+      return acl;
+    });
   }
 
   /** What is hardly meant in a policy. @throws RequestError `bad-request` for one that cannot be parsed */
@@ -402,7 +417,7 @@ export class PolicyService implements PolicyStore {
     const name = foldName(as);
     const before = (await this.get(namespace, name)) ?? newPolicy(namespace.id, name);
     const changed = text === undefined ? undefined : loadChanged(before, text);
-    return (entry, address) =>
+    return async (entry, address) =>
       this.aclFor(entry, address, undefined, async (now, holder) => {
         const names = [...(await this.namesOf(holder, namespace))].sort();
         if (!names.includes(name)) return now;

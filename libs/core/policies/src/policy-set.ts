@@ -57,7 +57,8 @@ export class PolicySet {
     return 2 * this.key.length + this.#shared.bytes + this.#byEntity.size;
   }
 
-  aclFor(token: TokenIdentity & Pick<PolicyHolder, 'entityViews'>): MaybePromise<CompiledAcl> {
+  /** @param entityVersion in this namespace, if the caller has it already */
+  aclFor(token: TokenIdentity & Pick<PolicyHolder, 'entityViews'>, entityVersion?: string): MaybePromise<CompiledAcl> {
     if (this.#templated.length === 0) return this.#shared;
     this.#releaseExpired();
     const { entityId, loginAlias } = token;
@@ -67,7 +68,7 @@ export class PolicySet {
       return this.#cached(key) ?? this.#compile(key, view);
     }
     const { identity } = this.#deps;
-    return whenReady(identity.versionOf(entityId, this.namespace), (version) => {
+    return whenReady(entityVersion ?? identity.versionOf(entityId, this.namespace), (version) => {
       const key = JSON.stringify([entityId, version, loginAlias]);
       return (
         this.#cached(key) ?? whenReady(identity.entityOf(token, this.namespace), (entity) => this.#compile(key, entity))

@@ -1,5 +1,5 @@
 import { LogGate, whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import type { Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { askEngine } from '@coffer/core-engine-host';
 import { encodeJson } from '@coffer/core-records';
 import type {
@@ -235,10 +235,18 @@ export class QuotaService implements Quotas {
     return exempt.has(path) || absolutelyExempt.has(namespace.path + path);
   }
 
-  async #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): Promise<PartVerdict | undefined> {
+  #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): MaybePromise<PartVerdict | undefined> {
     if (!running) return undefined;
     const { token } = asked.request;
     if (!token || !countsEntities(running.limit)) return this.#count(asked, running, '');
+    return this.#countForEntity(asked, running, token);
+  }
+
+  async #countForEntity(
+    asked: RoutedRequest,
+    running: RunningLimit,
+    token: Secret<string>,
+  ): Promise<PartVerdict | undefined> {
     const found = this.#deps.tokens().lookup(token, asked.request);
     // A token of another issuer that lets nobody in is refused further on, with the reason.
     const entry = await Promise.resolve(found).catch(undefinedIfRefused);

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { AssertionFailure, Secret, lossWarning } from '@coffer/kernel';
-import type { Clock, InputLoss, Log, Random } from '@coffer/kernel';
+import { AssertionFailure, Secret, lossWarning, whenReady } from '@coffer/kernel';
+import type { Clock, InputLoss, Log, MaybePromise, Random } from '@coffer/kernel';
 import { DEFAULT_JSON_LIMITS, NEVER_ABORTED, ROOT_NAMESPACE, RequestError, badRequest, isStreamed } from '@coffer/sdk';
 import type { BodyStream, Connection, Operation, Request } from '@coffer/sdk';
 import type { Located, Meter, Namespaces } from '@coffer/core-api';
@@ -171,29 +171,23 @@ export class RequestHandler {
   }
 
   async #respond(exchange: Exchange): Promise<void> {
-    const work = this.#responseTo(exchange);
-    this.means.bodies.abandoned.follow(exchange, work, this.deps.pipeline);
-    const { rendered, corsHeaders } = await work;
-    this.#send(exchange, rendered, corsHeaders);
-  }
-
-  async #responseTo(
-    exchange: Exchange,
-  ): Promise<{ readonly rendered: Rendered; readonly corsHeaders: Rendered['headers'] }> {
-    let corsHeaders = NO_HEADERS;
+    const finished = this.means.bodies.abandoned.follow(exchange, this.deps.pipeline);
+    let cors: ReturnType<typeof corsAnswer> | undefined;
+    let rendered: Rendered;
     try {
       const { origin } = exchange.headers;
       const verdict = origin ? await this.deps.cors?.judge(origin) : undefined;
       if (origin && verdict !== undefined) {
         const requested = headerText(exchange.headers['access-control-request-method']);
-        const { headers, preflight } = corsAnswer(verdict, origin, exchange.method, requested);
-        corsHeaders = headers;
-        if (preflight) return { rendered: PREFLIGHT, corsHeaders };
+        cors = corsAnswer(verdict, origin, exchange.method, requested);
       }
-      return { rendered: await this.#answer(exchange), corsHeaders };
+      rendered = cors?.preflight ? PREFLIGHT : await this.#answer(exchange);
     } catch (error) {
-      return { rendered: await this.#reject(exchange, error), corsHeaders };
+      rendered = await this.#reject(exchange, error);
+    } finally {
+      finished();
     }
+    this.#send(exchange, rendered, cors?.headers);
   }
 
   /** The response to a request that has not reached the pipeline, once that is audited. */
@@ -212,7 +206,7 @@ export class RequestHandler {
     return renderFailure(error);
   }
 
-  async #answer(exchange: Exchange): Promise<Rendered> {
+  #answer(exchange: Exchange): MaybePromise<Rendered> {
     const target = parseTarget(exchange.target);
     if (target.redirect !== undefined) return redirectTo(target.redirect, exchange.method);
     const operation = operationOf(exchange.method, target);
@@ -220,8 +214,9 @@ export class RequestHandler {
     // A list is of a folder, whose path ends with a slash: policies are written for that.
     const isList = operation === 'list' || operation === 'scan';
     const path = isList && target.path !== '' && !target.path.endsWith('/') ? `${target.path}/` : target.path;
-    const located = await locateWithin(this.options, this.deps.namespaces, exchange, path);
-    return this.#answerAt(exchange, { ...located, query: target.query }, operation);
+    return whenReady(locateWithin(this.options, this.deps.namespaces, exchange, path), (located) =>
+      this.#answerAt(exchange, { namespace: located.namespace, path: located.path, query: target.query }, operation),
+    );
   }
 
   async #answerWellKnown(exchange: Exchange, { path: name, query }: ParsedTarget, does: Operation): Promise<Rendered> {
@@ -231,9 +226,13 @@ export class RequestHandler {
     return this.#answerAt(exchange, { namespace: ROOT_NAMESPACE, path, query }, does);
   }
 
-  async #answerAt(exchange: Exchange, target: Target, operation: Operation): Promise<Rendered> {
-    if (!hasFieldsInBody(operation, target.path, exchange.headers))
-      return this.#run(exchange, target, operation, undefined);
+  #answerAt(exchange: Exchange, target: Target, operation: Operation): Promise<Rendered> {
+    return hasFieldsInBody(operation, target.path, exchange.headers)
+      ? this.#runWithBody(exchange, target, operation)
+      : this.#run(exchange, target, operation, undefined);
+  }
+
+  async #runWithBody(exchange: Exchange, target: Target, operation: Operation): Promise<Rendered> {
     const form = this.deps.pipeline.bodyForm(target.namespace, target.path);
     if (form === 'streamed') {
       exchange.letFinish();

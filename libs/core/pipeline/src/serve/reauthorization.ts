@@ -54,13 +54,13 @@ export class Reauthorization {
   }
 
   /**
-   * Checks a read that skipped `beforeHandler` and changed something all the same.
+   * Checks a read that skipped `beforeHandler` and changed something all the same: it has written, called an external
+   * system, or returns a lease.
    *
-   * @param hasEffects it has called an external system, or returns a lease
    * @throws RequestError `invalid-token`
    */
-  async afterHandler(transaction: Transaction, hasEffects: boolean): Promise<void> {
-    if (mayWrite(this.#run) || !(transaction.dirty || hasEffects)) return;
+  async afterChange(transaction: Transaction): Promise<void> {
+    if (mayWrite(this.#run)) return;
     if (await this.isTokenInvalid(transaction)) throw new RequestError('invalid-token');
   }
 

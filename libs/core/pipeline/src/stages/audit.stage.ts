@@ -189,12 +189,12 @@ function textOf(error: RequestError): string {
   return error.clientTexts.join('; ') || error.code;
 }
 
-async function written(entry: Promise<void> | void): Promise<void> {
-  try {
-    await entry;
-  } catch (cause) {
-    throw new RequestError('audit-failed', undefined, { cause });
-  }
+function written(entry: Promise<void> | void): Promise<void> {
+  return Promise.resolve(entry).catch(failAudit);
+}
+
+function failAudit(cause: unknown): never {
+  throw new RequestError('audit-failed', undefined, { cause });
 }
 
 /**
@@ -203,11 +203,10 @@ async function written(entry: Promise<void> | void): Promise<void> {
  *
  * @throws RequestError `audit-failed`
  */
-export async function auditStart(run: CallerRun, { log }: StageContext): Promise<void> {
-  try {
-    await auditRequest(run);
-  } catch (error) {
-    if (!run.path?.serveDespiteAuditFailure) throw error;
+export function auditStart(run: CallerRun, { log }: StageContext): Promise<void> {
+  const recorded = auditRequest(run);
+  if (!run.path?.serveDespiteAuditFailure) return recorded;
+  return recorded.catch((error: unknown) => {
     const { id, path } = run.request;
     log.error('a request was served without an audit entry', {
       requestId: id,
@@ -215,7 +214,7 @@ export async function auditStart(run: CallerRun, { log }: StageContext): Promise
       accessor: run.token?.accessor,
       error,
     });
-  }
+  });
 }
 
 /**
@@ -240,12 +239,9 @@ export async function auditRejection(run: CallerRun, reason: unknown, { node, cl
 }
 
 /** What came of the request, before its client hears of it. @throws RequestError `audit-failed` */
-export async function auditOutcome(run: AuditedRun, outcome: Outcome, context: StageContext): Promise<void> {
-  try {
-    await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
-  } catch (error) {
-    await unrecorded(run, outcome, error, context.log);
-  }
+export function auditOutcome(run: AuditedRun, outcome: Outcome, context: StageContext): Promise<void> {
+  const recorded = auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
+  return recorded.catch((error: unknown) => unrecorded(run, outcome, error, context.log));
 }
 
 /**

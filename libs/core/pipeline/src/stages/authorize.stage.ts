@@ -2,6 +2,8 @@ import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { decide, isGrant, isVisible } from '@coffer/core-authorizer';
 import type { Decision } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
@@ -16,11 +18,12 @@ import { DENIED, whichWrite } from './which-write.ts';
  *
  * @throws RequestError also `bad-request`
  */
-export async function authorizeCaller(run: CallerRun): Promise<void> {
-  await unlessOpened(run, authorize);
-  // Where the operation is not there, that is what is wrong.
-  if (run.fieldError && run.declared) throw run.fieldError;
-  denyApprovalCheck(run);
+export function authorizeCaller(run: CallerRun): MaybePromise<void> {
+  return whenReady(unlessOpened(run, authorize), () => {
+    // Where the operation is not there, that is what is wrong.
+    if (run.fieldError && run.declared) throw run.fieldError;
+    denyApprovalCheck(run);
+  });
 }
 
 /**
@@ -29,14 +32,17 @@ export async function authorizeCaller(run: CallerRun): Promise<void> {
  *
  * @throws RequestError `permission-denied`
  */
-export async function authorize(run: CallerRun): Promise<void> {
+export function authorize(run: CallerRun): MaybePromise<void> {
   if (run.path?.unauthenticated) return;
   const either = judgedAsEither(run);
   if (either) {
     settle(run, either);
     return;
   }
-  const operation = await operationOf(run);
+  return whenReady(operationOf(run), (operation) => authorizeAs(run, operation));
+}
+
+function authorizeAs(run: CallerRun, operation: Operation): void {
   run.operation = operation;
   if (operation === 'help' && !mayBeHelped(run)) throw denied(run);
   let decision = judge(run, operation);
@@ -85,7 +91,7 @@ function mayBeHelped({ route, request, principal }: CallerRun): boolean {
 }
 
 /** `create` or `update`, where the path tells them apart. */
-async function operationOf(run: CallerRun): Promise<Operation> {
+function operationOf(run: CallerRun): MaybePromise<Operation> {
   const { operation } = run.request;
   if (operation !== 'update' || !isRouted(run) || !run.path.exists) return operation;
   return run.services.transactor.run((transaction) => whichWrite(run, contextFor(run, transaction, [])));

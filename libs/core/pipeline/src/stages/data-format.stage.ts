@@ -10,12 +10,12 @@ import { locate } from './locate.stage.ts';
 const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 /**
- * For an authorized request: rejects a write that an older member would drop or misread.
+ * For an authorized request that `needsFormatCheck`: rejects a write that an older member would drop or misread.
  *
  * @throws RequestError `bad-request`
  */
 export async function requireDataFormat(run: UnsealedRun, context: StageContext): Promise<void> {
-  const feature = isChecked(run, context) && featureOf(run);
+  const feature = featureOf(run);
   if (feature) await context.node.formats?.require(feature.name, feature.format);
 }
 
@@ -28,7 +28,7 @@ export async function requireDataFormat(run: UnsealedRun, context: StageContext)
 export async function requireDataFormatToForward(run: UnsealedRun, context: StageContext): Promise<void> {
   const { node } = context;
   // Only new routes restrict a delete, and an older leader rejects those itself.
-  if (!isChecked(run, context) || run.request.operation === 'delete') return;
+  if (!needsFormatCheck(run, context) || run.request.operation === 'delete') return;
   const feature = featureOf(run.path ? run : await locateOnNewestState(run, context));
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;
@@ -37,7 +37,8 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   await node.formats?.require(feature.name, feature.format);
 }
 
-const isChecked = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
+/** Whether it is a write while some member has an older data format. */
+export const needsFormatCheck = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
   node.formats?.isUpgrading === true && WRITES.has(request.operation);
 
 const featureOf = ({ path, request, services }: UnsealedRun): RequiredFormat | undefined =>

@@ -1,5 +1,7 @@
 import { RequestError, isAllowedFrom } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { CallerRun } from '../run.ts';
 import { forward } from '../stage.ts';
 import type { Forward, StageContext } from '../stage.ts';
@@ -30,19 +32,21 @@ export async function identifyHolder(run: CallerRun, saltedId: string): Promise<
 }
 
 /** Authenticates the client and loads its policies. @throws RequestError as `Authorizer.authenticate`, `principalOf` */
-async function identify(run: CallerRun): Promise<void> {
+function identify(run: CallerRun): MaybePromise<void> {
   const { request, path, services } = run;
-  if (path?.unauthenticated && !(path.optionalToken && request.token)) await noteShownToken(run);
-  else await admit(run, await services.authorizer.authenticate({ request }));
+  if (path?.unauthenticated && !(path.optionalToken && request.token)) return noteShownToken(run);
+  return whenReady(services.authorizer.authenticate({ request }), (token) => admit(run, token));
 }
 
 /** Makes an authenticated token the request's. @throws RequestError as `Authorizer.principalOf` */
-async function admit(run: CallerRun, token: TokenEntry): Promise<void> {
+function admit(run: CallerRun, token: TokenEntry): MaybePromise<void> {
   const { authorizer, activity } = run.services;
   run.token = token;
-  run.principal = await authorizer.principalOf(token, run.request);
-  activity.used(token, run.nowMs);
-  await goHome(run, token);
+  return whenReady(authorizer.principalOf(token, run.request), (principal) => {
+    run.principal = principal;
+    activity.used(token, run.nowMs);
+    return token.namespace.id === run.request.namespace.id ? undefined : goHome(run, token);
+  });
 }
 
 /** The handler that unwraps judges its caller itself, by the token that it sees. The audit must name the caller. */

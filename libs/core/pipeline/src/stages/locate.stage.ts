@@ -1,6 +1,7 @@
-import { assert } from '@coffer/kernel';
+import { assert, whenReady } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-router';
 import type { Router } from '@coffer/core-api';
+import type { MaybePromise } from '@coffer/kernel';
 import { ERRORS, ROOT_NAMESPACE, RequestError, badRequest, coerceFields, errorsInAList } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
@@ -25,7 +26,8 @@ export async function locate(run: Run, { node }: StageContext): Promise<LocatedR
   if (node.replacing?.())
     throw new StorageError('epoch-lost', 'the request was not applied: a snapshot is being restored');
   const services = node.services();
-  if (services) await enterNamespace(run, services);
+  const entering = services && enterNamespace(run, services);
+  if (entering) await entering;
   const router = services?.router ?? node.sealedRouter;
   let located = findPath(run, services, router);
   const named = namedId(located);
@@ -43,13 +45,15 @@ export async function locate(run: Run, { node }: StageContext): Promise<LocatedR
  * Has the mounts of the namespace serve. Where none has the path, the namespace is looked for again: another node may
  * have sent the request here since it knows fewer of them.
  */
-async function enterNamespace(run: Run, services: CoreServices): Promise<void> {
+function enterNamespace(run: Run, services: CoreServices): MaybePromise<void> {
   const { router, namespaces, mounts } = services;
   const { request } = run;
   const isKnown = router.mount(request.namespace, request.path) !== undefined;
-  const { namespace, path } = isKnown ? request : await namespaces.resolve(request.namespace.path, request.path);
-  if (namespace.id !== request.namespace.id) run.request = { ...request, namespace, path };
-  if (!isNowhere(namespace) && namespace.id !== ROOT_NAMESPACE.id) await mounts.awaken(namespace);
+  const located = isKnown ? request : namespaces.resolve(request.namespace.path, request.path);
+  return whenReady(located, ({ namespace, path }) => {
+    if (namespace.id !== request.namespace.id) run.request = { ...request, namespace, path };
+    return isNowhere(namespace) || namespace.id === ROOT_NAMESPACE.id ? undefined : mounts.awaken(namespace);
+  });
 }
 
 /** `trim_request_trailing_slashes`: policies and the audit log see the path without the slash, too. */

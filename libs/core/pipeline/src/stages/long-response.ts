@@ -1,4 +1,5 @@
 import { deny } from '@coffer/core-authorizer';
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, isStreamed } from '@coffer/sdk';
 import { AuthorizedStream } from '../authorized-stream.ts';
 import { classify } from '../classify-error.ts';
@@ -18,7 +19,7 @@ const SLOW_MS = 1000;
  *
  * @throws RequestError as `Authorizer.authorize`
  */
-export async function guardLongResponse(run: ServingRun, context: StageContext, outcome: Answered): Promise<Answered> {
+export function guardLongResponse(run: ServingRun, context: StageContext, outcome: Answered): MaybePromise<Answered> {
   const { response } = outcome;
   // Without a decision the path is open to everyone.
   if (!run.decision) return outcome;
@@ -27,10 +28,8 @@ export async function guardLongResponse(run: ServingRun, context: StageContext, 
     requireServing(run, context.node);
   };
   const { raw } = response ?? {};
-  if (!raw || !isStreamed(raw.body)) {
-    if (isSlowRead(run, outcome, context)) await authorize();
-    return outcome;
-  }
+  if (!raw || !isStreamed(raw.body))
+    return isSlowRead(run, outcome, context) ? authorize().then(() => outcome) : outcome;
   const { body: source, endless: isEndless = false } = raw;
   // The last use of a token pays for one whole download, though the token is revoked before that begins.
   if (run.isLastUse && !isEndless) return outcome;

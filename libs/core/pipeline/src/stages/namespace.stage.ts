@@ -1,10 +1,11 @@
-import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
+import type { MaybePromise } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { UnsealedRun } from '../run.ts';
 
 /** As Vault does, before a token or policy can be rejected. @throws RequestError as `Authorizer.requireOpenTo` */
-export async function refuseClosedNamespace({ request, aboutNode, services }: UnsealedRun): Promise<void> {
-  if (!aboutNode) await services.authorizer.requireOpenTo({ request }, request);
+export function refuseClosedNamespace({ request, aboutNode, services }: UnsealedRun): MaybePromise<void> {
+  return aboutNode ? undefined : services.authorizer.requireOpenTo({ request }, request);
 }
 
 /**
@@ -16,6 +17,6 @@ export async function requireNamespaceExists(
   { request: { namespace }, services }: UnsealedRun,
   transaction: Transaction,
 ): Promise<void> {
-  if (namespace.id !== ROOT_NAMESPACE.id && !(await services.namespaces.isThere(transaction, namespace)))
+  if (!(await services.namespaces.isThere(transaction, namespace)))
     throw new RequestError('no-route', 'namespace not found');
 }

@@ -1,3 +1,4 @@
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ListenerOpening, Request } from '@coffer/sdk';
 import type { CallerRun } from '../run.ts';
@@ -15,13 +16,18 @@ export function isOpened(opening: ListenerOpening | undefined, { connection }: R
  *
  * @throws RequestError as `stage`; `too-large`
  */
-export async function unlessOpened(run: CallerRun, stage: (run: CallerRun) => Promise<void>): Promise<void> {
-  const isOpen = isOpened(run.path?.enabledByListener, run.request);
-  if (isOpen && run.request.token === undefined) return;
+export function unlessOpened(run: CallerRun, stage: Stage): MaybePromise<void> {
+  return isOpened(run.path?.enabledByListener, run.request) ? withOptionalToken(run, stage) : stage(run);
+}
+
+type Stage = (run: CallerRun) => MaybePromise<void>;
+
+async function withOptionalToken(run: CallerRun, stage: Stage): Promise<void> {
+  if (run.request.token === undefined) return;
   try {
     await stage(run);
   } catch (error) {
-    if (!isOpen || !(error instanceof RequestError)) throw error;
+    if (!(error instanceof RequestError)) throw error;
     limitUnauthenticatedBody(run.request);
     run.token = run.principal = run.decision = undefined;
   }

@@ -1,16 +1,26 @@
 import type { PartVerdict } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import type { RequestError } from '@coffer/sdk';
 import type { Run, ServingRun, UnsealedRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
 import { auditRequest } from './audit.stage.ts';
 
 /** Counts a request against its rate limit quota, unless it was counted before. @throws the quota's rejection */
-export async function limitRate(run: UnsealedRun, { log }: StageContext): Promise<void> {
+export function limitRate(run: UnsealedRun, context: StageContext): MaybePromise<void> {
   if (run.isRepeated || run.request.slot?.again) return;
-  const verdict = await run.services.stages['rate-limit']?.(run);
-  if (!verdict) return;
-  note(run, verdict);
-  const { refusal, recorded } = verdict;
-  if (!refusal) return;
+  return whenReady(run.services.stages['rate-limit']?.(run), (verdict) => {
+    if (verdict) note(run, verdict);
+    return verdict?.refusal && reject(run, verdict.refusal, verdict, context);
+  });
+}
+
+async function reject(
+  run: UnsealedRun,
+  refusal: RequestError,
+  { recorded }: PartVerdict,
+  { log }: StageContext,
+): Promise<never> {
   try {
     if (recorded) await auditRequest(run, refusal);
   } catch (error) {

@@ -31,7 +31,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   }
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
-  const work = async (): Promise<Outcome> => guardLongResponse(run, context, await serve(run));
+  const work = (): Promise<Outcome> => serve(run).then((outcome) => guardLongResponse(run, context, outcome));
   const { inDrill } = run.path;
   return forOneUse(run, inDrill && context.node.isDrill?.() ? () => serveInDrill(inDrill, work) : work);
 }

@@ -20,11 +20,14 @@ const readsWrapped = ({ request }: CallerRun, token: TokenEntry): boolean =>
  *
  * @throws RequestError `invalid-token` where no use is left; as `serve`
  */
-export async function forOneUse<T>(run: ServingRun, serve: () => Promise<T>): Promise<T> {
+export function forOneUse<T>(run: ServingRun, serve: () => Promise<T>): Promise<T> {
   const token = payingToken(run);
-  if (token && readsWrapped(run, token) && token.policies.includes('control-group'))
+  return token ? spendUse(run, token, serve) : serve();
+}
+
+async function spendUse<T>(run: ServingRun, token: TokenEntry, serve: () => Promise<T>): Promise<T> {
+  if (readsWrapped(run, token) && token.policies.includes('control-group'))
     throw badRequest('the token wraps a control group request: use sys/wrapping/unwrap');
-  if (!token) return serve();
   const { services } = run;
   const { allowed, last } = await services.tokens.spendUseFirst(token);
   run.isUseSettled = true;

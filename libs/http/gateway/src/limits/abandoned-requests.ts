@@ -60,8 +60,8 @@ export class AbandonedRequests {
     return new RequestError('overloaded', text, { retryAfterSeconds: 1 });
   }
 
-  /** Counts a request from the end of its socket until the work is done, well or not. */
-  follow(asked: Asked, work: Promise<unknown>, tokens: Tokens): void {
+  /** Counts a request from the end of its socket until the returned function is called. */
+  follow(asked: Asked, tokens: Tokens): () => void {
     const { socket } = asked;
     // A socket that has ended may not know it any more.
     const address = socket.remoteAddress;
@@ -76,7 +76,7 @@ export class AbandonedRequests {
     };
     if (socket.destroyed) count();
     else socket.on('close', count);
-    work.then(over, over);
+    return over;
   }
 
   #add(asked: Asked, caller: string, bytes: number): void {

@@ -1,5 +1,7 @@
 import { decodeNamespaceHeader, namespacePathOf } from '@coffer/core-router';
 import type { Located, Namespaces } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { Exchange } from '../exchange.ts';
 import type { Redaction } from '../response/redaction.ts';
@@ -27,21 +29,23 @@ const REPLICATION_STATUS = /^sys\/replication\/(?:dr\/|performance\/)?status\/?$
  *
  * @throws RequestError `bad-request` for a token that is too long; `not-found` for a hidden path; `sealed`
  */
-export async function locateWithin(
+export function locateWithin(
   { chrootNamespace, tokenBytesMax, hidesReplicationStatus }: ListenerRules,
   namespaces: Namespaces,
   { headers }: Pick<Exchange, 'headers'>,
   path: string,
-): Promise<Located> {
+): MaybePromise<Located> {
   if (tokenBytesMax !== undefined && (tokenOf(headers)?.length ?? 0) > tokenBytesMax)
     throw badRequest(`authentication token exceeds maximum allowed header size of ${String(tokenBytesMax)} bytes`);
   const header = decodeNamespaceHeader(headerText(headers['x-vault-namespace']) ?? '');
-  const located =
+  const found =
     chrootNamespace === undefined
-      ? await namespaces.resolve(header, path)
-      : await locateInChroot(namespaces, chrootNamespace + namespacePathOf(header), path);
-  if (hidesReplicationStatus && REPLICATION_STATUS.test(located.path)) throw new RequestError('not-found');
-  return located;
+      ? namespaces.resolve(header, path)
+      : locateInChroot(namespaces, chrootNamespace + namespacePathOf(header), path);
+  return whenReady(found, (located) => {
+    if (hidesReplicationStatus && REPLICATION_STATUS.test(located.path)) throw new RequestError('not-found');
+    return located;
+  });
 }
 
 async function locateInChroot(namespaces: Namespaces, named: string, path: string): Promise<Located> {
