@@ -111,11 +111,21 @@ async function drip(socket) {
   }
 }
 
+/** @param {RecordWriter} writer @returns {Promise<Buffer>} what it sends next */
+async function prepareRecords(writer) {
+  const prepared = [];
+  do {
+    await restWhereTooBusy();
+    prepared.push(Buffer.concat(kind.records(writer)));
+    if (kind.burst) await pause(0);
+  } while (kind.burst && !writer.socket.destroyed && performance.now() - beginMs < job.seconds * 750);
+  return Buffer.concat(prepared);
+}
+
 async function sendRecords() {
   const writer = await RecordWriter.open(tlsPort, job.from);
   while (!writer.socket.destroyed) {
-    await restWhereTooBusy();
-    const bytes = Buffer.concat(kind.records(writer));
+    const bytes = await prepareRecords(writer);
     did.sentBytes += bytes.length;
     await new Promise((resolve) => writer.socket.write(bytes, resolve));
   }

@@ -14,6 +14,7 @@
  * - `tls`      goes to the listener with TLS, and hangs up after the handshake
  * - `shows`    makes the certificates that it shows there
  * - `records`  goes there as well, and sends the records that this makes with a `RecordWriter`, without end
+ * - `burst`    collects those records, and sends them when three quarters of its time are over
  * - `plainToTls`   goes there as well, and speaks as it likes
  * - `uninspected`   goes to the TLS listener that requests no client certificate
  * - `connections`   in the place of eight
@@ -186,6 +187,12 @@ const CONNECTIONS = [
     name: 'new-keys',
     what: 'new TLS keys',
     records: (writer) => Array.from({ length: 1000 }, () => writer.newKeys()),
+  },
+  {
+    name: 'key-update-burst',
+    what: 'KeyUpdate records, prepared on all connections and then sent at once',
+    burst: true,
+    records: (writer) => Array.from({ length: 100 }, () => writer.newKeys()),
   },
   {
     name: 'crumbs',

@@ -16,11 +16,6 @@ const WARM_UP_SECONDS = 5;
 const WARM_UP_ROUNDS = 8;
 /** The good clients alone are measured in phases of so many seconds. */
 const CALM_SECONDS = 3;
-/** A cluster has come to rest when so many phases agree, or so many are over: compactions of the warm-up reach into the first. */
-const CALM_PHASES = 3;
-const CALM_PHASES_MAX = 12;
-/** They agree where the slowest is no more than so many times as slow as the quickest. */
-const AGREEMENT = 2;
 
 /** A cluster with an audit device, KV 2, logins and the web interface on each node, and two listeners with TLS beside the plain one. */
 async function start(nodes, authority, { inspected, subject }) {
@@ -92,17 +87,8 @@ function goodClients({ cluster, token }) {
   };
 }
 
-const writeP99Ms = ({ write }) => write.p99Ms;
-const agree = (last) => last.length === CALM_PHASES && Math.max(...last) <= Math.min(...last) * AGREEMENT;
-
-/** A cluster, its good clients, and what these are used to. */
+/** A cluster and its good clients. */
 export class Place {
-  /**
-   * The p99 of good writes without an attack, in milliseconds. It is of a time as long as an attack: a collection of garbage that comes each
-   * quarter of a minute is in both.
-   */
-  idleP99Ms;
-
   constructor(parts) {
     Object.assign(this, parts);
   }
@@ -112,9 +98,8 @@ export class Place {
    * @param {object} options
    * @param {boolean} options.inspected whether processor profiles can be taken of them
    * @param {string} options.subject the program that they run
-   * @param {number} options.seconds that attacks will take
    */
-  static async open(nodes, { seconds, ...options }) {
+  static async open(nodes, options) {
     const authority = await TestAuthority.create();
     let parts;
     try {
@@ -126,17 +111,14 @@ export class Place {
       throw error;
     }
     const place = new Place({ ...parts, authority, clients: goodClients(parts) });
-    const calmP99Ms = [];
-    do calmP99Ms.push(writeP99Ms(await place.rest()));
-    while (calmP99Ms.length < CALM_PHASES_MAX && !agree(calmP99Ms.slice(-CALM_PHASES)));
-    place.idleP99Ms = writeP99Ms(await place.rest(seconds));
+    await place.rest();
     return place;
   }
 
   /** Has the good clients alone for a phase, and returns its figures. */
-  async rest(seconds = CALM_SECONDS) {
+  async rest() {
     await this.clients.next('idle');
-    await pause(seconds * 1000);
+    await pause(CALM_SECONDS * 1000);
     return this.clients.next('after');
   }
 

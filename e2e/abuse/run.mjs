@@ -36,8 +36,6 @@ const { values: options } = parseArgs({
     list: { type: 'boolean', default: false },
   },
 });
-/** An attack has succeeded when it does so twice: a collection, or another program, may slow others down in one trial. */
-const TRIES = 2;
 const PLACES = [
   { nodes: 1, at: 'active', place: 'one node' },
   { nodes: 3, at: 'active', place: 'active of 3' },
@@ -92,18 +90,14 @@ async function main() {
     let place;
     try {
       for (const family of wanted()) {
-        place ??= await open(nodes, { inspected: options.profile !== undefined, subject: options.subject, seconds });
+        place ??= await open(nodes, { inspected: options.profile !== undefined, subject: options.subject });
         const profileFile = options.profile && join(options.profile, `${family.name}-${nodes}-${at}.cpuprofile`);
         const { from, percent } = options;
-        let trial;
-        for (let tries = 1; tries <= TRIES && !(trial?.found.length === 0 || trial?.ended); tries++) {
-          const result = await tryFamily(family, place, { at, seconds, from, percent: Number(percent), profileFile });
-          const found = judge(result);
-          trial = { place: where, result, found, tries, ended: result.servers.some(({ after }) => !after) };
-          tell(where, result, found, seconds);
-        }
-        trials.push(trial);
-        if (trial.found.length === 0) continue;
+        const result = await tryFamily(family, place, { at, seconds, from, percent: Number(percent), profileFile });
+        const found = judge(result);
+        tell(where, result, found, seconds);
+        trials.push({ place: where, result, found });
+        if (found.length === 0) continue;
         await place.close();
         place = undefined;
       }

@@ -61,7 +61,6 @@ async function memoryComesBack(place, before) {
  */
 export async function tryFamily(family, place, { at, seconds, from, percent, profileFile }) {
   const { cluster, clients, auditFile } = place;
-  const { idleP99Ms } = place;
   const target = at === 'active' ? await cluster.active() : (await cluster.standbys())[0];
   const leadBefore = await leadOf(cluster);
   const before = cluster.nodes.map(gauge);
@@ -84,7 +83,6 @@ export async function tryFamily(family, place, { at, seconds, from, percent, pro
   for (const [where, mib] of Object.entries(writtenBefore)) written[where] = Math.max(0, written[where] - mib);
   return {
     family,
-    idleP99Ms,
     attacked,
     attackers,
     busiest,

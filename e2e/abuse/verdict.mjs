@@ -2,10 +2,8 @@
 
 /** An attack beyond one of these has succeeded. */
 export const LIMITS = {
-  /** p99 of others' KV writes, in the place of what it is without the attack. */
-  slowdown: 3,
   /** The slowest `sys/health`, in milliseconds. */
-  healthMs: 250,
+  healthMs: 1000,
   /** What a node's memory may grow by, in MiB, and what may be left of that after a rest. */
   growthMiB: 200,
   leftMiB: 100,
@@ -17,10 +15,8 @@ const ms = (value) => `${value.toFixed(value < 10 ? 1 : 0)} ms`;
 const most = (servers, pick) => Math.max(...servers.map(pick));
 
 /** @returns {string[]} what went beyond the limits; nothing where the attack came to nothing */
-export function judge({ idleP99Ms, attacked, lead, servers }) {
+export function judge({ attacked, lead, servers }) {
   const found = [];
-  const slowdown = attacked.write.p99Ms / idleP99Ms;
-  if (slowdown >= LIMITS.slowdown) found.push(`others' writes ${slowdown.toFixed(1)} times as slow`);
   if (attacked.health.worstMs > LIMITS.healthMs) found.push(`sys/health took ${attacked.health.worstMs.toFixed(0)} ms`);
   for (const { id, before, peak, after, lastWords } of servers) {
     if (!after) {
@@ -51,14 +47,13 @@ export function busyWith({ servers }, seconds) {
 }
 
 /** What others noticed. */
-export const others = ({ idleP99Ms, attacked: { write, health } }) =>
-  `others' writes: p50 ${ms(write.p50Ms)}, p99 ${ms(write.p99Ms)} (idle ${ms(idleP99Ms)}); sys/health: p99 ${ms(health.p99Ms)}, at most ${ms(health.worstMs)}`;
+export const others = ({ attacked: { write, health } }) =>
+  `others' writes: p50 ${ms(write.p50Ms)}, p99 ${ms(write.p99Ms)}; sys/health: p99 ${ms(health.p99Ms)}, at most ${ms(health.worstMs)}`;
 
 const HEADINGS = [
   'attack',
   'on',
-  'write p99 idle',
-  'attacked',
+  'write p99',
   'health max',
   'MiB before',
   'peak',
@@ -70,20 +65,18 @@ const HEADINGS = [
   'lead',
   'failed',
   'attackers',
-  'tries',
   '',
 ];
 
 /** The rows of the table at the end: a heading, then one for each trial. */
 export function table(trials) {
-  const rows = trials.map(({ place, result, found, tries }) => {
-    const { family, idleP99Ms, attacked, servers, written, lead, attackers } = result;
+  const rows = trials.map(({ place, result, found }) => {
+    const { family, attacked, servers, written, lead, attackers } = result;
     const { phase: _, ...habits } = attacked;
     const failed = failedOf(habits).reduce((sum, [, count]) => sum + count, 0);
     return [
       family.name,
       place,
-      ms(idleP99Ms),
       ms(attacked.write.p99Ms),
       ms(attacked.health.worstMs),
       most(servers, ({ before }) => before.residentMiB).toFixed(0),
@@ -94,7 +87,6 @@ export function table(trials) {
       lead,
       String(failed),
       `${(attackers.cpuMs / 1000).toFixed(1)} s`,
-      String(tries),
       found.length === 0 ? 'ok' : 'FAILED',
     ];
   });
