@@ -4,6 +4,7 @@ import { readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
+import { INSPECT, connectInspector } from '../../harness/inspector.mjs';
 import { coffer } from '../../harness/program.mjs';
 import { check, quantile } from '../figures.mjs';
 import { agentOf, pick, range, send, tally } from '../heavy/client.mjs';
@@ -12,19 +13,19 @@ import { markdown } from '../tables.mjs';
 import { startServer } from './servers.mjs';
 import { WORKLOADS } from './workloads.mjs';
 
-const [minutes = 60, rate = 100] = process.argv.slice(2).map(Number);
+const [minutes = 60, rate = 300] = process.argv.slice(2).map(Number);
 if (!(minutes >= 1 && rate >= 1)) throw new Error('MINUTES and REQUESTS_A_SECOND must be at least 1');
 
 const APPS = 10;
 const PERIODS = 6;
 const GROWTH_MAX = 1.1;
 
-const { cluster, pods } = await startServer(coffer, { nodes: 3, apps: APPS });
+const { cluster, pods } = await startServer(coffer, { nodes: 3, apps: APPS, env: { COFFER_NODE_OPTIONS: INSPECT } });
 // Live data must not grow: one version of each secret, and tokens that expire after their pod has logged in again.
 await cluster.send('POST', 'secret/config', { max_versions: 1 });
 for (const app of range(APPS))
-  await cluster.send('POST', `auth/approle/role/app-${app}`, { token_ttl: '4m', token_max_ttl: '4m' });
-const TOKEN_USE_MS = 120_000;
+  await cluster.send('POST', `auth/approle/role/app-${app}`, { token_ttl: '90s', token_max_ttl: '90s' });
+const TOKEN_USE_MS = 45_000;
 
 const context = createSecureContext({ ca: readFileSync(cluster.tls.certificate) });
 const keepAlive = agentOf(context, { maxFreeSockets: 32 });
@@ -73,15 +74,28 @@ async function runPeriod() {
   return samples[0].map((_, column) => Math.round(medianOf(column)));
 }
 
+/** Resident memory includes garbage, which can hide a leak. @returns {Promise<number>} of the node that has most */
+async function liveHeapMebibytes() {
+  let bytes = 0;
+  for (const node of cluster.nodes) {
+    const inspector = await connectInspector(node.process);
+    await inspector.call('HeapProfiler.collectGarbage');
+    bytes = Math.max(bytes, (await inspector.call('Runtime.getHeapUsage')).usedSize);
+    inspector.close();
+  }
+  return Number((bytes / 2 ** 20).toFixed(1));
+}
+
+const names = [...Object.keys(RESOURCES), 'live heap, MiB'];
 const rows = [];
 for (let period = 1; period <= PERIODS; period++) {
-  const usage = await runPeriod();
+  const usage = [...(await runPeriod()), await liveHeapMebibytes()];
   const tokens = (await cluster.send('GET', 'auth/token/accessors?list=true')).data.keys.length;
   rows.push([Math.round((minutes * period) / PERIODS), ...usage, tokens, succeeded]);
   console.error(rows.at(-1).join(' '));
 }
-console.log(markdown(['until minute', ...Object.keys(RESOURCES), 'live tokens', 'requests'], rows));
-for (const [index, name] of Object.keys(RESOURCES).entries()) {
+console.log(markdown(['until minute', ...names, 'live tokens', 'requests'], rows));
+for (const [index, name] of names.entries()) {
   const peakOf = (some) => Math.max(...some.map((row) => row[index + 1]));
   const [earlier, last] = [peakOf(rows.slice(0, -PERIODS / 3)), peakOf(rows.slice(-PERIODS / 3))];
   check(`${name}: ${last} in the last third, ${earlier} before`, last <= earlier * GROWTH_MAX);
