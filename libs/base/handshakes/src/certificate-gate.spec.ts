@@ -20,8 +20,8 @@ let server: TlsServer;
 let acceptor: Server;
 let accepted: Socket[];
 
-async function listen(requestCert: boolean): Promise<void> {
-  const gate = new CertificateGate(new EvenTurns());
+async function listen(requestCert: boolean, batchesReads = false): Promise<void> {
+  const gate = new CertificateGate(new EvenTurns(), { batchesReads });
   accepted = [];
   const asks = { requestCert, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
   server = createServer({ cert: own.certPem, key: own.keyPem, ...asks });
@@ -152,8 +152,49 @@ describe('clients that are not asked for certificates', () => {
   });
 });
 
-describe.each([true, false])('clients of a server with requestCert=%s', (requestCert) => {
-  beforeEach(() => listen(requestCert));
+describe('a server that batches reads', () => {
+  it('reads all connections before it decrypts any', async () => {
+    await listen(false, true);
+    const order: string[] = [];
+    const clients = [];
+    for (let count = 0; count < 2; count++) {
+      const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
+      const writer = await RecordWriter.open(address().port);
+      clients.push({ writer, secured: (await securing)[0].on('data', () => order.push('decrypted')) });
+    }
+    for (const socket of accepted) socket.prependListener('data', () => order.push('read'));
+    for (const { writer } of clients) writer.socket.write(writer.data('a'));
+    await Promise.all(clients.map(({ secured }) => once(secured, 'data')));
+    expect(order).toEqual(['read', 'read', 'decrypted', 'decrypted']);
+  });
+});
+
+describe.each([
+  [true, false],
+  [false, false],
+  [true, true],
+  [false, true],
+])('clients of a server with requestCert=%s, batchesReads=%s', (requestCert, batchesReads) => {
+  beforeEach(() => listen(requestCert, batchesReads));
+
+  it.each([
+    [1, 1],
+    [200, 1],
+    [100, 10_000],
+  ])('deliver %i records of %i bytes that their end follows at once', async (count, bytes) => {
+    const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
+    const writer = await RecordWriter.open(address().port);
+    const [secured] = await securing;
+    let heard = '';
+    secured
+      .unpipe()
+      .on('data', (piece: Buffer) => (heard += String(piece)))
+      .resume();
+    const texts = Array.from({ length: count }, (_, at) => String(at % 10).repeat(bytes));
+    writer.socket.end(Buffer.concat(texts.map((text) => writer.data(text))));
+    await new Promise((resolve) => secured.once('close', resolve));
+    expect(heard).toBe(texts.join(''));
+  });
 
   it('are heard a few small records at a time, however many come at once', async () => {
     const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;

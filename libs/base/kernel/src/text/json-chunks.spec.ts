@@ -13,8 +13,11 @@ describe('jsonChunks', () => {
     ['a long list', { list: Array.from({ length: 20_000 }, (_, at) => ({ at, text: 'é' })) }],
     ['a long map', Object.fromEntries(Array.from({ length: 20_000 }, (_, at) => [`name ${String(at)}`, at]))],
   ])('writes %s as JSON.stringify does, in bounded chunks', (_, value) => {
-    const chunks = [...jsonChunks(value, '\n')];
-    expect(chunks.join('')).toBe(`${JSON.stringify(value)}\n`);
-    expect(chunks.filter((chunk) => !chunk.isWellFormed() || chunk.length > 2 * SLICE_LENGTH)).toEqual([]);
+    // A small value is divided only as a part of a large one.
+    for (const whole of [value, [value, Array(300).fill(0)]]) {
+      const chunks = [...jsonChunks(whole, '\n')];
+      expect(chunks.join('')).toBe(`${JSON.stringify(whole)}\n`);
+      expect(chunks.filter((chunk) => !chunk.isWellFormed() || chunk.length > 2 * SLICE_LENGTH)).toEqual([]);
+    }
   });
 });
