@@ -36,7 +36,7 @@ subjects:
   agent: [libs/clients/agent, libs/base/child-process, libs/base/go-template, libs/formats/go-encodings]
   audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
-  bench: []
+  bench: [libs/base/handshakes, libs/core/audit, libs/core/authorizer, libs/core/pipeline, libs/http]
   chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]
   clients:
     [
@@ -441,6 +441,9 @@ tasks:
   auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   auth/second-factor: { tier: rotating, seconds: 20, needs: [oathtool] }
 
+  bench/cost: { tier: core, seconds: 65, needs: [openssl], run: e2e/bench/cost/cost.mjs }
+  bench/tools: { tier: fast, seconds: 1 }
+
   chaos/agent: { tier: rotating, seconds: 28, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }
   chaos/cut-off: { tier: rotating, seconds: 12, cores: all }
   chaos/harness: { tier: rotating, seconds: 45, needs: [strace] }
@@ -627,6 +630,7 @@ tasks:
   operations/dev-start: { tier: rotating, seconds: 6 }
   operations/first-secret: { tier: rotating, seconds: 5, needs: [root] }
   operations/generated-docs: { tier: core, seconds: 9 }
+  operations/heap-options: { tier: fast, seconds: 1 }
   operations/import: { tier: rotating, seconds: 15 }
   operations/import-identity: { tier: rotating, seconds: 18 }
   operations/initialize: { tier: rotating, seconds: 35 }
