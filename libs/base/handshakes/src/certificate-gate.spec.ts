@@ -20,8 +20,8 @@ let server: TlsServer;
 let acceptor: Server;
 let accepted: Socket[];
 
-async function listen(requestCert: boolean, batchesReads = false): Promise<void> {
-  const gate = new CertificateGate(new EvenTurns(), { batchesReads });
+async function listen(requestCert: boolean, options = {}): Promise<void> {
+  const gate = new CertificateGate(new EvenTurns(), options);
   accepted = [];
   const asks = { requestCert, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
   server = createServer({ cert: own.certPem, key: own.keyPem, ...asks });
@@ -154,7 +154,7 @@ describe('clients that are not asked for certificates', () => {
 
 describe('a server that batches reads', () => {
   it('reads all connections before it decrypts any', async () => {
-    await listen(false, true);
+    await listen(false);
     const order: string[] = [];
     const clients = [];
     for (let count = 0; count < 2; count++) {
@@ -167,6 +167,15 @@ describe('a server that batches reads', () => {
     await Promise.all(clients.map(({ secured }) => once(secured, 'data')));
     expect(order).toEqual(['read', 'read', 'decrypted', 'decrypted']);
   });
+
+  it('stops reading a connection whose records pile up meanwhile', async () => {
+    await listen(false);
+    const [writer] = await Promise.all([RecordWriter.open(address().port), once(server, 'secureConnection')]);
+    const [plain] = accepted as [Socket];
+    for (const text of 'ab') plain.emit('data', writer.data(text));
+    expect(plain.isPaused()).toBe(true);
+    await once(plain, 'resume');
+  });
 });
 
 describe.each([
@@ -175,7 +184,7 @@ describe.each([
   [true, true],
   [false, true],
 ])('clients of a server with requestCert=%s, batchesReads=%s', (requestCert, batchesReads) => {
-  beforeEach(() => listen(requestCert, batchesReads));
+  beforeEach(() => listen(requestCert, { batchesReads }));
 
   it.each([
     [1, 1],

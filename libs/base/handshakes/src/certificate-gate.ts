@@ -24,7 +24,7 @@ export class CertificateGate {
   readonly #requesting = new WeakSet<Server>();
   readonly #batchesReads: boolean;
 
-  constructor(turns: HandshakeTurns, { batchesReads = false } = {}) {
+  constructor(turns: HandshakeTurns, { batchesReads = true } = {}) {
     this.#batchesReads = batchesReads;
     this.#turns = turns;
   }

@@ -34,6 +34,25 @@ describe('identity/group', () => {
     expect(await tell('read', 'group/id/none')).toBeUndefined();
   });
 
+  it('resolves a member once, and again after each change of it or of a group above it', async () => {
+    const { service, make, tell } = world();
+    const entityId = await make('entity', { name: 'ann' });
+    const inner = await make('group', { name: 'inner', member_entity_ids: entityId });
+    await make('group', { name: 'outer', policies: 'old', member_group_ids: inner });
+    const resolve = () => service.resolve({ entityId, namespace: ROOT_NAMESPACE, noIdentityPolicies: false });
+    expect(await resolve()).toBe(await resolve());
+    for (const [path, change, policies, isDisabled] of [
+      ['group/name/outer', { policies: 'new' }, ['new'], false],
+      ['group/name/outer', { metadata: 'k=v' }, ['new'], false],
+      ['group/name/outer', { member_group_ids: [] }, [], false],
+      ['entity/name/ann', { disabled: true }, [], true],
+    ] as const) {
+      await tell('update', path, change);
+      const version = await service.versionOf(entityId, ROOT_NAMESPACE);
+      expect(await resolve()).toMatchObject({ policies, isDisabled, version });
+    }
+  });
+
   it('gives each member the policies of the group and of all groups above it, at once', async () => {
     const { service, make, tell } = world();
     const entity = await make('entity', { name: 'ann', policies: 'own' });

@@ -10,6 +10,7 @@ export function refuseClosedNamespace({ request, aboutNode, services }: Unsealed
 
 /**
  * Nothing is written into a namespace that was removed while the request was under way: nobody would find it there.
+ * Not for the root namespace, which has no record.
  *
  * @throws RequestError `no-route`
  */

@@ -21,6 +21,6 @@ export class GatewayLimits {
     this.connections = new FairRoom(connectionsMax);
     const isNearLimit = (): boolean => this.connections.used > connectionsMax / 2;
     this.admission = new AdmissionScheduler(undefined, undefined, systemClock, isNearLimit);
-    this.certificates = new CertificateGate(this.admission, { batchesReads: true });
+    this.certificates = new CertificateGate(this.admission);
   }
 }

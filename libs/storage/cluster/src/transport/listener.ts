@@ -73,7 +73,8 @@ export class ClusterListener {
       handshakeTimeout: connectTimeoutMs,
     });
     const turns = new EvenTurns();
-    const certificates = new CertificateGate(turns);
+    // Peers are too few to gain from it, and their heartbeats must not wait.
+    const certificates = new CertificateGate(turns, { batchesReads: false });
     certificates.open(this.#server, true);
     this.#handshakes = new Handshakes(
       (socket, name) => certificates.shakeHands(socket, this.#sharedServer(name, certificates) ?? this.#server),
