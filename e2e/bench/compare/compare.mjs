@@ -68,6 +68,7 @@ async function alternate(servers, workload) {
 async function startWarm(program, build) {
   const env = { ...build.env, COFFER_NODE_OPTIONS: `${INSPECT} ${build.env.COFFER_NODE_OPTIONS ?? ''}` };
   const server = await startServer(program, { nodes, apps: APPS, env });
+  await server.cluster.putActiveFirst();
   for (const workload of ['mixed', 'read']) {
     const load = new PausedLoad(server, workload);
     for (let sent = 0; sent < WARM_UP_REQUESTS;) sent += (await served(load, WARM_UP_MS)).requests;

@@ -24,6 +24,7 @@ function countLines(bytes) {
 export class PausedLoad {
   #cluster;
   #wrk;
+  #counted = 0;
 
   /** @param {{cluster: import('../fleet/cluster.mjs').FleetCluster, pods: object[]}} server @param {string} workload */
   constructor({ cluster, pods }, workload) {
@@ -55,11 +56,12 @@ export class PausedLoad {
     for (let size = -1; size !== (size = statSync(log).size);) await sleep(SETTLE_MS);
     // wrk counts only at its end. Each request has two audit entries.
     const requests = countLines(readFileSync(log)) / 2;
+    this.#counted += requests;
     const [microseconds, mainThread] = this.#cpuMs().map((used, at) => ((used - before[at]) * 1000) / requests);
     return { requests, microseconds, mainThread };
   }
 
-  /** Rejects if a request has failed, which is cheaper than serving it. */
+  /** Rejects if the rounds measured something else than successful requests to the leader. */
   async end() {
     const { child, result } = this.#wrk;
     child.kill('SIGCONT');
@@ -67,5 +69,8 @@ export class PausedLoad {
     const interrupts = setInterval(() => child.kill('SIGINT'), 50);
     const { requests, failed } = await result.finally(() => clearInterval(interrupts));
     if (failed > 0 || requests === 0) throw new Error(`${failed} of ${requests} requests failed`);
+    if (this.#counted > requests + CONNECTIONS)
+      throw new Error(`the audit log shows ${this.#counted} requests, but wrk has only ${requests} responses`);
+    if (!(await this.#cluster.send('GET', 'sys/leader')).is_self) throw new Error('another node has become the leader');
   }
 }

@@ -81,8 +81,8 @@ class ProbedServer {
   }
 }
 
-/** @param {number} count @returns {number} */
-const rounded = (count) => Number(count >= 100 ? count.toPrecision(3) : count.toFixed(1));
+/** Less than one in ten requests is periodic work. @param {number} count @returns {number} */
+const rounded = (count) => Number(count >= 0.1 ? count.toPrecision(3) : 0);
 
 /** @param {string} program @param {Record<string, string>} env @returns {Promise<Costs>} */
 export async function countCosts(program, env) {
@@ -92,7 +92,7 @@ export async function countCosts(program, env) {
   for (const workload of Object.keys(WORKLOADS)) {
     for (let round = 0; round < (WARM_UP_ROUNDS[workload] ?? USUAL_WARM_UP_ROUNDS); round++)
       await server.round(workload);
-    costs[workload] = await server.count(workload, ['bytes', 'hmacs']);
+    costs[workload] = await server.count(workload, ['heapBytes', 'hmacs']);
   }
   for (const [workload, own] of Object.entries(costs))
     own.promises = (await server.count(workload, ['promises'])).promises;

@@ -14,7 +14,7 @@ syncBuiltinESMExports();
 /** Each starts counting, and returns the function that stops it and gives the count. */
 const COUNTERS = {
   /** On V8's heap: what it has grown by, and what was collected meanwhile. */
-  bytes() {
+  heapBytes() {
     const profiler = new GCProfiler();
     profiler.start();
     const before = getHeapStatistics().used_heap_size;
