@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { root } from '../harness/program.mjs';
 
 const options = (semiSpace, percent) => `--max-semi-space-size=${semiSpace} --heap-growing-percent=${percent}\n`;
-const [SMALL, MEDIUM, LARGE] = [options(8, 30), options(32, 50), options(32, 100)];
+const [SMALL, LARGE] = [options(8, 30), options(32, 50)];
 const MIB = 2 ** 20;
 const machine = (mib) => ({ 'proc/meminfo': `MemTotal:  ${mib * 1024} kB\nMemFree: 1 kB` });
 const cgroup = (lines, limits) => ({
@@ -19,12 +19,11 @@ const cgroup = (lines, limits) => ({
 
 for (const [name, files, expected] of [
   ['unknown memory', {}, SMALL],
-  ['a machine of 1 GiB', machine(960), MEDIUM],
-  ['a machine of 2 GiB', machine(1950), LARGE],
+  ['a machine of 1 GiB', machine(960), LARGE],
   ['a container of 512 MiB', cgroup('0::/', { 'memory.max': 512 * MIB }), SMALL],
   ['a container without a limit', cgroup('0::/', { 'memory.max': 'max' }), LARGE],
   ['a limit above the machine', { ...cgroup('0::/', { 'memory.max': 4096 * MIB }), ...machine(500) }, SMALL],
-  ["a parent's limit", cgroup('0::/a b/c:d', { 'a b/memory.max': 1024 * MIB, 'a b/c:d/memory.max': 'max' }), MEDIUM],
+  ["a parent's limit", cgroup('0::/a b/c:d', { 'a b/memory.max': 512 * MIB, 'a b/c:d/memory.max': 'max' }), SMALL],
   ["systemd's MemoryHigh", cgroup('0::/a/b', { 'a/b/memory.high': 512 * MIB }), SMALL],
   ['cgroup v1', cgroup('5:cpu:/\n4:memory:/docker/1\n0::/', { 'memory/memory.limit_in_bytes': 512 * MIB }), SMALL],
   ['cgroup v1 without a limit', cgroup('4:memory:/', { 'memory/memory.limit_in_bytes': 2n ** 64n - 1n }), LARGE],

@@ -13,10 +13,8 @@ heap_options() {
       esac
     done <"$1/proc/self/cgroup"
   fi
-  # A machine of 1 or 2 GiB reports a little less.
-  if [ "$mib" -ge 1800 ]; then
-    echo --max-semi-space-size=32 --heap-growing-percent=100
-  elif [ "$mib" -ge 900 ]; then
+  # A machine of 1 GiB reports a little less.
+  if [ "$mib" -ge 900 ]; then
     echo --max-semi-space-size=32 --heap-growing-percent=50
   else
     echo --max-semi-space-size=8 --heap-growing-percent=30
