@@ -1,13 +1,12 @@
 /** `npm run bench:compare`: the CPU time of builds side by side. docs/internals/benchmarks.md has the method. */
 import { cpus } from 'node:os';
 import { INSPECT } from '../../harness/inspector.mjs';
-import { quantile } from '../figures.mjs';
 import { startServer } from '../fleet/servers.mjs';
 import { APPS } from '../fleet/workloads.mjs';
 import { markdown } from '../tables.mjs';
 import { needWrk } from '../wrk.mjs';
 import { programOfBuild } from './builds.mjs';
-import { pairedRatio } from './interval.mjs';
+import { geometricMean, pairedRatio } from './interval.mjs';
 import { USAGE, readOptions } from './options.mjs';
 import { PausedLoad } from './paused-load.mjs';
 import { GROUPINGS, startProfile, sumProfile } from './profile.mjs';
@@ -35,7 +34,7 @@ const names = builds.map(({ name }) => name.replace(/^\./, 'this checkout'));
 /** @param {Run[]} runs @param {keyof Run} figure @returns {number[]} */
 const valuesOf = (runs, figure) => runs.map((run) => run[figure]);
 /** @param {Run[]} runs @param {keyof Run} figure @returns {number} */
-const medianOf = (runs, figure) => Math.round(quantile(valuesOf(runs, figure), 0.5));
+const meanOf = (runs, figure) => Math.round(geometricMean(valuesOf(runs, figure)));
 
 /**
  * @param {PausedLoad} load @param {number} ms
@@ -82,8 +81,8 @@ function costTable(servers, runs) {
   const rows = runs.map((own, index) => {
     const { ratio, low, high } = pairedRatio(valuesOf(own, 'microseconds'), valuesOf(runs[0], 'microseconds'));
     const compared = index === 0 ? '1' : `${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
-    const medians = ['microseconds', 'mainThread'].map((figure) => medianOf(own, figure));
-    return [names[index], compared, ...medians, servers[index].cluster.megabytes()];
+    const means = ['microseconds', 'mainThread'].map((figure) => meanOf(own, figure));
+    return [names[index], compared, ...means, servers[index].cluster.megabytes()];
   });
   const figures = ['CPU, µs a request', "of that, leader's main thread", 'memory, MiB'];
   return markdown(['build', 'CPU ratio (95 % interval)', ...figures], rows);
@@ -103,7 +102,7 @@ async function profileOf(server, workload, runs) {
   const sums = sumProfile(await stop(), GROUPINGS[options.by]);
   await load.end();
   const total = sums.values().reduce((sum, each) => sum + each);
-  const scale = options.profile === 'cpu' ? medianOf(runs, 'mainThread') / total : 1 / requests;
+  const scale = options.profile === 'cpu' ? meanOf(runs, 'mainThread') / total : 1 / requests;
   return new Map([['all', total], ...sums].map(([name, value]) => [name, value * scale]));
 }
 

@@ -14,6 +14,9 @@ const STUDENT_T = [
 /** @param {number[]} numbers @returns {number} */
 const sum = (numbers) => numbers.reduce((total, each) => total + each, 0);
 
+/** @param {number[]} numbers @returns {number} */
+export const geometricMean = (numbers) => Math.exp(sum(numbers.map(Math.log)) / numbers.length);
+
 /**
  * The geometric mean of the rounds' ratios, with its 95 % confidence interval. Pairing cancels a machine's slow phases.
  *
