@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { world } from '../identity-world.fixture.ts';
 
@@ -35,7 +36,15 @@ describe('identity/group', () => {
   });
 
   it('resolves a member once, and again after each change of it or of a group above it', async () => {
-    const { service, make, tell } = world();
+    const { service, make, tell, store } = world();
+    // As the barrier does, return the same object until a record changes.
+    const parsed = new Map<string, unknown>();
+    jest.spyOn(store, 'getParsed').mockImplementation((key, parse) => {
+      const bytes = store.get(key);
+      const content = `${key} ${String(bytes)}`;
+      if (bytes && !parsed.has(content)) parsed.set(content, parse(bytes));
+      return parsed.get(content);
+    });
     const entityId = await make('entity', { name: 'ann' });
     const inner = await make('group', { name: 'inner', member_entity_ids: entityId });
     await make('group', { name: 'outer', policies: 'old', member_group_ids: inner });
