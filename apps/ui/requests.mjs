@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * Generates the request and response types of the UI, and the response types of the CLI, from the OpenAPI document of the
+ * Generates the UI's request types, and the response types that it shares with the CLI, from the OpenAPI document of the
  * server that is built here: `npm run requests -w @coffer/ui`. `e2e/interface/api.test.mjs` fails if they are out of date.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { responseTypes } from './response-types.mjs';
 
 const UI = join(import.meta.dirname, 'src');
 const CLI = join(import.meta.dirname, '../cli/src');
+const RESPONSES = join(import.meta.dirname, '../../libs/clients/api-types/src/responses.ts');
 
 /** Mounts whose paths depend on how people name them. In a question their place is the name here: `{kv}/data/{path}`. */
 const MOUNTS = {
@@ -44,7 +45,7 @@ function questionsIn(folder, { paths }) {
     [...operationsOf(item).keys()].map((method) => `${method} ${path.slice(1)}`),
   );
   const found = globSync('**/*.{ts,tsx}', { cwd: folder })
-    .filter((name) => !/\.(spec|fixture)\.|^(api\/)?(requests|responses)\.ts$/.test(name))
+    .filter((name) => !/\.(spec|fixture)\.|^api\/requests\.ts$/.test(name))
     .map((name) => readFileSync(join(folder, name), 'utf8').replace(/^\s*(\/?\*|\/\/).*/gm, ''))
     .flatMap((text) => [...text.matchAll(/['`]((?:GET|LIST|SCAN|POST|PATCH|DELETE) [a-z{][^\s'`]*)['`]/g)])
     .flatMap(([, question]) => {
@@ -114,16 +115,12 @@ export interface Requests {
 
 /** @returns {Promise<[file: string, text: string][]>} */
 export async function generatedFiles(document) {
-  const responsesIn = (folder) =>
-    responseTypes(
-      document,
-      questionsIn(folder, document).map((question) => [question, operationOf(document, question)]),
-    );
+  const requests = [...new Set([UI, CLI].flatMap((folder) => questionsIn(folder, document)))].sort();
+  const operations = requests.map((request) => [request, operationOf(document, request)]);
   const options = { ...(await resolveConfig(import.meta.filename)), parser: 'typescript' };
   return [
     [join(UI, 'api/requests.ts'), await format(requestTypes(document), options)],
-    [join(UI, 'api/responses.ts'), await format(responsesIn(UI), options)],
-    [join(CLI, 'responses.ts'), await format(responsesIn(CLI), options)],
+    [RESPONSES, await format(responseTypes(document, operations), options)],
   ];
 }
 

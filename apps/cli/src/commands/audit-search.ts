@@ -4,7 +4,7 @@ import { CommandError, withErrorPrefix } from '../command-error.ts';
 import type { FlagSpec, FlagValues } from '../flags.ts';
 import { DurationError, parseDuration } from '../go-duration.ts';
 import { titledTable } from '../output/table.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type FoundEntry = Data<'POST sys/internal/audit/search'>['entries'][number];
 

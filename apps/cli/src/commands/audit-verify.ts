@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { timeOf } from './audit-search.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** The last response of `sys/internal/audit/verify`. */
 type Result = Exclude<Data<'POST sys/internal/audit/verify'>, { readonly cursor: string }>;

@@ -1,5 +1,5 @@
 import { titledTable } from '../output/table.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type Rows = readonly Readonly<Record<string, string | number | boolean | null | undefined>>[];
 

@@ -9,7 +9,7 @@ import { timeOf } from './audit-search.ts';
 import { requestsText, summaryText } from './incident-text.ts';
 import type { IncidentReport } from './incident-text.ts';
 import { confirm } from './operator/import-confirm.ts';
-import type { KeyInfo } from '../responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 /** The server searches for most of its `max_request_duration`, 90 s by default, and then acts. */
 const TIMEOUT_MS_MIN = 300_000;

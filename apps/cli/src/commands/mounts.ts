@@ -7,7 +7,7 @@ import { titledTable } from '../output/table.ts';
 import { mountPath, withSlash } from './generic.ts';
 import { enableFlags, optionsOf, tuneFlags, tuning } from './mount-flags.ts';
 import type { MountKind } from './mount-flags.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 const KINDS: readonly MountKind[] = [
   { word: 'secrets', api: 'sys/mounts', noun: 'secrets engine', plural: 'secrets engines' },

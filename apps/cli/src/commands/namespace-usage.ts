@@ -2,7 +2,7 @@ import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
 import { bytesText } from './operator/operator-raft-status.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type Quota = { readonly path: string } & Readonly<Record<`max_${string}`, number>>;
 

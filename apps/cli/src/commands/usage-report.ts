@@ -1,7 +1,7 @@
 import type { CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import type { FlagSpec } from '../flags.ts';
-import type { Data } from '../responses.ts';
+import type { Data } from '@coffer/api-types';
 import { timeOf } from './audit-search.ts';
 
 type Coverage = Omit<Data<'POST sys/internal/audit/unread-secrets'>, 'secrets' | 'next'>;

@@ -1,7 +1,7 @@
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
-import type { KeyInfo } from '../responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 type Version = KeyInfo<'LIST sys/version-history'>;
 

@@ -5,7 +5,7 @@ import { cleanPath, orMissing } from '../commands/generic.ts';
 import { titledTable } from '../output/table.ts';
 import { readIssuer, relationOf } from './issuer.ts';
 import type { Relation } from './issuer.ts';
-import type { KeyInfo } from '../responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 /** Answers of yes and no by name, with an empty line behind the table. @returns the exit code */
 function printAnswers(

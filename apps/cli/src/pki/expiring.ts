@@ -8,7 +8,7 @@ import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
 import { visibleMounts } from '../visible-mounts.ts';
 import { dayOf, picture } from './months.ts';
-import type { KeyInfo } from '../responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 const DAY_MS = 86_400_000;
 const WITHIN = '90d';

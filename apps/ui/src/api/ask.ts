@@ -2,7 +2,7 @@ import { ApiError } from './api-error.ts';
 import { callText } from './call.ts';
 import type { CallOptions } from './call.ts';
 import type { Requests } from './requests.ts';
-import type { Data, Responses } from './responses.ts';
+import type { Data, Responses } from '@coffer/api-types';
 
 /**
  * A method and a path of the API. A mount's type stands for its path: `GET {kv}/data/{path}`. After using a new one,

@@ -6,7 +6,7 @@ import type { OwnRequest } from './own-requests.ts';
 import { promptUser } from './prompts.ts';
 import { withStepUp } from './step-up.ts';
 import type { Send } from './step-up.ts';
-import type { Responses } from './responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 const APPROVAL = 'x-coffer-approval';
 /** How long a page may reuse a response that took an approval or an MFA code. */

@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { askData } from './ask.ts';
-import type { Data } from './responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** A secrets engine that the session may go to. */
 export interface Mount {

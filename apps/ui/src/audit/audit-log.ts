@@ -2,7 +2,7 @@ import type { InfiniteData, UseInfiniteQueryResult } from '@tanstack/react-query
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
 import type { Requests } from '../api/requests.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** A policy grants `sudo` there to who may see what everybody does. */
 export const AUDIT_SEARCH = 'sys/internal/audit/search';

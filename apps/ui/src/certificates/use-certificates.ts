@@ -2,7 +2,7 @@ import { queryOptions, useQueries } from '@tanstack/react-query';
 import { askList } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
-import type { KeyInfo } from '../api/responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 /** A certificate that was given out, and is good. */
 export interface Certificate {

@@ -3,7 +3,7 @@ import { askData } from '../api/ask.ts';
 import { resourcesOf } from './api-document.ts';
 import type { ApiDocument, Resource } from './api-document.ts';
 import { askDeclared } from './ask-declared.ts';
-import type { Responses } from '../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 /** What somebody would get by a login. */
 export interface Trial {

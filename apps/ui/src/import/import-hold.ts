@@ -2,7 +2,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData } from '../api/ask.ts';
 import type { ImportState } from './import-job.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** `sys/import-hold`. */
 export type ImportHold = Data<'GET sys/import-hold'>;

@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData } from '../api/ask.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** Where the one import of the cluster is. Root tokens alone may go there. */
 export const IMPORT_JOB = 'sys/import-job';

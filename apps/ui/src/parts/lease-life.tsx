@@ -4,7 +4,7 @@ import { useCapabilities } from '../api/capabilities.ts';
 import { Expiry } from './expiry.tsx';
 import { notDone } from './not-done.ts';
 import { say } from './said.tsx';
-import type { Responses } from '../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 /** What an answer says of a credential that ends. */
 export type Lease = Pick<Responses['GET {database}/creds/{name}'], 'lease_id' | 'lease_duration'>;

@@ -2,7 +2,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData, askNames } from '../api/ask.ts';
 import { useSettled } from '../parts/use-settled.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
 

@@ -3,7 +3,7 @@ import { askData } from '../api/ask.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import type { Mount } from '../api/mounts.ts';
 import { namespace, signInNamespace } from '../api/namespace.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** The merged rules of a token. */
 export type Rules = Partial<Data<'GET sys/internal/ui/resultant-acl'>>;

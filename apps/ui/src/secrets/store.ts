@@ -7,7 +7,7 @@ import { ask, askData, askText } from '../api/ask.ts';
 import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
-import type { Data, Responses } from '../api/responses.ts';
+import type { Data, Responses } from '@coffer/api-types';
 
 /** Where a secret is. */
 export interface Place {

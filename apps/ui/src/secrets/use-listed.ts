@@ -9,7 +9,7 @@ import { layoutQuery } from './layout.ts';
 import { rowsPage } from './rows-page.ts';
 import type { Layout, ListFolder, RowsPage } from './rows-page.ts';
 import { isGone } from './store.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type KeyInfo = NonNullable<Told['key_info']>[string];
 

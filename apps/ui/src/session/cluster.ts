@@ -4,7 +4,7 @@ import { ApiError } from '../api/api-error.ts';
 import { ask, askData } from '../api/ask.ts';
 import { isGranted } from '../api/capabilities.ts';
 import { signInNamespace } from '../api/namespace.ts';
-import type { Data, Responses } from '../api/responses.ts';
+import type { Data, Responses } from '@coffer/api-types';
 
 /** `sys/seal-status`, which anybody may ask. */
 export type SealStatus = Responses['GET sys/seal-status'];

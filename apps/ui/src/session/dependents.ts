@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
 import { signInNamespace } from '../api/namespace.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type Dependents = Data<'GET sys/internal/ui/session'>;
 

@@ -2,7 +2,7 @@ import { ask, askData } from '../api/ask.ts';
 import { encodePath } from '../api/call.ts';
 import { isWithin, namespace, rememberSignIn, trimNamespace } from '../api/namespace.ts';
 import { finishEnding } from './ending.ts';
-import type { Responses } from '../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 export type MfaMethod = NonNullable<LoginAnswer['auth']['mfa_requirement']>['mfa_constraints'][string]['any'][number];
 

@@ -7,7 +7,7 @@ import { signInNamespace } from '../api/namespace.ts';
 import { onRefusal } from '../api/refusals.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 import { nowMs } from '../clock.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** The person who is signed in, as the server tells it; the token itself never comes here. */
 export type Session = Partial<Token> &

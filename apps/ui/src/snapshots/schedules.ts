@@ -4,7 +4,7 @@ import { ApiError } from '../api/api-error.ts';
 import { isGranted } from '../api/capabilities.ts';
 import { ask, askData, askNames } from '../api/ask.ts';
 import { ago } from '../words/time.ts';
-import type { Data } from '../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const CONFIGURATIONS = 'sys/storage/raft/snapshot-auto/config';
 

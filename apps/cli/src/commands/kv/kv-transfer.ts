@@ -5,7 +5,7 @@ import { DryClient } from '../../dry-run.ts';
 import type { FlagSpec } from '../../flags.ts';
 import type { Printer } from '../../output/printer.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** Lines that a preview shows at most. */
 const SHOWN_MAX = 50;

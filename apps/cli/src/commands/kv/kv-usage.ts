@@ -1,7 +1,7 @@
 import type { Command, CommandContext } from '../../command.ts';
 import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 import { PERIOD_FLAGS, coverageText, fetchReport } from '../usage-report.ts';
 
 type Readers = Data<'POST sys/internal/audit/secret-readers'>;

@@ -10,7 +10,7 @@ import { cell } from '../../output/secret.ts';
 import { heading, titledTable } from '../../output/table.ts';
 import { listAt, mountPath, noValue, orMissing, writing } from '../generic.ts';
 import { kvApiPath, locateKv } from './kv-mount.ts';
-import type { Responses } from '../../responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 const many = Number.POSITIVE_INFINITY;
 export const mountFlag: FlagSpec = {

@@ -1,7 +1,7 @@
 import type { Command } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 const PATH = 'sys/rotate/batch-token-key';
 

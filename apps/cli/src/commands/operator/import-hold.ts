@@ -7,7 +7,7 @@ import { UsageError } from '../../flags.ts';
 import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import { confirm } from './import-confirm.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 import { effectLines, warnIfUnaudited } from './import-warnings.ts';
 
 type HeldMount = HoldStatus['mounts'][number];

@@ -4,7 +4,7 @@ import { visibleText } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { DR } from './replication-status.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const LOST_WRITES = `${DR}/secondary/lost-writes`;
 const SOMETHING_REMAINS = 2;

@@ -2,7 +2,7 @@ import { systemClock } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 const status: Command = {
   name: 'operator clock status',

@@ -1,7 +1,7 @@
 import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 import { drTokenFlag, drTokenHeader } from './dr-token.ts';
 
 const PATH = 'sys/storage/raft/verify';

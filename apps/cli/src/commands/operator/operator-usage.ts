@@ -3,7 +3,7 @@ import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** Versions of Vault know entities and tokens by one of their two names, or by both. */
 type Counts = Usage['total'];

@@ -4,7 +4,7 @@ import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { goValue } from '../../output/go-value.ts';
 import { titledTable } from '../../output/table.ts';
 import { bytesText } from './operator-raft-status.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const DR = 'sys/replication/dr';
 

@@ -3,7 +3,7 @@ import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { parseKeyValues } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** What the server tells: `sys/internal/explain`. */
 type Explanation = Data<'POST sys/internal/explain'>;

@@ -3,7 +3,7 @@ import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type History = Data<'GET sys/policies/history/acl/{name}'>;
 

@@ -7,7 +7,7 @@ import { titledTable } from '../../output/table.ts';
 import { readPolicy } from '../../read-policy.ts';
 import { hasPeriod } from '../usage-report.ts';
 import { replayPolicy } from './policy-usage.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type Change = Trial['changes'][number];
 

@@ -1,7 +1,7 @@
 import { foldName } from '@coffer/kernel';
 import type { Command, CommandContext } from '../../command.ts';
 import { titledTable } from '../../output/table.ts';
-import type { Data } from '../../responses.ts';
+import type { Data } from '@coffer/api-types';
 import { PERIOD_FLAGS, coverageText, fetchReport } from '../usage-report.ts';
 
 type Usage = Data<'POST sys/internal/audit/policy-usage/{name}'>;

@@ -5,7 +5,7 @@ import { Question } from '../../parts/question.tsx';
 import { entityLabel } from '../../words/entity.ts';
 import { Facts } from './table.tsx';
 import { useDone } from './use-done.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** A request that a control group holds. */
 export type RequestStatus = Data<'POST sys/control-group/request'>;

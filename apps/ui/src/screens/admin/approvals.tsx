@@ -20,7 +20,7 @@ import { usePages } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
-import type { KeyInfo } from '../../api/responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 type PendingRequest = KeyInfo<'LIST sys/control-group/requests'>;
 

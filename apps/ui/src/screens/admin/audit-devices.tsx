@@ -14,7 +14,7 @@ import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 import { useDone } from './use-done.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type AuditDevice = Data<'GET sys/audit'>[string];
 

@@ -1,5 +1,5 @@
 import { namespace, trimNamespace } from '../../api/namespace.ts';
-import type { KeyInfo } from '../../api/responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 export type NamespaceInfo = KeyInfo<'LIST sys/namespaces'>;
 

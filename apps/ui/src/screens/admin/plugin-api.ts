@@ -1,5 +1,5 @@
 import { askData } from '../../api/ask.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const PLUGIN_TYPES = { secret: 'Secrets engine', auth: 'Auth method', database: 'Database' } as const;
 

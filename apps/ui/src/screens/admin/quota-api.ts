@@ -1,7 +1,7 @@
 import { ask, askData, askList } from '../../api/ask.ts';
 import { positiveNumber, segmentOf, unlessMissing } from './form-values.ts';
 import type { Listing } from './pages.tsx';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export type QuotaType = 'rate-limit' | 'lease-count';
 

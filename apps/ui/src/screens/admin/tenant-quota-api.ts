@@ -1,7 +1,7 @@
 import { ApiError } from '../../api/api-error.ts';
 import { sizeOf } from '../../words/size.ts';
 import type { Field } from './form-field.tsx';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export const RESOURCE_LABELS = {
   storage_bytes: 'Storage',

@@ -7,7 +7,7 @@ import { Loaded } from './loaded.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type Delivery = Data<'GET sys/events/webhooks/{name}/deliveries'>['deliveries'][number];
 

@@ -8,7 +8,7 @@ import { itemsOf, segmentOf, unlessMissing } from './form-values.ts';
 import { ADMIN_PATHS } from './paths.ts';
 import type { OneTimeSecret } from './shown-once.tsx';
 import { useDone } from './use-done.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export type Webhook = Data<'GET sys/events/webhooks/{name}'>;
 

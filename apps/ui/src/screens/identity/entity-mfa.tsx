@@ -12,7 +12,7 @@ import { Section, Status, Table } from './layout.tsx';
 import { TYPE_NAMES, methodName, useEnforcements, useMethods } from './mfa-api.ts';
 import type { Enforcement, Method } from './mfa-api.ts';
 import { mountOf } from './record-list.tsx';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 type TotpSecret = Data<'POST identity/mfa/method/totp/admin-generate'>;
 

@@ -3,7 +3,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import type { Data, KeyInfo } from '../../api/responses.ts';
+import type { Data, KeyInfo } from '@coffer/api-types';
 
 export type Kind = 'entity' | 'group';
 export type Metadata = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { askList } from '../../api/ask.ts';
 import { usePermitted } from './identity-api.ts';
 import type { Permitted } from './identity-api.ts';
-import type { KeyInfo } from '../../api/responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 export type MethodType = 'totp' | 'duo' | 'okta' | 'pingid';
 

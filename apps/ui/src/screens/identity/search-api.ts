@@ -5,7 +5,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { entityLabel } from '../../words/entity.ts';
 import { recordPath } from './identity-api.ts';
 import type { Kind, Named } from './identity-api.ts';
-import type { KeyInfo } from '../../api/responses.ts';
+import type { KeyInfo } from '@coffer/api-types';
 
 /** An entity or a group in a list. */
 export type Row = Named & Partial<KeyInfo<'LIST identity/entity/id'> & KeyInfo<'LIST identity/group/id'>>;

@@ -1,5 +1,5 @@
 import type { Requests } from '../../api/requests.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** A policy grants `sudo` on each. */
 export const REPORT = 'sys/incidents/report';

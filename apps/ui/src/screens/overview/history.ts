@@ -1,4 +1,4 @@
-import type { Responses } from '../../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 /** One minute of `sys/metrics?format=history`. */
 export type Sample = NonNullable<Responses['GET sys/metrics']['samples']>[number];

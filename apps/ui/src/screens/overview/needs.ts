@@ -5,7 +5,7 @@ import type { Certificate } from '../../certificates/use-certificates.ts';
 import type { RaftState, SealStatus } from '../../session/cluster.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { count, lasts, listed } from '../../words/time.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** Something that a person has to do. */
 export interface Need {

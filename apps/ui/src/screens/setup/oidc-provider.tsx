@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { askData } from '../../api/ask.ts';
 import { copiesOf } from '../../api/copies.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Well } from '../../parts/well.tsx';
 import { Loaded } from '../admin/loaded.tsx';

@@ -2,7 +2,7 @@ import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import type { Responses } from '../../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 import { resourcesOf } from '../../engines/api-document.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
 import type { ObjectKind } from '../../engines/layouts/object-kind.ts';

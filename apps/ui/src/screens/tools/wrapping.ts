@@ -2,7 +2,7 @@ import { parseExact } from '@coffer/secret-files';
 import { ApiError } from '../../api/api-error.ts';
 import { callText } from '../../api/call.ts';
 import { namespace, pageUrl } from '../../api/namespace.ts';
-import type { Responses } from '../../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 import type { Values } from '../../secrets/store.ts';
 import { required } from '../../api/required.ts';
 

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';

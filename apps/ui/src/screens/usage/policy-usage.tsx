@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { askData } from '../../api/ask.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 import { count } from '../../words/time.ts';
 import { Section } from '../incident/report-tables.tsx';
 import { DialogButton } from './dialog-button.tsx';

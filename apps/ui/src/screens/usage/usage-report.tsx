@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { useMutation } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { nowMs } from '../../clock.ts';
 import { Wait } from '../../parts/wait.tsx';

@@ -5,7 +5,7 @@ import { commandOf, curlOf, quoted } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
 import type { Requests } from '../../api/requests.ts';
 import { namespace, signInNamespace, trimNamespace } from '../../api/namespace.ts';
-import type { Data } from '../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 export type Rule = Explained['rules'][number];
 

@@ -1,6 +1,6 @@
 import { nowMs } from '../../../clock.ts';
 import { lasts, moment } from '../../../words/time.ts';
-import type { Data } from '../../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** `database/static-roles/NAME`. */
 export type StaticRole = Pick<

@@ -8,7 +8,7 @@ import { say } from '../../../parts/said.tsx';
 import { lasts } from '../../../words/time.ts';
 import { Answer } from '../answer.tsx';
 import { ObjectLink } from '../settings/object-link.tsx';
-import type { Responses } from '../../../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 
 interface RoleRowProps {
   readonly mount: string;

@@ -10,7 +10,7 @@ import { moment } from '../../../words/time.ts';
 import { FieldInput } from '../field-input.tsx';
 import { Leaves } from '../leaves.tsx';
 import { RoleField } from '../role-field.tsx';
-import type { Data } from '../../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 import { required } from '../../../api/required.ts';
 
 type Issued = Data<'POST {pki}/issue/{role}'>;

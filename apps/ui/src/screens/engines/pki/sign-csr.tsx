@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
 import { ask } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
-import type { Responses } from '../../../api/responses.ts';
+import type { Responses } from '@coffer/api-types';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';

@@ -1,4 +1,4 @@
-import type { Data } from '../../../api/responses.ts';
+import type { Data } from '@coffer/api-types';
 
 /** `transit/keys/NAME`, as far as the page uses it. */
 export type TransitKey = Pick<

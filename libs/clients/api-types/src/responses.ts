@@ -33,12 +33,14 @@ export interface Responses {
   'GET identity/oidc/client/{name}': IdentityReadOidcClientByNameResult;
   'GET sys/audit': SysReadAuditResult;
   'GET sys/auth': SysReadMountsResult;
+  'GET sys/clock': SysReadClockResult;
   'GET sys/events/config': SysReadEventsConfigResult;
   'GET sys/events/webhooks/{name}': SysReadEventsWebhooksByNameResult;
   'GET sys/events/webhooks/{name}/deliveries': SysReadEventsWebhooksByNameDeliveriesResult;
   'GET sys/import-hold': SysReadImportHoldResult;
   'GET sys/import-job': SysReadImportJobResult;
   'GET sys/incidents/exposed/{path}': SysReadIncidentsExposedByPathResult;
+  'GET sys/internal/counters/activity': SysReadInternalCountersActivityResult;
   'GET sys/internal/specs/openapi': SysReadInternalSpecsOpenapiResult;
   'GET sys/internal/ui/mounts': SysReadInternalUiMountsResult;
   'GET sys/internal/ui/namespaces': ListResult;
@@ -46,6 +48,7 @@ export interface Responses {
   'GET sys/internal/ui/session': SysReadInternalUiSessionResult;
   'GET sys/leases': SysReadLeasesResult;
   'GET sys/metrics': SysReadMetricsResult;
+  'GET sys/mounts': SysReadMountsResult;
   'GET sys/namespaces/{path}': SysReadNamespacesByPathResult;
   'GET sys/plugins/catalog': SysReadPluginsCatalogResult;
   'GET sys/plugins/pins': SysReadPluginsPinsResult;
@@ -57,7 +60,10 @@ export interface Responses {
   'GET sys/quotas/tenant-defaults': SysReadQuotasTenantDefaultsResult;
   'GET sys/quotas/tenant/{path}': SysReadQuotasTenantByPathResult;
   'GET sys/quotas/usage': SysReadQuotasUsageResult;
+  'GET sys/remount/status/{migration_id}': SysReadRemountStatusByMigrationIdResult;
+  'GET sys/replication/dr/secondary/lost-writes': SysReadReplicationDrSecondaryLostWritesResult;
   'GET sys/replication/dr/status': SysReadReplicationDrStatusResult;
+  'GET sys/rotate/batch-token-key': SysReadRotateBatchTokenKeyResult;
   'GET sys/seal-status': SysReadSealStatusResult;
   'GET sys/secrets/search': SysReadSecretsSearchResult;
   'GET sys/storage/raft/autopilot/state': SysReadStorageRaftAutopilotStateResult;
@@ -99,6 +105,7 @@ export interface Responses {
   'LIST sys/quotas/rate-limit': SysListQuotasRateLimitResult;
   'LIST sys/quotas/tenant': SysListQuotasTenantResult;
   'LIST sys/storage/raft/snapshot-auto/config': ListResult;
+  'LIST sys/version-history': SysListVersionHistoryResult;
   'LIST {kv1}/{path}': ListResult;
   'LIST {kv}/metadata/{path}': ListResult;
   'LIST {pki}/certs/expiring': PkiListCertsDetailedResult;
@@ -156,6 +163,7 @@ export interface Responses {
   'POST sys/internal/audit/search': SysWriteInternalAuditSearchResult;
   'POST sys/internal/audit/secret-readers': SysWriteInternalAuditSecretReadersResult;
   'POST sys/internal/audit/unread-secrets': SysWriteInternalAuditUnreadSecretsResult;
+  'POST sys/internal/audit/verify': SysWriteInternalAuditVerifyResult;
   'POST sys/internal/explain': SysWriteInternalExplainResult;
   'POST sys/leases/lookup': SysWriteLeasesLookupResult;
   'POST sys/leases/revoke': EmptyResult | undefined;
@@ -186,7 +194,9 @@ export interface Responses {
   'POST sys/replication/performance/primary/secondary-token': EnvelopeResult;
   'POST sys/replication/performance/secondary/enable': EmptyResult | undefined;
   'POST sys/seal': EmptyResult | undefined;
+  'POST sys/secrets/copy': SysWriteSecretsCopyResult;
   'POST sys/secrets/move': SysWriteSecretsCopyResult;
+  'POST sys/storage/raft/verify': SysReadStorageRaftVerifyResult;
   'POST sys/unseal': SysReadSealStatusResult;
   'POST sys/wrapping/lookup': SysReadWrappingLookupResult;
   'POST sys/wrapping/rewrap': EnvelopeResult;
@@ -1127,6 +1137,24 @@ type SysListQuotasTenantResult = Envelope & {
   readonly auth: null;
 };
 
+type SysListVersionHistoryResult = Envelope & {
+  readonly data: {
+    readonly keys: readonly string[];
+    readonly key_info?: Readonly<
+      Record<
+        string,
+        {
+          readonly previous_version: string | null;
+          readonly timestamp_installed: string;
+          readonly build_date: string;
+          readonly commit_date: string;
+        }
+      >
+    >;
+  };
+  readonly auth: null;
+};
+
 type SysReadAuditResult = Envelope & {
   readonly data: Readonly<
     Record<
@@ -1140,6 +1168,17 @@ type SysReadAuditResult = Envelope & {
       }
     >
   >;
+  readonly auth: null;
+};
+
+type SysReadClockResult = Envelope & {
+  readonly data: {
+    readonly hold: boolean;
+    readonly hold_remaining_seconds: number;
+    readonly time: string;
+    readonly trusted_time: string;
+    readonly confirmed_time: string;
+  };
   readonly auth: null;
 };
 
@@ -1254,6 +1293,50 @@ type SysReadImportJobResult = Envelope & {
 
 type SysReadIncidentsExposedByPathResult = Envelope & {
   readonly data: { readonly exposed: boolean; readonly read_time?: string; readonly marked_time?: string };
+  readonly auth: null;
+};
+
+type SysReadInternalCountersActivityResult = Envelope & {
+  readonly data: {
+    readonly start_time: string;
+    readonly end_time: string;
+    readonly total: {
+      readonly clients: number;
+      readonly entity_clients: number;
+      readonly non_entity_clients: number;
+      readonly distinct_entities: number;
+      readonly non_entity_tokens: number;
+      readonly acme_clients: number;
+      readonly secret_syncs: number;
+    };
+    readonly by_namespace: readonly {
+      readonly namespace_id: string;
+      readonly namespace_path: string;
+      readonly counts: {
+        readonly clients: number;
+        readonly entity_clients: number;
+        readonly non_entity_clients: number;
+        readonly distinct_entities: number;
+        readonly non_entity_tokens: number;
+        readonly acme_clients: number;
+        readonly secret_syncs: number;
+      };
+      readonly mounts: readonly {
+        readonly mount_path: string;
+        readonly mount_type: string;
+        readonly counts: {
+          readonly clients: number;
+          readonly entity_clients: number;
+          readonly non_entity_clients: number;
+          readonly distinct_entities: number;
+          readonly non_entity_tokens: number;
+          readonly acme_clients: number;
+          readonly secret_syncs: number;
+        };
+      }[];
+    }[];
+    readonly months: readonly Readonly<Record<string, unknown>>[];
+  };
   readonly auth: null;
 };
 
@@ -1610,6 +1693,55 @@ type SysReadQuotasUsageResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadRemountStatusByMigrationIdResult = Envelope & {
+  readonly data: {
+    readonly migration_id: string;
+    readonly migration_info: { readonly source_mount: string; readonly target_mount: string; readonly status: string };
+  };
+  readonly auth: null;
+};
+
+type SysReadReplicationDrSecondaryLostWritesResult = Envelope & {
+  readonly data: {
+    readonly complete: boolean;
+    readonly incomplete_reasons: readonly string[];
+    readonly remaining: number;
+    readonly objects: readonly {
+      readonly id: string;
+      readonly status: 'open' | 'changed' | 'resolved' | 'dismissed';
+      readonly impact: string;
+      readonly type: string;
+      readonly namespace: string;
+      readonly mount: string;
+      readonly name: string;
+      readonly change: string;
+      readonly details: Readonly<Record<string, unknown>>;
+      readonly remedy: string;
+      readonly request: {
+        readonly method: 'POST' | 'DELETE';
+        readonly path: string;
+        readonly body?: Readonly<Record<string, unknown>>;
+      } | null;
+      readonly revocations?: readonly {
+        readonly method: 'POST' | 'DELETE';
+        readonly path: string;
+        readonly body?: Readonly<Record<string, unknown>>;
+      }[];
+      readonly storage_key: string;
+      readonly snapshot_path: string;
+      readonly node_id: string;
+    }[];
+    readonly time: string;
+    readonly snapshot_path: string;
+    readonly node_id: string;
+    readonly fork_wal: number;
+    readonly mounts: readonly { readonly path: string; readonly writes: number; readonly deletes: number }[];
+    readonly leases_to_revoke: readonly string[];
+    readonly revocations_to_repeat: readonly string[];
+  };
+  readonly auth: null;
+};
+
 type SysReadReplicationDrStatusResult = Envelope & {
   readonly data: {
     readonly mode: 'disabled' | 'primary' | 'secondary';
@@ -1681,6 +1813,18 @@ type SysReadReplicationDrStatusResult = Envelope & {
     readonly serving?: boolean;
     readonly not_serving_reason?: string;
     readonly staleness_seconds?: number | null;
+  };
+  readonly auth: null;
+};
+
+type SysReadRotateBatchTokenKeyResult = Envelope & {
+  readonly data: {
+    readonly version: number;
+    readonly keys: readonly {
+      readonly version: number;
+      readonly creation_time: string | null;
+      readonly rotation_time: string | null;
+    }[];
   };
   readonly auth: null;
 };
@@ -1790,6 +1934,25 @@ type SysReadStorageRaftSnapshotAutoStatusByNameResult = Envelope & {
     readonly next_snapshot_start: string | null;
     readonly snapshot_start: string | null;
     readonly snapshot_url: string;
+  };
+  readonly auth: null;
+};
+
+type SysReadStorageRaftVerifyResult = Envelope & {
+  readonly data: {
+    readonly status: string;
+    readonly start_time: string;
+    readonly cluster_id?: string;
+    readonly index?: number;
+    readonly servers: readonly {
+      readonly node_id: string;
+      readonly leader: boolean;
+      readonly status: string;
+      readonly digest: string;
+      readonly error: string;
+      readonly repairable: boolean;
+      readonly repair_risk: string;
+    }[];
   };
   readonly auth: null;
 };
@@ -2088,6 +2251,28 @@ type SysWriteInternalAuditUnreadSecretsResult = Envelope & {
     readonly secrets: readonly { readonly path: string; readonly changed_time: string | null }[];
     readonly next: string | null;
   };
+  readonly auth: null;
+};
+
+type SysWriteInternalAuditVerifyResult = Envelope & {
+  readonly data:
+    | {
+        readonly verified: boolean;
+        readonly devices: readonly string[];
+        readonly entries: number;
+        readonly problem_count: number;
+        readonly problems: readonly {
+          readonly type: string;
+          readonly message: string;
+          readonly node_id?: string;
+          readonly file?: string;
+          readonly line?: number;
+          readonly start_time?: string;
+          readonly end_time?: string;
+        }[];
+        readonly limits: readonly string[];
+      }
+    | { readonly cursor: string };
   readonly auth: null;
 };
 

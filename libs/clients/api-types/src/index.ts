@@ -1,0 +1,1 @@
+export type { Data, KeyInfo, Responses } from './responses.ts';
