@@ -70,6 +70,20 @@ describe("a tenant's grant", () => {
     expect((await send('pay/sys/auth/users', { type: 'userpass' })).status).toBe(403);
   });
 
+  it.each([
+    ['', []],
+    [MFA, ['read:mfa']],
+    [`${APPROVAL} ${MFA}`, ['read:approval', 'read:mfa']],
+  ])('is listed with its conditions only on request: %s', async (more, expected) => {
+    const { send } = await user(rule(`pay/${SECRET}`, 'read', more));
+    const ofRead = async (conditions?: boolean) => {
+      const found = await dataOf(send('sys/capabilities-self', { path: SECRET, namespace: 'pay', conditions }));
+      return (found as { capabilities: string[] }).capabilities.filter((word) => word.startsWith('read'));
+    };
+    expect(await ofRead(true)).toEqual(['read', ...expected]);
+    expect(await ofRead()).toEqual(['read']);
+  });
+
   it('is not among the capabilities where the root forbids it', async () => {
     const { send } = await user(rule('pay/*', 'deny') + rule('pay/kv/*', 'list'));
     const found = await dataOf(send('sys/capabilities-self', { path: `pay/${SECRET}` }));

@@ -9,7 +9,26 @@ export type Capability = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'li
 /** Whether the session may do something at a path that was asked about. */
 export type May = (path: string, ...any: readonly Capability[]) => boolean;
 
-const NOTHING: May = () => false;
+/** What a policy can require beyond a capability. */
+export type Condition = 'approval' | 'MFA';
+
+/** What the session may do at the paths that were asked about. */
+export interface Access {
+  readonly may: May;
+  readonly requires: (path: string, capability: Capability) => readonly Condition[];
+  /** Without approval or MFA, so that a page can do it by itself. */
+  readonly mayAtOnce: (path: string, capability: Capability) => boolean;
+}
+
+function accessOf(granted: Readonly<Record<string, readonly string[]>>): Access {
+  const has = (path: string, word: string): boolean => granted[path]?.includes(word) ?? false;
+  const may: May = (path, ...any) => ['root', ...any].some((one) => has(path, one));
+  const requires: Access['requires'] = (path, capability) =>
+    (['approval', 'MFA'] as const).filter((condition) => has(path, `${capability}:${condition.toLowerCase()}`));
+  return { may, requires, mayAtOnce: (...asked) => may(...asked) && requires(...asked).length === 0 };
+}
+
+const NOTHING = accessOf({});
 
 const capabilitiesQuery = (paths: readonly string[]) =>
   queryOptions({
@@ -17,10 +36,18 @@ const capabilitiesQuery = (paths: readonly string[]) =>
     queryFn: ({ signal }) => {
       // The default policy grants this path in the token's own namespace only.
       const fields = namespace() === signInNamespace() ? { paths } : { paths, namespace: namespace() };
-      return askData('POST sys/capabilities-self', fields, { signal, namespace: signInNamespace() });
+      return askData(
+        'POST sys/capabilities-self',
+        { ...fields, conditions: true },
+        { signal, namespace: signInNamespace() },
+      );
     },
     staleTime: 30_000,
   });
+
+/** As `useCapabilities`, within a query. @param paths 1,000 at most @throws ApiError */
+export const readAccess = async (queries: QueryClient, paths: readonly string[]): Promise<Access> =>
+  paths.length === 0 ? NOTHING : accessOf(await queries.fetchQuery(capabilitiesQuery(paths)));
 
 /**
  * Whether the session may do something at all of some paths. A page that looks for what it can show asks this first: a
@@ -34,8 +61,8 @@ export async function isGranted(
   ...paths: readonly string[]
 ): Promise<boolean> {
   try {
-    const granted = await queries.fetchQuery(capabilitiesQuery(paths));
-    return paths.every((path) => granted[path]?.some((one) => one === capability || one === 'root') ?? false);
+    const { may } = await readAccess(queries, paths);
+    return paths.every((path) => may(path, capability));
   } catch (error) {
     if (error instanceof ApiError && error.status === 403) return false;
     throw error;
@@ -47,18 +74,10 @@ export async function isGranted(
  *
  * @returns `known` is false until the server has said it; nothing is allowed until then
  */
-export function useCapabilities(paths: readonly string[]): {
-  readonly may: May;
+export function useCapabilities(paths: readonly string[]): Access & {
   readonly known: boolean;
   readonly error?: Error | null;
 } {
   const { data, error } = useQuery({ ...capabilitiesQuery(paths), enabled: paths.length > 0 });
-  if (!data) return { may: NOTHING, known: false, error };
-  return {
-    known: true,
-    may: (path, ...any) => {
-      const here = data[path] ?? [];
-      return here.includes('root') || any.some((one) => here.includes(one));
-    },
-  };
+  return data ? { ...accessOf(data), known: true } : { ...NOTHING, known: false, error };
 }

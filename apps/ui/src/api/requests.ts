@@ -332,6 +332,7 @@ export interface Requests {
     path?: readonly string[];
     token?: string;
     namespace?: string;
+    conditions?: boolean;
   };
   'POST sys/control-group/authorize': { accessor: string };
   'POST sys/control-group/reject': { accessor?: string };

@@ -16,6 +16,21 @@ export function hasCapability(principal: Principal | undefined, access: Access):
 export const capabilitiesOf = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly Capability[] =>
   acl.capabilities(namespace, path);
 
+const OPERATIONS = ['create', 'delete', 'list', 'patch', 'read', 'scan', 'update'] as const;
+
+/** The operations on a path that need an approval or MFA, such as `read:approval` and `update:mfa`. */
+export const conditionsOn = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly string[] =>
+  OPERATIONS.flatMap((operation) => {
+    const isFolder = operation === 'list' || operation === 'scan';
+    const asked = (isFolder && !path.endsWith('/') ? `${path}/` : path).replace(/^\//, '');
+    const decision = acl.decide({ namespace, path: asked, operation, anyInput: true });
+    if (decision.effect !== 'conditional') return [];
+    return [
+      ...(decision.controlGroup ? [`${operation}:approval`] : []),
+      ...(decision.mfaMethods.length > 0 ? [`${operation}:mfa`] : []),
+    ];
+  });
+
 export const resultantAclOf = ({ acl }: Principal): ReturnType<Acl['describe']> => acl.describe();
 
 /** The methods that the caller needs for any path. */

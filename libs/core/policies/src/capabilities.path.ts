@@ -1,7 +1,7 @@
 import { Secret, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
-import { capabilitiesOf, coreContext } from '@coffer/core-authorizer';
+import { capabilitiesOf, conditionsOn, coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
 import type { Authorizer, Principal, TokenStore } from '@coffer/core-api';
 import { askedPaths } from './asked-paths.ts';
@@ -25,6 +25,9 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       ...pathFields,
       token: field.string('Ignored: the calling token is checked.', { secret: true }),
       namespace: field.string("Namespace of the paths: the request's namespace or a descendant."),
+      conditions: field.bool('Also list what needs approval or MFA, such as `read:approval` and `update:mfa`.', {
+        default: false,
+      }),
     },
     help: { synopsis: 'Returns the capabilities of the calling token on the given paths.' },
     rootNamespaceOnly: false,
@@ -36,7 +39,8 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       handler: (_: Judges, fields, context) => {
         const { principal } = coreContext(context);
         if (!principal) throw new RequestError('permission-denied');
-        return judge(principal, pathsOf(fields), context, prefixOf(fields.namespace, context.request.namespace));
+        const prefix = prefixOf(fields.namespace, context.request.namespace);
+        return judge(principal, pathsOf(fields), context, prefix, fields.conditions);
       },
     },
   }),
@@ -101,11 +105,14 @@ async function judge(
   paths: readonly string[],
   context: RequestContext,
   prefix = '',
+  withConditions = false,
 ): Promise<ResponseOf<typeof capabilitiesResponse>> {
   const { namespace } = context.request;
   const pairs: [string, readonly string[]][] = [];
   for (const path of paths) {
-    pairs.push([path, capabilitiesOf(principal, namespace, prefix === '' ? path : prefix + path.replace(/^\//, ''))]);
+    const full = prefix === '' ? path : prefix + path.replace(/^\//, '');
+    const conditions = withConditions ? conditionsOn(principal, namespace, full) : [];
+    pairs.push([path, [...capabilitiesOf(principal, namespace, full), ...conditions]]);
     // Each path may have to be compared with thousands of rules.
     const turn = loopShare();
     if (turn) await turn;
