@@ -188,7 +188,7 @@ describe('a developer in a namespace', () => {
   });
 
   it('enrolls in MFA, and enters a code where a policy requires one', async () => {
-    await ann.getByRole('link', { name: /userpass-ann/ }).click();
+    await ann.getByRole('link', { name: 'ann (userpass)' }).click();
     await press(ann, 'Set up authenticator app');
     await press(ann, 'Reveal the otpauth URL');
     const url = await ann.getByLabel('Value of the otpauth URL').textContent();
@@ -204,7 +204,7 @@ describe('a developer in a namespace', () => {
 
   it('changes the password, renews the token, and sees what revoking it ends', async () => {
     await generateCredentials();
-    await ann.getByRole('link', { name: /userpass-ann/ }).click();
+    await ann.getByRole('link', { name: 'ann (userpass)' }).click();
     for (const label of ['New password', 'Repeat the password']) await ann.getByLabel(label).fill('changed');
     await press(ann, 'Change password');
     await see(ann, 'Password changed.');

@@ -83,7 +83,7 @@ describe('a person signs in to the web interface', () => {
     await page.getByText('Your passkey is registered.').waitFor();
     await page.goto(`${origin}/ui/`);
     await page.getByRole('button', { name: 'Continue with a passkey' }).click();
-    await signedInAs(page, 'passkey-ann');
+    await signedInAs(page, 'ann (passkey)');
   });
 
   it('with the code of an authenticator, and tries again after a wrong one', async () => {
@@ -105,7 +105,7 @@ describe('a person signs in to the web interface', () => {
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     // Where the address led to.
     await page.getByRole('heading', { name: 'Secrets' }).waitFor();
-    await signedInAs(page, 'userpass-ann');
+    await signedInAs(page, 'ann (userpass)');
   });
 
   it('with a push notification of the method that she chooses', async () => {
@@ -189,6 +189,6 @@ describe('a person signs in to the web interface', () => {
     await page.getByLabel('Username').fill('tim');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
-    await signedInAs(page, 'userpass-tim');
+    await signedInAs(page, 'tim (userpass)');
   });
 });

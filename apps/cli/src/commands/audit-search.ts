@@ -16,6 +16,7 @@ const FILTERS: readonly (readonly [flag: string, field: string, help: string, co
   ['operation', 'operation', 'Operation: read, create, update, patch, delete, list or scan.'],
   ['mount', 'mount', 'Mount path of the secrets engine or auth method, such as auth/userpass.', 'api-folder'],
   ['name', 'display_name', 'Display name of the caller, such as userpass-ann.'],
+  ['client-name', 'client_name', 'Name of the caller, such as "worker (AppRole)".'],
   ['entity-id', 'entity_id', 'Entity ID of the caller.'],
   ['address', 'remote_address', 'Client address.'],
   ['outcome', 'outcome', 'Outcome: "fine" (succeeded), "refused" (denied, including failed logins) or "failed".'],
@@ -70,10 +71,16 @@ export const auditSearch: Command = {
   },
 };
 
-function rowOf({ node_id: node, outcome, events, entry: { time, auth, request } }: FoundEntry): readonly string[] {
+function rowOf({
+  node_id: node,
+  client_name: name,
+  outcome,
+  events,
+  entry: { time, auth, request },
+}: FoundEntry): readonly string[] {
   return [
     time,
-    auth?.display_name ?? '',
+    name ?? auth?.display_name ?? '',
     request.operation ?? '',
     request.path ?? '',
     request.remote_address ?? '',

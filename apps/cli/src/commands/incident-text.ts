@@ -38,6 +38,7 @@ function exposedText({ still_exposed: rows, complete }: IncidentReport): string 
 
 /** What is still exposed, what the logs cover, and what a response acts on. */
 export function summaryText(report: IncidentReport): string {
+  const tokens = report.tokens.map((row) => ({ ...row, name: row.client_name ?? row.display_name }));
   const read = { Path: 'path', 'Last read': 'read_time', Status: 'status' };
   return [
     ...(report.other_sites
@@ -50,9 +51,9 @@ export function summaryText(report: IncidentReport): string {
       From: 'start_time',
       To: 'end_time',
     }),
-    section('Tokens', report.tokens, {
+    section('Tokens', tokens, {
       ...{ Token: 'label', Parent: 'parent', Type: 'type' },
-      ...{ Name: 'display_name', Issued: 'issue_time', Status: 'status' },
+      ...{ Name: 'name', Issued: 'issue_time', Status: 'status' },
     }),
     section('Leases', report.leases, { Lease: 'lease_id', Token: 'token_label', Status: 'status' }),
     ...(report.credentials

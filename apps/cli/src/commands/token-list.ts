@@ -1,20 +1,27 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import type { Data } from '@coffer/api-types';
 import { systemClock } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
 import { withErrorPrefix } from '../command-error.ts';
+import { DETAILS_HEADERS } from '../details.ts';
 import { titledTable } from '../output/table.ts';
 
 /** Tokens that are looked up at a time. */
 const CONCURRENT = 16;
 
-type Token = Readonly<Record<string, unknown>>;
+type Token = Data<'POST auth/token/lookup-accessor'>;
 
 /** Undefined for a token that has ended since its accessor was listed. @throws ApiError, ConnectionError */
 async function tokenOf(client: ApiClient, accessor: string): Promise<Token | undefined> {
   try {
-    const answer = await client.send({ method: 'POST', path: 'auth/token/lookup-accessor', body: { accessor } });
-    return answer?.data ?? undefined;
+    const answer = await client.send({
+      method: 'POST',
+      path: 'auth/token/lookup-accessor',
+      body: { accessor },
+      headers: DETAILS_HEADERS,
+    });
+    return (answer?.data ?? undefined) as Token | undefined;
   } catch (error) {
     if (error instanceof ApiError && error.errors.some((text) => text.includes('invalid accessor'))) return undefined;
     throw error;
@@ -48,6 +55,9 @@ async function entityIdsOf(owner: string, { client, print }: CommandContext): Pr
   return [owner];
 }
 
+const hasName = (token: Token, part: string): boolean =>
+  [token.client_name, token.display_name].some((name) => name?.includes(part));
+
 const policiesOf = (token: Token): readonly string[] =>
   [token.policies, token.identity_policies].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
 
@@ -71,7 +81,7 @@ const list: Command = {
       name: 'owner',
       kind: 'text',
       value: 'string',
-      help: 'Only tokens whose display name contains this string, or with this entity ID.',
+      help: 'Only tokens whose client name or display name contains this string, or with this entity ID.',
     },
     {
       name: 'expires-within',
@@ -102,7 +112,7 @@ const list: Command = {
     const unusedSinceMs = systemClock.nowMs() - flags.seconds('unused-for') * 1000;
     const wanted = all
       .filter((token) => policy === undefined || policiesOf(token).includes(policy))
-      .filter((token) => !owner || String(token.display_name).includes(owner) || entityIds.includes(token.entity_id))
+      .filter((token) => !owner || hasName(token, owner) || entityIds.includes(token.entity_id))
       .filter((token) => within === 0 || endOf(token) <= systemClock.nowMs() + within * 1000)
       .filter((token) => !flags.bool('never-expires') || endOf(token) === Number.POSITIVE_INFINITY)
       .filter((token) => !flags.has('unused-for') || idleSinceOf(token) <= unusedSinceMs)
@@ -110,7 +120,7 @@ const list: Command = {
     if (print.value(wanted)) return 0;
     const rows = wanted.map((token) => [
       String(token.accessor),
-      String(token.display_name),
+      token.client_name ?? token.display_name,
       policiesOf(token).join(', '),
       String(token.issue_time),
       String(token.expire_time ?? 'never'),

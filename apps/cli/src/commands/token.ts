@@ -1,5 +1,6 @@
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
+import { DETAILS_HEADERS } from '../details.ts';
 import { UsageError } from '../flags.ts';
 import { durationString } from '../go-duration.ts';
 
@@ -89,7 +90,10 @@ const lookup: Command = {
   help: 'Displays information about a token; your own if none is given.\n\n    $ vault token lookup 96ddf4bc-d217-f3ba-f9bd-017055595017',
   http: true,
   output: 'format',
-  flags: [{ name: 'accessor', kind: 'bool', help: 'Treat the argument as an accessor.' }],
+  flags: [
+    { name: 'accessor', kind: 'bool', help: 'Treat the argument as an accessor.' },
+    { name: 'client-name', kind: 'bool', help: 'Also show the name of the client, such as "worker (AppRole)".' },
+  ],
   arguments: { min: 0, max: many },
   async run({ client, flags, args, print }) {
     const value = args[0]?.trim() || undefined;
@@ -105,7 +109,8 @@ const lookup: Command = {
         : byAccessor
           ? ({ method: 'POST', path: 'auth/token/lookup-accessor', body: { accessor: value } } as const)
           : ({ method: 'POST', path: 'auth/token/lookup', body: { token: value } } as const);
-    const answer = await withErrorPrefix('Error looking up token', client.send(request));
+    const headers = flags.bool('client-name') ? DETAILS_HEADERS : {};
+    const answer = await withErrorPrefix('Error looking up token', client.send({ ...request, headers }));
     return answer ? print.secret(answer) : 0;
   },
 };

@@ -1,11 +1,16 @@
+import type { ErrorDetail } from '@coffer/api-types';
+
 /** An answer that is a refusal, or none at all (status 0). */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
   readonly status: number;
+  /** Decide by these and by the status, never by the message. */
+  readonly details: readonly ErrorDetail[];
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, details: readonly ErrorDetail[] = []) {
     super(message);
     this.status = status;
+    this.details = details;
   }
 
   /** The node is sealed, or the cluster has no leader at the moment: the same may work soon. */
@@ -13,9 +18,9 @@ export class ApiError extends Error {
     return this.status === 0 || this.status >= 502 || this.status === 429;
   }
 
-  /** It may have been done: the answer was lost on its way, or with the active node, which is told in words alone. */
+  /** It may have been done: the answer was lost on its way, or with the active node. */
   get isUnknown(): boolean {
-    return [0, 502, 504].includes(this.status) || /outcome of the request is unknown/.test(this.message);
+    return [0, 502, 504].includes(this.status) || detailOf(this, 'outcome-unknown') !== undefined;
   }
 }
 
@@ -26,11 +31,18 @@ export class Cancelled extends ApiError {
   }
 }
 
-/** What the server requires of a request that the policies allow: `approval required by …` or `MFA required: …`. */
-export const requirementOf = (error: unknown): string | undefined =>
-  error instanceof ApiError && error.status === 403
-    ? /permission denied: ((?:approval|MFA) required.*)/.exec(error.message)?.[1]
-    : undefined;
+/** What the server says about an error, if it is of this type. */
+export function detailOf<Type extends ErrorDetail['type']>(
+  error: unknown,
+  type: Type,
+): Extract<ErrorDetail, { type: Type }> | undefined {
+  const details = error instanceof ApiError ? error.details : [];
+  return details.find((detail): detail is Extract<ErrorDetail, { type: Type }> => detail.type === type);
+}
+
+/** What the server requires of a request that the policies allow. */
+export const requirementOf = (error: unknown): 'approval' | 'MFA' | undefined =>
+  detailOf(error, 'approval-required') ? 'approval' : detailOf(error, 'mfa-required') && 'MFA';
 
 export const readFailure = (error: unknown): string =>
   error instanceof Cancelled ? sentenceOf(error) : `Read failed. ${sentenceOf(error)}`;
@@ -40,7 +52,7 @@ export function sentenceOf(error: unknown): string {
   if (!(error instanceof ApiError)) return 'An unexpected error occurred. Reload the page.';
   if (error.status === 0) return 'This node is not responding.';
   const requirement = requirementOf(error);
-  if (requirement) return `This request requires ${requirement.startsWith('MFA') ? 'MFA' : 'approval'}.`;
+  if (requirement) return `This request requires ${requirement}.`;
   if (error.status === 403) return 'Your policies deny this request.';
   const text = error.message.trim();
   return /[.!?]$/.test(text) ? text : `${text}.`;

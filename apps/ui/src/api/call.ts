@@ -1,11 +1,12 @@
+import type { ErrorDetail } from '@coffer/api-types';
 import { isActive } from './activity.ts';
 import { ApiError } from './api-error.ts';
 import { confirmConsequence } from './consequences.ts';
 import { sendAuthorized } from './held-requests.ts';
 import { namespace, signInNamespace } from './namespace.ts';
+import { Observable } from './observable.ts';
 import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
-import { tellRefusal } from './refusals.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
 import { noteSiteWarnings } from './site-warnings.ts';
 import { utf8Bytes, withStepUp } from './step-up.ts';
@@ -40,6 +41,7 @@ export const sessionHeaders = (
 ): Readonly<Record<string, string>> => ({
   'x-coffer-session': session ?? (isActive() ? 'active' : 'idle'),
   'x-coffer-place': location.origin,
+  'x-coffer-details': 'true',
   'x-coffer-half': sessionHalf(),
   ...(path === '' ? {} : { 'x-vault-namespace': utf8Bytes(path) }),
 });
@@ -137,17 +139,26 @@ const overNetwork = <T>(transfer: Promise<T>, signal: AbortSignal | undefined): 
 const hasWrapInfo = (text: string): boolean =>
   /^\{.*"wrap_info":\s*\{/s.test(text) && Boolean((JSON.parse(text) as { readonly wrap_info?: unknown }).wrap_info);
 
+/** Counts responses with status 403: the session may have ended. */
+export const denials = new Observable(0);
+
 /** What an answer says that is a refusal; others hear of it, too. */
 export function failureOf(status: number, text: string, statusText: string): ApiError {
-  if (status === 403) tellRefusal();
-  return new ApiError(status, errorsOf(text) || statusText);
+  if (status === 403) denials.set(denials.get() + 1);
+  const { errors, details } = errorBodyOf(text) ?? {};
+  return new ApiError(status, errors?.join('; ') || statusText, details);
 }
 
-function errorsOf(text: string): string {
+interface ErrorBody {
+  readonly errors?: readonly string[];
+  readonly details?: readonly ErrorDetail[];
+}
+
+/** Null for a body that is not JSON, such as a proxy's error page. */
+function errorBodyOf(text: string): ErrorBody | null {
   try {
-    const { errors } = JSON.parse(text) as { errors?: readonly string[] };
-    return errors?.join('; ') ?? '';
+    return JSON.parse(text) as ErrorBody | null;
   } catch {
-    return '';
+    return null;
   }
 }

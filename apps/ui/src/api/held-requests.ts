@@ -1,5 +1,5 @@
 import { nowMs } from '../clock.ts';
-import { Cancelled, requirementOf } from './api-error.ts';
+import { Cancelled, detailOf, requirementOf } from './api-error.ts';
 import { Observable } from './observable.ts';
 import { findRequest, rememberRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
@@ -82,9 +82,9 @@ async function sendWithPrompts(request: Outgoing): Promise<Response> {
     });
     return attempts > 1 ? keep(request, response) : response;
   } catch (error) {
-    const requirement = requirementOf(error);
-    if (!requirement?.startsWith('approval')) throw error;
-    return keep(request, await withApproval(request, requirement.replace('approval required by ', '')));
+    const requirement = detailOf(error, 'approval-required');
+    if (!requirement) throw error;
+    return keep(request, await withApproval(request, requirement.approvers));
   }
 }
 

@@ -408,6 +408,7 @@ export interface Requests {
     mount?: string;
     entity_id?: string;
     display_name?: string;
+    client_name?: string;
     accessor?: string;
     remote_address?: string;
     request_id?: string;

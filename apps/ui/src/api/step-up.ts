@@ -1,4 +1,4 @@
-import { ApiError, Cancelled, requirementOf } from './api-error.ts';
+import { Cancelled, detailOf } from './api-error.ts';
 import { promptUser } from './prompts.ts';
 import type { MfaDemand } from './prompts.ts';
 
@@ -10,13 +10,10 @@ export const utf8Bytes = (text: string): string => String.fromCharCode(...new Te
 
 /** @param last the demand that the failed request responded to */
 function demandOf(error: unknown, last: MfaDemand | undefined): MfaDemand | undefined {
-  const failure = error instanceof ApiError ? /permission denied: (MFA failed.*)/.exec(error.message)?.[1] : undefined;
-  if (last && failure) return { ...last, failure };
-  const requirement = requirementOf(error);
-  if (!requirement?.startsWith('MFA')) return undefined;
-  const named = [...requirement.matchAll(/("(?:[^"\\]|\\.)*") \((\w+)\)/g)];
-  const methods = named.map(([, name = '', type = '']) => ({ name: JSON.parse(name) as string, type }));
-  return methods.length > 0 ? { methods } : undefined;
+  const failed = detailOf(error, 'mfa-failed');
+  if (last && failed) return { ...last, failure: `MFA failed: ${failed.reason}` };
+  const required = detailOf(error, 'mfa-required');
+  return required && { methods: required.methods };
 }
 
 /** Sends a request, and again with the user's codes if a policy requires MFA. @throws ApiError */

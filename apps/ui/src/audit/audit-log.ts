@@ -31,13 +31,16 @@ export interface AuditQuestion {
 /** One request with its answer, as an audit device wrote it down. Secrets in it are hashes. */
 export type AuditEntry = AuditPage['entries'][number];
 
+/** Undefined for a request without a valid token. */
+export const callerOf = (found: AuditEntry): string | undefined => found.client_name ?? found.entry.auth?.display_name;
+
 /** `sys/internal/audit/search`. */
 export type AuditPage = Data<'POST sys/internal/audit/search'>;
 
 type SearchFields = Requests['POST sys/internal/audit/search'];
 
 /** What the API calls them. */
-export const FIELDS = {
+const FIELDS = {
   path: 'path',
   operation: 'operation',
   name: 'display_name',
@@ -48,11 +51,16 @@ export const FIELDS = {
   request: 'request_id',
 } as const satisfies Record<keyof AuditQuestion, keyof SearchFields>;
 
+/** The API's fields for a question. A client name that is not a display name has its auth method in parentheses. */
+export function fieldsOf(question: AuditQuestion): Readonly<Record<string, string>> {
+  const fields = { ...FIELDS, ...(question.name?.includes(' (') && { name: 'client_name' }) };
+  const names = Object.keys(FIELDS) as readonly (keyof AuditQuestion)[];
+  return Object.fromEntries(names.flatMap((name) => (question[name] ? [[fields[name], question[name]]] : [])));
+}
+
 /** @throws ApiError */
 export function searchAudit(question: AuditQuestion, more: SearchFields, signal: AbortSignal): Promise<AuditPage> {
-  const names = Object.keys(FIELDS) as readonly (keyof AuditQuestion)[];
-  const asked = names.filter((name) => question[name]).map((name) => [FIELDS[name], question[name]] as const);
-  const fields = Object.fromEntries(asked) as SearchFields;
+  const fields: SearchFields = fieldsOf(question);
   return askData('POST sys/internal/audit/search', { ...fields, ...more }, { signal });
 }
 

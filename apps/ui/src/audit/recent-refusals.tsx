@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../api/capabilities.ts';
 import { ago } from '../words/time.ts';
-import { AUDIT_SEARCH, searchAudit } from './audit-log.ts';
+import { AUDIT_SEARCH, callerOf, searchAudit } from './audit-log.ts';
 import { WhyLink } from './why-link.tsx';
 
 const SHOWN_MAX = 8;
@@ -41,7 +41,7 @@ export function RecentRefusals(): ReactElement | null {
         </thead>
         <tbody>
           {refused.map((found) => {
-            const { time, auth, request } = found.entry;
+            const { time, request } = found.entry;
             const path = <code>{request.path}</code>;
             return (
               <tr key={request.id}>
@@ -51,7 +51,7 @@ export function RecentRefusals(): ReactElement | null {
                   </WhyLink>
                 </td>
                 <td>{request.operation}</td>
-                <td>{auth?.display_name}</td>
+                <td>{callerOf(found)}</td>
                 <td className="n">{ago(time)}</td>
               </tr>
             );

@@ -2,6 +2,7 @@ import { ApiError } from '../api/api-error.ts';
 import { encodePath } from '../api/call.ts';
 import type { Values } from './layouts/object-kind.ts';
 import { send, sendForData } from './stored-object.ts';
+import type { Reply } from './stored-object.ts';
 
 /** What the completed steps of a plan have produced. */
 export interface Made {
@@ -36,8 +37,10 @@ const write = async (path: string, body: Values): Promise<readonly string[]> =>
   (await send('POST', path, body)).warnings ?? [];
 
 /** Omits the warnings of what a plan intends: an issuing CA signs no CAs, and a root needs no issuer or CRL URLs. */
-const unexpected = (warnings: readonly string[]): readonly string[] =>
-  warnings.filter((text) => !/maximum path length is zero|template unsuitable for root generation/.test(text));
+function unexpected({ warnings, details = [] }: Reply<unknown>): readonly string[] {
+  const intended = details.filter(({ type }) => type === 'path-length-zero' || type === 'root-omits-urls');
+  return (warnings ?? []).filter((text) => !intended.some(({ warning }) => warning === text));
+}
 
 export function enableStep(mount: string, ttl: string, uses: readonly string[]): PlanStep {
   const path = `sys/mounts/${mount.slice(0, -1)}`;
@@ -66,7 +69,9 @@ export const urlsStep = (mount: string, api: string): PlanStep => ({
 export function rootStep({ mount, commonName, ttl, keyType }: Omit<Intermediate, 'constraints'>): PlanStep {
   const path = `${mount}root/generate/internal`;
   const run = async (): Promise<readonly string[]> =>
-    unexpected(await write(path, { common_name: commonName, ttl, key_type: keyType, exclude_cn_from_sans: true }));
+    unexpected(
+      await send('POST', path, { common_name: commonName, ttl, key_type: keyType, exclude_cn_from_sans: true }),
+    );
   return { title: `Generate the root CA in ${mount}`, uses: ['rootName', 'keyType'], paths: [path], run };
 }
 
@@ -86,10 +91,10 @@ export function signStep({ commonName, ttl, constraints }: Intermediate, signer:
   const path = `${signer}root/sign-intermediate`;
   const run = async (made: Made): Promise<readonly string[]> => {
     const body = { csr: made.csr, common_name: commonName, ttl, exclude_cn_from_sans: true, ...constraints };
-    const { data, warnings } = await send<{ certificate: string; ca_chain: readonly string[] }>('POST', path, body);
+    const { data, ...reply } = await send<{ certificate: string; ca_chain: readonly string[] }>('POST', path, body);
     if (!data) throw new ApiError(500, `${path} returned no certificate`);
     made.bundle = [...new Set([data.certificate, ...data.ca_chain])].join('\n');
-    return unexpected(warnings ?? []);
+    return unexpected(reply);
   };
   const uses = ['signer', 'ttl', 'domains', ...Object.keys(constraints)];
   return { title: `Sign the CSR with the default issuer of ${signer}`, uses, paths: [path], run };

@@ -1,3 +1,4 @@
+import type { WarningDetail } from '@coffer/api-types';
 import { ApiError } from '../api/api-error.ts';
 import { askDeclared } from './ask-declared.ts';
 import type { ObjectKind, Values } from './layouts/object-kind.ts';
@@ -5,6 +6,7 @@ import type { ObjectKind, Values } from './layouts/object-kind.ts';
 export interface Reply<T = Values> {
   readonly data?: T | null;
   readonly warnings?: readonly string[] | null;
+  readonly details?: readonly WarningDetail[];
 }
 
 /** A request whose result is needed at once. @throws ApiError, also where a control group holds it back */

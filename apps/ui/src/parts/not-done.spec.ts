@@ -5,7 +5,11 @@ const LOST = 'the outcome of the request is unknown';
 
 test.each([
   ['no answer', new ApiError(0, 'no response'), 'This node is not responding. The change may have been applied: '],
-  ['an active node that was lost', new ApiError(503, LOST), `${LOST}. The change may have been applied: `],
+  [
+    'an active node that was lost',
+    new ApiError(503, LOST, [{ type: 'outcome-unknown' }]),
+    `${LOST}. The change may have been applied: `,
+  ],
   [
     'an answer that came too late',
     new ApiError(504, 'deadline exceeded'),

@@ -2,10 +2,10 @@ import { ApiError } from '../api/api-error.ts';
 import { policyMarks } from './policy-marks.ts';
 
 it('puts a refusal where the server found it', () => {
-  const message = 'failed to parse policy: policy:2:18: path "a": invalid capability "reed": expected read';
-  expect(policyMarks(undefined, new ApiError(400, message))).toEqual([
-    { line: 2, column: 18, text: 'path "a": invalid capability "reed": expected read', isWrong: true },
-  ]);
+  const reason = 'path "a": invalid capability "reed": expected read';
+  expect(
+    policyMarks(undefined, new ApiError(400, 'any wording', [{ type: 'policy-syntax', line: 2, column: 18, reason }])),
+  ).toEqual([{ line: 2, column: 18, text: 'path "a": invalid capability "reed": expected read', isWrong: true }]);
   expect(policyMarks(undefined, new ApiError(403, 'permission denied'))).toEqual([]);
 });
 

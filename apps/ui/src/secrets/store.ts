@@ -2,7 +2,7 @@ import { queryOptions } from '@tanstack/react-query';
 import type { QueryClient } from '@tanstack/react-query';
 import { differing, parseExact } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
-import { ApiError } from '../api/api-error.ts';
+import { ApiError, detailOf } from '../api/api-error.ts';
 import { ask, askData, askText } from '../api/ask.ts';
 import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
@@ -165,8 +165,7 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
     await writeSecret(place, data, 0);
   } catch (error) {
     // With `cas` 0 the server refuses to write over what is there.
-    if (error instanceof ApiError && /check-and-set parameter did not match/.test(error.message))
-      throw new ApiError(400, taken);
+    if (detailOf(error, 'cas-mismatch')) throw new ApiError(400, taken);
     if (error instanceof ApiError && error.status === 400)
       throw new ApiError(400, `${taken}, or the server rejected the write: ${error.message}`);
     throw error;

@@ -3,8 +3,8 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect } from 'react';
 import { ApiError } from '../api/api-error.ts';
 import { askData } from '../api/ask.ts';
+import { denials } from '../api/call.ts';
 import { signInNamespace } from '../api/namespace.ts';
-import { onRefusal } from '../api/refusals.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 import { nowMs } from '../clock.ts';
 import type { Data } from '@coffer/api-types';
@@ -62,7 +62,7 @@ export function useRefusals(): void {
       timer = undefined;
       void queries.invalidateQueries({ queryKey: ['session'] }, { cancelRefetch: false });
     };
-    const stop = onRefusal(() => {
+    const stop = denials.subscribe(() => {
       const state = queries.getQueryState(['session']);
       // There is no session, or the check itself was denied.
       if (!state?.data || state.fetchStatus === 'fetching') return;

@@ -103,7 +103,7 @@ function Where({ session, navigated }: Pick<SideProps, 'session'> & { readonly n
         <dt>User</dt>
         <dd>
           <Link to="/account" title="Your account" onClick={navigated}>
-            {session?.display_name || 'Account'}
+            {session?.client_name || session?.display_name || 'Account'}
           </Link>
         </dd>
       </div>

@@ -75,6 +75,7 @@ export * from './scheduling/serial-queue.ts';
 export * from './scheduling/wait-queue.ts';
 export * from './crypto/uuid.ts';
 export * from './text/versions.ts';
+export * from './text/client-name.ts';
 export * from './text/visible-text.ts';
 export * from './time/expiry-date.ts';
 export * from './time/iso-time.ts';

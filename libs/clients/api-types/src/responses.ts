@@ -294,6 +294,7 @@ type AuthTokenReadLookupResult = Envelope & {
     readonly id: string;
     readonly accessor: string;
     readonly type: string;
+    readonly client_name?: string;
     readonly display_name: string;
     readonly entity_id: string;
     readonly path: string;
@@ -325,6 +326,7 @@ type AuthTokenWriteLookupAccessorResult = Envelope & {
     readonly id: string;
     readonly accessor: string;
     readonly type: string;
+    readonly client_name?: string;
     readonly display_name: string;
     readonly entity_id: string;
     readonly path: string;
@@ -759,6 +761,7 @@ type KvListDetailedMetadataByPathResult = Envelope & {
           readonly custom_metadata?: Readonly<Record<string, string>> | null;
           readonly last_updated_by?: {
             readonly actor: string;
+            readonly client_name?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
@@ -772,12 +775,14 @@ type KvListDetailedMetadataByPathResult = Envelope & {
                 readonly destroyed: boolean;
                 readonly created_by: {
                   readonly actor: string;
+                  readonly client_name?: string;
                   readonly client_id?: string;
                   readonly entity_id?: string;
                   readonly operation: string;
                 } | null;
                 readonly deleted_by: {
                   readonly actor: string;
+                  readonly client_name?: string;
                   readonly client_id?: string;
                   readonly entity_id?: string;
                   readonly operation: string;
@@ -820,6 +825,7 @@ type KvReadMetadataByPathResult = Envelope & {
     readonly custom_metadata: Readonly<Record<string, string>> | null;
     readonly last_updated_by: {
       readonly actor: string;
+      readonly client_name?: string;
       readonly client_id?: string;
       readonly entity_id?: string;
       readonly operation: string;
@@ -833,12 +839,14 @@ type KvReadMetadataByPathResult = Envelope & {
           readonly destroyed: boolean;
           readonly created_by: {
             readonly actor: string;
+            readonly client_name?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
           } | null;
           readonly deleted_by: {
             readonly actor: string;
+            readonly client_name?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
@@ -1589,6 +1597,7 @@ type SysReadPoliciesHistoryAclByNameResult = Envelope & {
       readonly time: string | null;
       readonly deleted: boolean;
       readonly author: string | null;
+      readonly client_name?: string;
       readonly entity_id: string;
       readonly request_id: string;
       readonly rollback_of: number | null;
@@ -2049,6 +2058,7 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly label: string;
       readonly parent: string;
       readonly type: string;
+      readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
       readonly issue_time: string | null;
@@ -2126,6 +2136,7 @@ type SysWriteInternalAuditPolicyReplayByNameResult = Envelope & {
       readonly namespace: string;
       readonly path: string;
       readonly operation: string;
+      readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
       readonly remote_address: string;
@@ -2153,6 +2164,7 @@ type SysWriteInternalAuditPolicyUsageByNameResult = Envelope & {
       readonly namespace: string;
       readonly path: string;
       readonly operation: string;
+      readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
       readonly remote_address: string;
@@ -2182,6 +2194,7 @@ type SysWriteInternalAuditSearchResult = Envelope & {
     readonly entries: readonly {
       readonly node_id: string;
       readonly outcome: 'begun' | 'fine' | 'refused' | 'failed';
+      readonly client_name?: string;
       readonly events?: readonly string[];
       readonly entry: {
         readonly time: string;
@@ -2229,6 +2242,7 @@ type SysWriteInternalAuditSecretReadersResult = Envelope & {
     readonly changed_time: string | null;
     readonly version: number | null;
     readonly readers: readonly {
+      readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
       readonly remote_address: string;
@@ -2347,6 +2361,7 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
     }[];
     readonly holders: readonly {
       readonly name: string;
+      readonly client_name?: string;
       readonly tokens: number;
       readonly changes: readonly {
         readonly path: string;

@@ -57,6 +57,8 @@ export interface TokenEntry {
   readonly path: string;
   readonly metadata: Readonly<Record<string, string>> | null;
   readonly displayName: string;
+  /** See `ClientFacts.loginName`. To show a token, use `clientName`. */
+  readonly loginName?: string | undefined;
   readonly namespace: NamespaceRef;
   readonly type: 'service' | 'batch';
   /** Milliseconds since 1970. */
@@ -102,6 +104,7 @@ export interface NewToken {
   readonly path: string;
   readonly metadata: Readonly<Record<string, string>> | null;
   readonly displayName: string;
+  readonly loginName?: string | undefined;
   readonly type: 'service' | 'batch';
   readonly ttlSeconds: number;
   readonly explicitMaxTtlSeconds: number;
@@ -215,6 +218,8 @@ export interface BatchTokenFacts extends Pick<TokenEntry, 'namespace' | 'entityI
 /** What the creator index knows of a token. */
 export interface TokenSummary
   extends BatchTokenFacts, Pick<TokenEntry, 'accessor' | 'type' | 'displayName' | 'expiresMs'> {
+  /** Since 0.5.0. */
+  readonly clientName?: string;
   readonly saltedId: string;
   /** Salted ID of the token that created it; '' for none. */
   readonly creator: string;

@@ -1,6 +1,6 @@
 import { clientIdOf, isGrant } from '@coffer/core-authorizer';
 import type { AuditEvent, Decision, Grant, TokenEntry } from '@coffer/core-api';
-import { isoTime } from '@coffer/kernel';
+import { clientName, isoTime } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';
 import { inertMembers, member } from './audit-line.ts';
 import { NONE_SHOWN } from './shown-data.ts';
@@ -18,6 +18,8 @@ const ANYBODY = `{${OPEN},"token_type":"default"}`;
 interface TokenTexts {
   /** Those that the texts were made with. */
   readonly identityPolicies: readonly string[];
+  /** Whether they are for requests in the token's own namespace. */
+  readonly isHome: boolean;
   readonly inAuth: string;
   readonly inRequest: string;
 }
@@ -78,6 +80,7 @@ export class CallerTexts {
       client_token: auth.clientToken ? data.text(auth.clientToken) : undefined,
       accessor: this.accessor(auth.accessor, data),
       display_name: auth.displayName ? data.clear(auth.displayName) : undefined,
+      client_name: nameText(auth.clientName, auth.displayName, data),
       policies: data.knownTexts(auth.policies),
       token_policies: data.knownTexts(auth.tokenPolicies),
       identity_policies: identityPolicies?.length ? data.knownTexts(identityPolicies) : undefined,
@@ -96,16 +99,19 @@ export class CallerTexts {
 
   #textsOf({ request, identityPolicies = NO_POLICIES }: AuditEvent, token: TokenEntry, data: ShownData): TokenTexts {
     const known = this.#tokens.get(token);
-    if (known && request.token && areSame(known.identityPolicies, identityPolicies)) return known;
+    const isHome = token.namespace.id === request.namespace.id;
+    if (known?.isHome === isHome && request.token && areSame(known.identityPolicies, identityPolicies)) return known;
     const clientToken = request.token && data.text(request.token.reveal());
     const accessor = this.accessor(token.accessor, data);
     const hasMore = identityPolicies.length > 0;
     const texts = {
       identityPolicies,
+      isHome,
       inAuth: inertMembers({
         client_token: clientToken,
         accessor,
         display_name: token.displayName ? data.clear(token.displayName) : undefined,
+        client_name: nameText(clientName(token, request.namespace), token.displayName, data),
         policies: data.knownTexts(
           hasMore ? [...new Set([...token.policies, ...identityPolicies])].sort() : token.policies,
         ),
@@ -153,6 +159,10 @@ export class CallerTexts {
 
 /** On a path that is open to all, unless its handler refuses: that may have asked the caller's rules. */
 const isLetIn = ({ needsNoToken, error }: AuditEvent): boolean => needsNoToken === true && error === undefined;
+
+/** Left out where the display name says the same. */
+const nameText = (name: string | undefined, displayName: string | undefined, data: ShownData): string | undefined =>
+  name && name !== displayName ? data.clear(name) : undefined;
 
 const issueTime = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, -5)}Z`;
 

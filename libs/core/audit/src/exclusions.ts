@@ -97,7 +97,13 @@ function ruleOf(rule: unknown, terms: ConditionTerms<object>): Rule {
   // With a condition that is misspelt, the fields would be missing in all entries.
   const [other] = Object.keys(others);
   if (other !== undefined) throw badRequest(`exclude: unknown key "${other}": expected condition or fields`);
-  return { applies: parseCondition(condition, terms), pointers: fields.map(pointerOf) };
+  return { applies: parseCondition(condition, terms), pointers: fields.map(pointerOf).flatMap(withClientName) };
+}
+
+/** A client's name repeats its display name or metadata, so a device that hides those hides the name too. */
+function withClientName(pointer: readonly string[]): readonly (readonly string[])[] {
+  const [, auth] = /^((?:response\/)?auth)\/(?:display_name|metadata)(?:\/|$)/.exec(pointer.join('/')) ?? [];
+  return auth === undefined ? [pointer] : [pointer, [...auth.split('/'), 'client_name']];
 }
 
 function pointerOf(field: unknown): readonly string[] {

@@ -59,6 +59,7 @@ export const searchResponse = returns.data({
       'refused',
       'failed',
     ]),
+    client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
     events: schema.strings('What happened, such as `held`. Inferred for entries of older releases.').optional(),
     entry: schema.object('The audit entry, without fields that the device excludes.', entryShape).open(),
   }),

@@ -1,5 +1,5 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import { RequestError, accessMayRemain, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
@@ -55,6 +55,11 @@ const renew = async (
   };
 };
 
+function revoked(isDone: boolean, warnings: readonly string[]): ResponseWith | undefined {
+  const response = isDone ? undefined : QUEUED;
+  return warnings.length === 0 ? response : { ...response, warnings, details: accessMayRemain(warnings) };
+}
+
 const revoke = async (
   leases: LeaseService,
   fields: {
@@ -62,12 +67,11 @@ const revoke = async (
     readonly url_lease_id: string | undefined;
     readonly sync: boolean;
   },
-  { request, warn }: RequestContext,
+  { request }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
   await leases.revoke(request.namespace, idOf(fields), { sync: fields.sync });
   const warning = await leases.revocationWarning(request.namespace, idOf(fields));
-  if (warning) warn(warning);
-  return fields.sync ? undefined : QUEUED;
+  return revoked(fields.sync, warning ? [warning] : []);
 };
 
 const revokePrefix = async (
@@ -75,12 +79,11 @@ const revokePrefix = async (
   prefix: string,
   sync: boolean,
   force: boolean,
-  { request, warn }: RequestContext,
+  { request }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
   // What is dropped is gone with the answer, as in Vault: later attempts would not know that they may drop it.
   const warnings = await leases.revokePrefix(request.namespace, prefix, { sync: sync || force, force });
-  for (const warning of warnings) warn(warning);
-  return sync || force ? undefined : QUEUED;
+  return revoked(sync || force, warnings);
 };
 
 const both = (name: string): readonly string[] => [name, `leases/${name}`];

@@ -9,21 +9,30 @@ import type { Method, MfaConfig } from './records.ts';
 /** What `X-Vault-MFA` can carry as a name. */
 export const HEADER_NAME = /^[\w./@-]+$/;
 
-/** What a client sends for a method, and the method's type. The web UI parses it. */
-export function labelOf(method: Method): string {
+/** What a client sends for a method, and the method's type. */
+function describe(method: Method): { readonly name: string; readonly type: string } {
   const { id, name, namespacePath = '' } = method;
   const isUsable = name !== '' && HEADER_NAME.test(namespacePath + name);
-  return `"${isUsable ? namespacePath + name : id}" (${typeOf(method)})`;
+  return { name: isUsable ? namespacePath + name : id, type: typeOf(method) };
+}
+
+/** A method in an error. The web UI of 0.4.0 parses it. */
+export function labelOf(method: Method): string {
+  const { name, type } = describe(method);
+  return `"${name}" (${type})`;
 }
 
 export const mfaRequired = (methods: readonly Method[]): RequestError =>
   new RequestError(
     'permission-denied',
     `permission denied: MFA required: X-Vault-MFA must name ${methods.map(labelOf).join(', ')}`,
+    { detail: { type: 'mfa-required', methods: methods.map(describe) } },
   );
 
 export const mfaFailed = (reason: string): RequestError =>
-  new RequestError('permission-denied', `permission denied: MFA failed: ${reason}`);
+  new RequestError('permission-denied', `permission denied: MFA failed: ${reason}`, {
+    detail: { type: 'mfa-failed', reason },
+  });
 
 /** By ID, or else by name. Of several methods with one name, that of the nearest namespace counts. */
 export function nearestMethod(inForce: MfaConfig, wanted: string): Method | undefined {

@@ -1,5 +1,5 @@
 import type { RequestEvent, SecondFactorDemand } from '@coffer/core-api';
-import type { Response, TokenAuth } from '@coffer/sdk';
+import type { Detail, Response, TokenAuth } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 
 export interface Answered {
@@ -9,6 +9,8 @@ export interface Answered {
   /** In the place of a token: what the login has yet to show. */
   readonly demand?: SecondFactorDemand | undefined;
   readonly warnings: readonly string[];
+  /** Of the warnings that stages add; the handler's are in `response`. */
+  readonly details?: readonly Detail[];
   readonly mountType: string;
   /** See `AuditEvent.events`. */
   readonly events?: readonly RequestEvent[];

@@ -2,11 +2,11 @@ import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { describeDemand } from './describe-demand.ts';
 import type { Outcome, Rendered } from './outcome.ts';
-import { errorsInAList } from '@coffer/sdk';
-import type { ErrorCode, RawResponse, Request, Response, TokenAuth } from '@coffer/sdk';
+import { ERRORS, errorsInAList, wantsDetails } from '@coffer/sdk';
+import type { Detail, ErrorCode, RawResponse, Request, RequestError, Response, TokenAuth } from '@coffer/sdk';
 import { jsonLine } from './json-response.ts';
 
-type Asked = Pick<Request, 'id' | 'operation'>;
+type Asked = Pick<Request, 'id' | 'operation'> & Partial<Pick<Request, 'headers'>>;
 
 /** HTTP forbids a body with these. */
 const STATUS_WITHOUT_BODY: ReadonlySet<number> = new Set([204, 304]);
@@ -37,7 +37,11 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
         return { status: error.status, headers: JSON_HEADERS, body: undefined };
       }
       const errors = error.code === 'invalid-token' ? INVALID_TOKEN : error.clientTexts;
-      const body = { errors, ...(error.data === undefined ? {} : { data: error.data }) };
+      const body = {
+        errors,
+        ...(error.data === undefined ? {} : { data: error.data }),
+        ...(wantsDetails(request) && { details: detailsOf(error) }),
+      };
       const retryAfterSeconds = error.retryAfterSeconds ?? (WORTH_A_RETRY.has(error.code) ? 1 : undefined);
       const headers =
         retryAfterSeconds === undefined ? JSON_HEADERS : { ...JSON_HEADERS, 'retry-after': String(retryAfterSeconds) };
@@ -46,6 +50,13 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
     case 'answered':
       return renderAnswer(request, outcome);
   }
+}
+
+/** Never the code itself: errors that must look alike, such as a lockout and a wrong password, differ in it. */
+function detailsOf({ code, message, detail }: RequestError): readonly Detail[] {
+  if (detail) return [detail];
+  if (code === 'in-doubt') return [{ type: 'outcome-unknown' }];
+  return code === 'invalid-credentials' && message === ERRORS[code].text ? [{ type: 'wrong-password' }] : [];
 }
 
 /** An answer in the protocol's own form. */
@@ -59,7 +70,7 @@ function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answe
   const { response } = outcome;
   // A queued revocation has no body, unless there is a warning: the access may still work on another site.
   if (response?.raw?.status === 202 && response.raw.body === '' && outcome.warnings.length > 0)
-    return renderAnswer(request, { ...outcome, response: { status: 202 } });
+    return renderAnswer(request, { ...outcome, response: { status: 202, details: response.details ?? [] } });
   if (response?.raw) return renderRaw(response.raw);
   if (isEmpty(outcome)) {
     if (request.operation === 'head')
@@ -128,6 +139,8 @@ export function envelope(request: Asked, outcome: Outcome & { readonly kind: 'an
     auth: demand ? describeDemand(demand) : auth ? describeAuth(auth) : null,
     mount_type: outcome.mountType,
   };
+  if (warnings.length > 0 && wantsDetails(request))
+    Object.assign(members, { details: [...(response?.details ?? []), ...(outcome.details ?? [])] });
   // The envelope's members come first, and win over data of the same name.
   return response?.alsoAtTopLevel ? Object.assign({ ...members, ...response.data }, members) : members;
 }

@@ -1,7 +1,7 @@
 import { ConfigError, itemsOnce, parseHclOrJson, plainValue } from '@coffer/config';
 import type { HclItem, HclObject, HclValue, Position } from '@coffer/config';
 import type { Capability } from '@coffer/core-api';
-import { badRequest, parseCidr } from '@coffer/sdk';
+import { RequestError, badRequest, parseCidr } from '@coffer/sdk';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { parseControlGroup } from './control-group.ts';
 import { CAPABILITIES, DENY, isDeny } from './rule.ts';
@@ -77,8 +77,10 @@ export function parsePolicy(name: string, text: string): ParsedPolicy {
     }
     return { name, rules: rules.map(({ rule }) => rule) };
   } catch (error) {
-    if (error instanceof ConfigError) throw badRequest(`failed to parse policy: ${error.message}`);
-    throw error;
+    if (!(error instanceof ConfigError)) throw error;
+    const { position: at, reason } = error;
+    const detail = at && { type: 'policy-syntax', line: at.line, column: at.column, reason: reason.slice(0, 4096) };
+    throw new RequestError('bad-request', `failed to parse policy: ${error.message}`, { detail });
   }
 }
 

@@ -1,6 +1,6 @@
 import { BoundedCache, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
@@ -478,7 +478,9 @@ function checkAndSet(before: StoredPolicy | undefined, cas: number | undefined, 
   }
   const expected = before?.version ?? -1;
   if (cas !== expected && !(cas === 0 && !before))
-    throw badRequest('check-and-set parameter did not match the current version');
+    throw new RequestError('bad-request', 'check-and-set parameter did not match the current version', {
+      detail: { type: 'cas-mismatch' },
+    });
 }
 
 const recordsOf = (namespaceId: string): string => `${placeOf(namespaceId)}${POLICY_RECORDS}${namespaceId}/`;

@@ -1,11 +1,12 @@
 import type { LiveMount, Router, UsageGroup } from '@coffer/core-api';
-import { isoTime, loopShare } from '@coffer/kernel';
+import { clientName, isoTime, loopShare } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
 import { allows } from './sight.ts';
 import type { Reach } from './sight.ts';
 
 export const READER = {
+  client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
   display_name: schema.string('Display name of the client.'),
   entity_id: schema.string('Its entity. Empty for a token without one.'),
   remote_address: schema.string('Its IP address.'),
@@ -70,6 +71,7 @@ export async function readersOf(
     const stale = isOtherVersion || lastMs < (change?.timeMs ?? 0);
     const key = JSON.stringify([client.entityId, client.tokenDigest, client.displayName, client.address]);
     const reader = readers.get(key) ?? {
+      client_name: client.clientName ?? clientName({ ...client, namespace: group.namespace }),
       display_name: client.displayName,
       entity_id: client.entityId,
       remote_address: client.address,

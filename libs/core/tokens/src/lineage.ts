@@ -1,7 +1,7 @@
 import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry, TokenSummary } from '@coffer/core-api';
-import { loopShare, trustedMs } from '@coffer/kernel';
+import { clientName, loopShare, trustedMs } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Reader, Transaction } from '@coffer/storage';
 import { childrenOf, hasFormat5, parseToken, tokenKey } from './records.ts';
@@ -20,7 +20,14 @@ function summaryOf(entry: TokenEntry): TokenSummary {
   const { saltedId, accessor, type, namespace, entityId, displayName, createdMs, ttlSeconds, expiresMs } = entry;
   const facts = { saltedId, accessor, type, namespace, entityId, displayName, createdMs, ttlSeconds, expiresMs };
   const { keyVersion, issuer, generation } = entry;
-  return { ...facts, creator: entry.creator ?? entry.parent, keyVersion, issuer, generation };
+  return {
+    ...facts,
+    clientName: clientName(entry),
+    creator: entry.creator ?? entry.parent,
+    keyVersion,
+    issuer,
+    generation,
+  };
 }
 
 async function hasCreated(reader: Pick<Reader, 'keys'>, saltedId: string): Promise<boolean> {

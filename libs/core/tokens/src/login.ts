@@ -1,3 +1,4 @@
+import { loginName } from '@coffer/kernel';
 import { RequestError, badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, TokenAuth } from '@coffer/sdk';
 import { decideTtl } from '@coffer/core-engine-host';
@@ -88,6 +89,7 @@ export async function logIn(
     path: from.path,
     metadata: ofToken,
     displayName: displayName(mount, login.displayName),
+    loginName: loginName(login.subject ?? login.displayName, live.entry.type, mount.path),
     type,
     ttlSeconds,
     explicitMaxTtlSeconds: batch ? 0 : parameters.explicitMaxTtlSeconds,

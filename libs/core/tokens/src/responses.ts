@@ -4,6 +4,7 @@ const tokenShape = {
   id: schema.string('The token; empty in a lookup by accessor.'),
   accessor: schema.string('Its accessor; empty for a batch token.'),
   type: schema.string('`service` or `batch`.'),
+  client_name: schema.string('Name of the client. Only with the header `X-Coffer-Details: true`.').optional(),
   display_name: schema.string('Name of its holder.'),
   entity_id: schema.string('ID of its entity; empty for none.'),
   path: schema.string('The path that created it.'),

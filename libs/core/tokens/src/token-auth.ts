@@ -1,4 +1,5 @@
 import type { TokenEntry } from '@coffer/core-api';
+import { clientName } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';
 
 /** A token as `auth` of an answer. @param clientToken '' where the caller knows the accessor only */
@@ -13,6 +14,7 @@ export function authOf(
     clientToken,
     accessor: entry.accessor,
     displayName: entry.displayName,
+    clientName: clientName(entry),
     policies: [...new Set([...entry.policies, ...shown])].sort(),
     tokenPolicies: entry.policies,
     ...(shown.length > 0 ? { identityPolicies: shown } : {}),

@@ -1,6 +1,7 @@
 import { awaitServingSites, performanceSites, staleSites, unfencedPrimaries } from '@coffer/replication';
 import type { Records, Site, StaleSite } from '@coffer/replication';
-import type { WriteEffect } from '@coffer/sdk';
+import type { Response, WriteEffect } from '@coffer/sdk';
+import { accessMayRemain } from '@coffer/sdk';
 import type { NodeReplication } from './node-replication.ts';
 
 /** Until when a site may serve, as the end of a sentence. */
@@ -43,9 +44,9 @@ export async function confirmServingSites(
 }
 
 /** The response about sites that the primary has just stopped replicating to. */
-export function stillServing(sites: readonly StaleSite[]): { readonly warnings: readonly string[] } | undefined {
+export function stillServing(sites: readonly StaleSite[]): Pick<Response, 'warnings' | 'details'> | undefined {
   const warnings = sites.map(removedWarning);
-  return warnings.length > 0 ? { warnings } : undefined;
+  return warnings.length > 0 ? { warnings, details: accessMayRemain(warnings) } : undefined;
 }
 
 /** The performance secondaries that may be serving now. */

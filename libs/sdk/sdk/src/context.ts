@@ -11,6 +11,8 @@ import type { IsLegacy } from './compatibility.ts';
 export interface Caller {
   readonly accessor: string;
   readonly displayName: string;
+  /** Its name for people, such as `worker (AppRole)`. External plugins do not get it. */
+  readonly clientName?: () => string;
   readonly entityId: string;
   /**
    * What is known of the entity, for templates; undefined for a token without one. What logins say of an alias is that

@@ -1,3 +1,4 @@
+import type { Detail } from './details.ts';
 import type { RawResponse } from './response.ts';
 
 /** Every error that a client can see: its status and the text used where the thrower gives none. */
@@ -70,6 +71,8 @@ export class RequestError extends Error {
   readonly retryAfterSeconds?: number;
   /** The whole answer, for protocols that have errors of their own (ACME). Its headers go out as they are. */
   readonly raw?: RawResponse;
+  /** For clients that ask for `details`. */
+  readonly detail?: Detail;
 
   constructor(
     code: ErrorCode,
@@ -79,6 +82,7 @@ export class RequestError extends Error {
       readonly data?: RequestError['data'];
       readonly retryAfterSeconds?: number;
       readonly raw?: RawResponse;
+      readonly detail?: Detail | undefined;
     } = {},
   ) {
     const texts = (typeof clientText === 'string' ? (clientText === '' ? [] : [clientText]) : clientText).map(bounded);
@@ -89,6 +93,7 @@ export class RequestError extends Error {
     if (options.data !== undefined) this.data = options.data;
     if (options.retryAfterSeconds !== undefined) this.retryAfterSeconds = options.retryAfterSeconds;
     if (options.raw !== undefined) this.raw = options.raw;
+    if (options.detail !== undefined) this.detail = options.detail;
   }
 }
 

@@ -6,6 +6,7 @@ export * from './context.ts';
 export type * from './database-plugin.ts';
 export * from './paths/draft.ts';
 export * from './engine.ts';
+export * from './details.ts';
 export * from './errors.ts';
 export * from './fips.ts';
 export * from './fields/field.ts';

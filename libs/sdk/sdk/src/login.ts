@@ -11,6 +11,8 @@ export interface AliasClaim {
 export interface LoginAuth {
   /** Appended to the mount's path for `display_name`: `ann` → `userpass-ann`. */
   readonly displayName: string;
+  /** Who logged in, where `displayName` does not say it: `worker` in `worker (AppRole)`. Never the client's choice. */
+  readonly subject?: string;
   readonly policies: readonly string[];
   /** What the auth method itself knows of the login, for the token; for the alias that is `alias.metadata`. */
   readonly metadata: Readonly<Record<string, string>>;
@@ -62,6 +64,7 @@ export interface TokenAuth {
   readonly numUses: number;
   /** Audit devices are told this and the rest, and clients are not. */
   readonly displayName?: string;
+  readonly clientName?: string;
   /** Its login has made the entity. */
   readonly entityCreated?: true;
   /** The role of its login keeps the policy `default` from it. */

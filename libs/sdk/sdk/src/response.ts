@@ -1,3 +1,4 @@
+import type { Detail } from './details.ts';
 import type { LoginAuth, TokenAuth } from './login.ts';
 import type { SecretGrant } from './secret-type.ts';
 
@@ -42,6 +43,8 @@ export interface Response {
   /** `mount_type`, where it is not the type of the mount that serves the request. */
   readonly mountType?: string;
   readonly warnings?: readonly string[];
+  /** What the warnings mean, for clients that ask for `details`. */
+  readonly details?: readonly Detail[];
   /** The accessor of what `data` holds, told with the wrapping token if the answer is wrapped. */
   readonly wrappedAccessor?: string;
   /** A status other than the usual one for the operation (404 with `data` for a deleted version, 202 …). */

@@ -1,5 +1,6 @@
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
+import { DETAILS_HEADERS } from '../../details.ts';
 import type { FlagSpec, FlagValues } from '../../flags.ts';
 import { durationString } from '../../go-duration.ts';
 import { heading, titledTable } from '../../output/table.ts';
@@ -92,6 +93,7 @@ const get: Command = {
   flags: [
     mountFlag,
     { name: 'attribution', kind: 'bool', help: 'Has no effect: the author of each version is always shown.' },
+    { name: 'client-name', kind: 'bool', help: 'Also show the name of each author, such as "worker (AppRole)".' },
   ],
   completes: 'kv-path',
   arguments: { min: 1, max: 1 },
@@ -101,9 +103,10 @@ const get: Command = {
     if (at.version === 1) throw new CommandError('Metadata not supported on KV Version 1', 1);
     const path = kvApiPath(at, 'metadata');
     const query = flags.bool('attribution') ? { attribution: 'true' } : {};
+    const headers = flags.bool('client-name') ? DETAILS_HEADERS : {};
     const answer = await withErrorPrefix(
       `Error reading ${path}`,
-      orMissing(client.send({ method: 'GET', path, query })),
+      orMissing(client.send({ method: 'GET', path, query, headers })),
     );
     if (!answer) throw noValue(path);
     if (answer.wrap_info || print.format !== 'table') return print.secret(answer);

@@ -42,7 +42,7 @@ const readers: Command = {
       const titles = ['Who', 'Entity', 'From', 'Reads', 'Last read', 'Version', 'Stale'];
       const rows = shown.map((row) =>
         [
-          row.display_name,
+          row.client_name ?? row.display_name,
           row.entity_id,
           row.remote_address,
           row.reads,

@@ -32,7 +32,7 @@ const history: Command = {
     const rows = revisions.map((row) => [
       String(row.revision),
       row.time ?? 'unknown',
-      row.author ?? 'unknown',
+      row.client_name ?? row.author ?? 'unknown',
       row.entity_id,
       row.deleted ? 'delete' : row.rollback_of === null ? 'write' : `rollback to ${String(row.rollback_of)}`,
     ]);

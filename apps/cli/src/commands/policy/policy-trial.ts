@@ -45,7 +45,9 @@ export async function tryPolicyFile(context: CommandContext): Promise<number> {
 export function trialText({ changes, holders, complete, unknown }: Trial): string {
   const rows = [
     ...rowsOf('(this policy alone)', changes),
-    ...holders.flatMap((holder) => rowsOf(`${holder.name} (${String(holder.tokens)})`, holder.changes)),
+    ...holders.flatMap((holder) =>
+      rowsOf(`${holder.client_name ?? holder.name} (${String(holder.tokens)})`, holder.changes),
+    ),
   ];
   const gaps = [
     ...(complete ? [] : ['There are more tokens than were checked.']),

@@ -12,7 +12,7 @@ const exitCodeOf = ({ complete, affected }: Replay): number => (complete && affe
 function replayText(report: Replay): string {
   const { requests, denied_requests: denied, unknown_requests: unknown, affected } = report;
   const rows = affected.map((row) => [
-    row.display_name,
+    row.client_name ?? row.display_name,
     row.remote_address,
     row.operation,
     row.namespace + row.path,

@@ -36,7 +36,7 @@ export function OwnToken({ session }: { readonly session: Session }): ReactEleme
       ) : (
         <Facts
           facts={{
-            Name: session.display_name,
+            Name: session.client_name ?? session.display_name,
             'Created by': <code>{session.path}</code>,
             Policies: [...new Set([...session.policies, ...(session.identity_policies ?? [])])].join(', '),
             Expires: expiryOf(session.expire_time),

@@ -54,7 +54,7 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
       const next = current
         ? 'Fields that you did not edit now show the stored values. Save again to apply your edits'
         : 'Save again to recreate it';
-      throw new ApiError(error.status, `${error.message}. ${next}`);
+      throw new ApiError(error.status, `${error.message}. ${next}`, error.details);
     }
   };
   const act = async (): Promise<void> => {

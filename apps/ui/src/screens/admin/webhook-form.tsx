@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { ApiError } from '../../api/api-error.ts';
+import { ApiError, detailOf } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
 import { namespace } from '../../api/namespace.ts';
 import { FormDialog } from './form-dialog.tsx';
@@ -43,9 +43,10 @@ async function read({ name }: WebhookValues): Promise<WebhookValues | undefined>
 
 /** The server names the API field that allows private addresses; this page has an input for it. */
 function nameSetting(error: unknown): never {
-  if (!(error instanceof ApiError)) throw error;
+  const address = detailOf(error, 'private-address');
+  if (!address) throw error;
   const setting = `"Allowed private addresses", under "Webhook settings" on this page${namespace() === '' ? '' : ' in the root namespace'}`;
-  throw new ApiError(error.status, error.message.replace('allowed_internal_addresses of sys/events/config', setting));
+  throw new ApiError(400, `url: ${address.host} is a private address: expected a public one, or one within ${setting}`);
 }
 
 interface WebhookFormProps {

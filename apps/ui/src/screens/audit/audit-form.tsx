@@ -75,7 +75,7 @@ export function AuditForm({ question, found, ask }: AuditFormProps): ReactElemen
       }}
     >
       {input('path', 'Path', 'secret/data/shop/*')}
-      {input('name', 'User', 'userpass-ann')}
+      {input('name', 'User', 'ann (userpass)')}
       {choice('operation', 'Operation', OPERATIONS)}
       {choice('outcome', 'Outcome', OUTCOMES, OUTCOME_LABELS)}
       {input('address', 'Client address', '10.0.0.7')}

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from '@tanstack/react-router';
-import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
+import { OUTCOME_LABELS, callerOf } from '../../audit/audit-log.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import { WhyLink } from '../../audit/why-link.tsx';
 import { copy } from '../../parts/copy.ts';
@@ -40,11 +40,11 @@ export function EntryDetail({ found, close }: EntryDetailProps): ReactElement {
       <dl>
         <Fact name="Time">{momentExactly(time)}</Fact>
         <Fact name="User">
-          {auth?.display_name === undefined ? (
+          {callerOf(found) === undefined ? (
             'unauthenticated'
           ) : (
-            <Link to="/audit" search={{ name: auth.display_name }}>
-              {auth.display_name}
+            <Link to="/audit" search={{ name: callerOf(found) }}>
+              {callerOf(found)}
             </Link>
           )}
         </Fact>

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { KeyboardEvent, ReactElement } from 'react';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
-import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
+import { OUTCOME_LABELS, callerOf } from '../../audit/audit-log.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import { momentExactly } from '../../words/time.ts';
 
@@ -78,11 +78,11 @@ interface EntryRowProps {
 
 function EntryRow({ found, at, isOpen, choose }: EntryRowProps): ReactElement {
   const { entry, outcome } = found;
-  const { auth, request, time } = entry;
+  const { request, time } = entry;
   return (
     <button type="button" data-at={at} aria-pressed={isOpen} onClick={() => choose(found)}>
       <span className="n">{momentExactly(time)}</span>
-      <span className="strong">{auth?.display_name ?? 'unauthenticated'}</span>
+      <span className="strong">{callerOf(found) ?? 'unauthenticated'}</span>
       <span>{request.operation}</span>
       <code title={request.path}>{request.path}</code>
       <span className="wide">{request.remote_address}</span>

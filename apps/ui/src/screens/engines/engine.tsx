@@ -11,7 +11,7 @@ import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { rememberStore } from '../../secrets/use-open-store.ts';
 import { AllPaths } from './all-paths.tsx';
-import { OWN_PAGES } from './own-pages.ts';
+import { OWN_PAGES } from './pages-by-type.ts';
 import { SettingsPage } from './settings/mount-settings.tsx';
 import { SettingsLink } from './settings/settings-link.tsx';
 import { TryLogin } from './try-login.tsx';

@@ -1,7 +1,13 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { Gate } from './gate.tsx';
-import type { GivenKey } from './new-keys-gate.tsx';
+
+/** A key or token that is given out. */
+export interface GivenKey {
+  /** `Share 1`, `Root token`. */
+  readonly name: string;
+  readonly text: string;
+}
 
 interface KeptCheckProps {
   readonly shares: readonly GivenKey[];

@@ -5,18 +5,12 @@ import { Well } from '../../parts/well.tsx';
 import type { NewKeys } from '../../session/founding.ts';
 import { Gate } from './gate.tsx';
 import { KeptCheck } from './kept-check.tsx';
+import type { GivenKey } from './kept-check.tsx';
 
 interface NewKeysGateProps {
   readonly keys: NewKeys;
   readonly isRecovery: boolean;
   readonly goOn: () => void;
-}
-
-/** A key or token that is given out. */
-export interface GivenKey {
-  /** `Share 1`, `Root token`. */
-  readonly name: string;
-  readonly text: string;
 }
 
 /** Gives out the keys of a new cluster. They are in the memory of this page alone, until it goes on. */

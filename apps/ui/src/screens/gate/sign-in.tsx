@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import type { ReactElement } from 'react';
-import { sentenceOf, ApiError } from '../../api/api-error.ts';
+import { ApiError, detailOf, sentenceOf } from '../../api/api-error.ts';
 import { namespace, setNamespace } from '../../api/namespace.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { useSeal } from '../../session/cluster.ts';
@@ -12,13 +12,8 @@ import { LoginForm } from './login-form.tsx';
 import { hasButton, useOffered } from './offered.ts';
 import type { LoginWay } from './offered.ts';
 
-/** What LDAP, RADIUS, Okta and our own passwords say of a name or a password that is wrong. */
-const WRONG =
-  /failed to bind as user|access denied by the authentication server|okta auth failed(?!:)|invalid username or/;
-
 const failureOf = (error: unknown): string => {
-  if (error instanceof ApiError && WRONG.test(error.message))
-    return 'Sign-in failed. The username or password is incorrect.';
+  if (detailOf(error, 'wrong-password')) return 'Sign-in failed. The username or password is incorrect.';
   if (error instanceof ApiError)
     return `Sign-in failed. ${error.status === 403 ? 'Permission denied: check your credentials and the auth method.' : sentenceOf(error)}`;
   return `Sign-in failed. ${error instanceof Error ? error.message : ''}`;

@@ -45,7 +45,11 @@ function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
   const summary = summaryOf(trial);
   const unknowns = unknownsOf(trial);
   const all = [
-    ...holders.map((holder) => ({ ...holder, note: ` (${count(holder.tokens, 'token')})` })),
+    ...holders.map((holder) => ({
+      ...holder,
+      name: holder.client_name ?? holder.name,
+      note: ` (${count(holder.tokens, 'token')})`,
+    })),
     // Also beside holders, if it shows more: their other policies can hide a change that the next login gets.
     ...(holders.some((holder) => JSON.stringify(holder.changes) === JSON.stringify(changes))
       ? []

@@ -69,8 +69,14 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
               <Fragment key={version}>
                 <tr>
                   <td className="n">{version}</td>
-                  <td>{moment(info.created_time)}</td>
-                  <td>{stateOf(info)}</td>
+                  <td>
+                    {moment(info.created_time)}
+                    <By author={info.created_by} />
+                  </td>
+                  <td>
+                    {stateOf(info)}
+                    {!info.destroyed && <By author={info.deleted_by} />}
+                  </td>
                   <td className="n">
                     <span className="row">
                       {secret.mayRead && isKept && before !== undefined && (
@@ -110,6 +116,10 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
     </>
   );
 }
+
+/** Versions that older releases wrote may have no author. */
+const By = ({ author }: { readonly author: Metadata['last_updated_by'] }): ReactElement | null =>
+  author && <small> by {author.client_name ?? author.actor}</small>;
 
 interface ActProps {
   readonly name: string;

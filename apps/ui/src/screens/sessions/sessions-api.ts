@@ -60,7 +60,7 @@ async function sessions(signal: AbortSignal): Promise<HeldList> {
     return {
       kind: 'session',
       id: accessor,
-      holder: data.display_name || (WRAPPING_TOKENS.get(data.policies.join()) ?? ''),
+      holder: data.client_name || data.display_name || (WRAPPING_TOKENS.get(data.policies.join()) ?? ''),
       givenBy: data.path.replace(/^auth\/|\/login.*$/g, ''),
       begun: data.issue_time,
       ends: data.expire_time,

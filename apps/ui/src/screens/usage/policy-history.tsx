@@ -119,7 +119,7 @@ function Revisions({ name, choose }: RevisionsProps): ReactElement {
             'Author',
             (row) => (
               <>
-                {row.author ?? 'Unknown'}
+                {row.client_name ?? row.author ?? 'Unknown'}
                 <small>{row.entity_id}</small>
               </>
             ),

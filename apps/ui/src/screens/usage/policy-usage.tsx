@@ -23,7 +23,7 @@ const Affected = ({ report }: { readonly report: Replay }): ReactElement => (
           'Client',
           (row) => (
             <>
-              {row.display_name}
+              {row.client_name ?? row.display_name}
               <small>{row.remote_address}</small>
             </>
           ),

@@ -29,7 +29,7 @@ export function SecretReaders({ path }: { readonly path: string }): ReactElement
                       'Client',
                       (row) => (
                         <>
-                          {row.display_name}
+                          {row.client_name ?? row.display_name}
                           <small>{row.entity_id}</small>
                         </>
                       ),

@@ -33,11 +33,14 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly file: string;
   readonly position: Position | undefined;
+  /** The message without file and position. */
+  readonly reason: string;
 
   constructor(file: string, position: Position | undefined, text: string) {
     super(position ? `${file}:${String(position.line)}:${String(position.column)}: ${text}` : `${file}: ${text}`);
     this.file = file;
     this.position = position;
+    this.reason = text;
   }
 }
 

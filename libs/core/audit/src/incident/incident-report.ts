@@ -1,4 +1,4 @@
-import { loopShare } from '@coffer/kernel';
+import { clientName, loopShare } from '@coffer/kernel';
 import type { Unhandled } from './exposed-targets.ts';
 import type { Exposure } from './exposure-marks.ts';
 import type { Investigation } from './investigation.ts';
@@ -32,6 +32,7 @@ export interface TokenRow extends TokenState {
   readonly label: string;
   readonly parent: string;
   readonly type: string;
+  readonly client_name: string;
   readonly display_name: string;
   readonly entity_id: string;
   readonly issue_time: string | null;
@@ -122,6 +123,7 @@ export function tokenRow(token: FamilyToken, state: TokenState): TokenRow {
     label,
     parent: parent?.label ?? '',
     type,
+    client_name: token.clientName ?? clientName({ displayName, namespace: stored?.namespace }),
     display_name: displayName,
     entity_id: entityId,
     issue_time: optionalTime(issuedMs),

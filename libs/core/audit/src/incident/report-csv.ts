@@ -4,7 +4,7 @@ import { NEEDS_REVIEW } from './still-exposed.ts';
 
 const COLUMNS = [
   ...['record', 'time', 'end_time', 'node_id', 'token_label', 'parent', 'type', 'display_name', 'entity_id'],
-  ...['operation', 'namespace', 'path', 'lease_id', 'status', 'remote_address', 'request_id', 'detail'],
+  ...['operation', 'namespace', 'path', 'lease_id', 'status', 'remote_address', 'request_id', 'detail', 'client_name'],
 ] as const;
 
 type Row = Partial<Record<(typeof COLUMNS)[number], string | null | undefined>>;

@@ -1,6 +1,6 @@
 import { isWithin } from '@coffer/core-router';
 import type { NamespaceTree, TokenEntry, TokenLineage, TokenStore } from '@coffer/core-api';
-import { loopShare } from '@coffer/kernel';
+import { clientName, loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 
 /** What incident response keeps of a token that the token store knows. */
@@ -9,6 +9,7 @@ export interface StoredToken extends Pick<
   'saltedId' | 'accessor' | 'namespace' | 'displayName' | 'entityId' | 'createdMs' | 'ttlSeconds' | 'expiresMs'
 > {
   readonly type: 'service' | 'wrapping' | 'batch';
+  readonly clientName?: string;
   /** A salted ID, or ''. */
   readonly creator: string;
   /** When it was read. */
@@ -46,6 +47,7 @@ export function storedOf(token: TokenEntry, idFields: readonly string[] = []): S
     ttlSeconds,
     expiresMs,
     type: token.wrapping ? 'wrapping' : token.type,
+    clientName: clientName(token),
     isValid: true,
     credentialId: idFields.map((name) => token.internal?.[name]).find((id) => typeof id === 'string'),
   };

@@ -180,6 +180,7 @@ export class TokenFamily {
   #join(token: FamilyToken, stored: StoredToken): FamilyToken {
     const { type, displayName, entityId, createdMs: issuedMs, saltedId, creator } = stored;
     if (!token.stored) Object.assign(token, { stored, type, displayName, entityId, issuedMs });
+    if (stored.clientName) Object.assign(token, { clientName: stored.clientName });
     token.parent ??= this.#bySaltedId.get(creator);
     this.#bySaltedId.set(saltedId, token);
     return token;

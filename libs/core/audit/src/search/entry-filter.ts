@@ -2,6 +2,7 @@ import { involves, namesCaller } from './callers.ts';
 import type { Callers } from './callers.ts';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
+import { callerName } from './logged-name.ts';
 
 /** Which entries are wanted; all that is said must hold. Plain data: it goes to other threads and nodes. */
 export interface EntryFilter {
@@ -25,6 +26,7 @@ export interface EntryFilter {
   /** In place of `entityId`, after a merge. Nodes up to 0.4.0 ignore it. */
   readonly entityIds?: readonly string[];
   readonly displayName?: string;
+  readonly clientName?: string;
   readonly remoteAddress?: string;
   readonly outcome?: Outcome;
   /** What an accessor may look like in the lines: hashed, or in clear. */
@@ -93,6 +95,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     same(filter.entityId, auth?.entity_id) &&
     isOfEntities(entry, filter) &&
     same(filter.displayName, auth?.display_name) &&
+    (filter.clientName === undefined || filter.clientName === callerName(entry)) &&
     (outcome === undefined || outcomeOf(entry) === outcome) &&
     (!accessors || accessors.includes(auth?.accessor ?? request.client_token_accessor ?? '')) &&
     (!filter.callers || involves(entry, filter.callers)) &&

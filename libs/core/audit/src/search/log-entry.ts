@@ -67,6 +67,7 @@ export function outcomeOf(entry: LogEntry): Outcome {
 }
 
 const CALLER = [
+  'client_name',
   'display_name',
   'policies',
   'token_policies',

@@ -8,6 +8,7 @@ import { OUTCOMES } from './log-entry.ts';
 import type { LogAnswer, LogSearch } from './log-search.ts';
 import { searchResponse } from '../responses.ts';
 import type { entryShape } from '../responses.ts';
+import { callerName } from './logged-name.ts';
 
 const LIMIT_MAX = 1000;
 
@@ -27,6 +28,7 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
       entity_id: field.string('Entity ID of the caller.'),
       display_name: field.string('Display name of the caller, such as "userpass-ann".'),
+      client_name: field.string('Name of the caller, such as "worker (AppRole)".', { sinceFormat: 6 }),
       accessor: field.string("Accessor of the caller's token.", { secret: true }),
       remote_address: field.string('IP address of the client.'),
       request_id: field.string('Request ID.'),
@@ -74,6 +76,7 @@ interface Sent {
   readonly mount: string | undefined;
   readonly entity_id: string | undefined;
   readonly display_name: string | undefined;
+  readonly client_name: string | undefined;
   readonly remote_address: string | undefined;
   readonly request_id: string | undefined;
   readonly outcome: string | undefined;
@@ -94,6 +97,7 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
     mountPoint: sent.mount && asFolder(sent.mount),
     entityId: sent.entity_id,
     displayName: sent.display_name,
+    clientName: sent.client_name,
     remoteAddress: sent.remote_address,
     requestId: sent.request_id,
     outcome,
@@ -124,6 +128,7 @@ function described({
       device,
       entries: entries.map(({ nodeId, outcome, entry }) => ({
         node_id: nodeId,
+        client_name: callerName(entry),
         outcome,
         // An older entry that is shown without its response allows no inference.
         ...((entry.events ?? entry.response) && { events: eventsOf(entry) }),

@@ -3,6 +3,7 @@ import type { NamespaceRef } from '@coffer/sdk';
 import { eventsOf } from './entry-events.ts';
 import { memberOf, mountPointOf } from './log-entry.ts';
 import type { LogEntry } from './log-entry.ts';
+import { loggedName } from './logged-name.ts';
 
 /** A token as an audit entry describes it. */
 export interface LoggedToken {
@@ -10,6 +11,7 @@ export interface LoggedToken {
   readonly keys: readonly string[];
   readonly type?: string | undefined;
   readonly displayName?: string | undefined;
+  readonly clientName?: string | undefined;
   readonly entityId?: string | undefined;
   readonly issuedMs?: number | undefined;
   /** To the millisecond, from the entry that created a batch token. Release 0.3 did not log it. */
@@ -100,7 +102,7 @@ function callerKeysOf({ auth, request }: LogEntry): readonly string[] {
   return keys.length > 0 ? keys : textsOf(request, 'client_token', 'client_token_accessor');
 }
 
-function tokenOf(auth: unknown): LoggedToken {
+function tokenOf(entry: LogEntry, auth: LogEntry['auth']): LoggedToken {
   const type = textOf(memberOf(auth, 'token_type'));
   const issueTime = textOf(memberOf(auth, 'token_issue_time')) ?? '';
   const issuedMs = numberOf(Date.parse(issueTime));
@@ -108,6 +110,7 @@ function tokenOf(auth: unknown): LoggedToken {
     keys: textsOf(auth, 'client_token', 'accessor'),
     type: type === 'default' ? undefined : type,
     displayName: textOf(memberOf(auth, 'display_name')),
+    clientName: loggedName(entry, auth),
     entityId: textOf(memberOf(auth, 'entity_id')),
     issuedMs,
     exactIssuedMs: issueTime.includes('.') ? issuedMs : undefined,
@@ -134,7 +137,7 @@ function obtainedBy(entry: LogEntry, events: Events): readonly LoggedToken[] {
   const place = events.has('token-issued') && creationOf(entry, events);
   // The caller of a wrapped login is the token in it.
   const isWrappedLogin = events.has('wrapped') && events.has('login') && !entry.auth?.policy_results;
-  return [tokenOf(isWrappedLogin ? entry.auth : response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
+  return [tokenOf(entry, isWrappedLogin ? entry.auth : response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
     .filter(({ keys }) => keys.length > 0)
     .map((token) => ({ ...token, ...place }));
 }
@@ -224,7 +227,7 @@ export function tracedOf(entry: LogEntry, fields: CredentialFields = {}): Traced
     mountType: textOf(request.mount_type),
     originNamespaceId,
     remoteAddress: request.remote_address ?? '',
-    caller: { ...tokenOf(entry.auth), keys: callerKeysOf(entry) },
+    caller: { ...tokenOf(entry, entry.auth), keys: callerKeysOf(entry) },
     obtained: obtainedBy(entry, events),
     wrapped: wrappedBy(entry, events),
     unwrapped: events.has('unwrapped') ? unwrappedBy(entry) : undefined,

@@ -4,6 +4,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { eventsOf } from '../search/entry-events.ts';
 import { shownOf } from '../search/log-entry.ts';
 import type { LogEntry } from '../search/log-entry.ts';
+import { callerName } from '../search/logged-name.ts';
 import { tracedOf } from '../search/traced-request.ts';
 
 type GroupKey = Omit<UsageGroup, 'count' | 'lastMs'>;
@@ -27,10 +28,11 @@ const WITH_DATA = ['read', 'create', 'update', 'patch'] as const;
 const OPERATIONS = [...WITH_DATA, 'delete', 'list', 'scan', 'head'] as const;
 const HASHED_NAME = /^(?:hmac-|#json)/;
 
-const clientOf = ({ auth, request }: LogEntry): UsageClient => ({
-  displayName: auth?.display_name ?? '',
-  entityId: auth?.entity_id ?? '',
-  address: request?.remote_address ?? '',
+const clientOf = (entry: LogEntry): UsageClient => ({
+  clientName: callerName(entry),
+  displayName: entry.auth?.display_name ?? '',
+  entityId: entry.auth?.entity_id ?? '',
+  address: entry.request?.remote_address ?? '',
 });
 
 function policyKey(entry: LogEntry, { name, namespaceId }: Selector<'policy'>): GroupKey | undefined {

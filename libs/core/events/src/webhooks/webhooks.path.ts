@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
@@ -65,8 +65,10 @@ function refusePrivate(url: string, allowed: readonly string[]): void {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
   const addresses = /(^|\.)localhost\.?$/.test(host) ? ['127.0.0.1', '::1'] : [host];
   if (addresses.every((address) => isIP(address) !== 0 && !isOpenAddress(address, allowed)))
-    throw badRequest(
+    throw new RequestError(
+      'bad-request',
       `url: ${host} is a private address: expected a public one, or one within allowed_internal_addresses of sys/events/config`,
+      { detail: { type: 'private-address', host } },
     );
 }
 

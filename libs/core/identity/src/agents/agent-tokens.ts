@@ -5,6 +5,7 @@ import type { HttpClient } from '@coffer/http-client';
 import { InvalidJwt, checkClaims, fixedKeys, publicKeyOf, remoteKeys, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims, KeySource, SigningAlgorithm } from '@coffer/jwt-keys';
 import type { Clock, Log } from '@coffer/kernel';
+import { agentName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { KnownRecords } from '../known-records.ts';
@@ -142,6 +143,7 @@ export class AgentTokens {
       path: 'sys/config/oauth-resource-server',
       metadata: { agent: agent.name, agent_id: agent.id, issuer: profile.issuer, subject },
       displayName: `agent-${agent.name}`,
+      loginName: agentName(agent.name, acting === undefined ? undefined : subject),
       type: 'batch',
       createdMs: Number(claims.iat ?? 0) * 1000,
       lastRenewedMs: 0,

@@ -1,3 +1,4 @@
+import { clientName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Caller, LeaseEnd, OffLoopWork, Operation, Request } from '@coffer/sdk';
 import type { Access, CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
@@ -111,6 +112,7 @@ function callerOf(run: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
   return {
     accessor: token.accessor,
     displayName: token.displayName,
+    clientName: () => clientName(token, request.namespace),
     entityId: token.entityId,
     entity: () => services.identity.entityOf(token, request.namespace),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,

@@ -1,5 +1,5 @@
 import { effectOf } from '@coffer/core-authorizer';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, accessMayRemain } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
@@ -78,12 +78,16 @@ async function confirmedByServingSites(
   if (result.status === 'rejected') throw withWarnings(result.reason, warnings);
   const outcome = result.value;
   if (outcome.kind !== 'answered' || warnings.length === 0) return outcome;
-  return { ...outcome, warnings: [...outcome.warnings, ...warnings] };
+  return { ...outcome, warnings: [...outcome.warnings, ...warnings], details: accessMayRemain(warnings) };
 }
 
 function withWarnings(error: unknown, warnings: readonly string[] = []): unknown {
   if (!(error instanceof RequestError) || error.raw || warnings.length === 0) return error;
-  return new RequestError(error.code, [...error.clientTexts, ...warnings], { data: error.data, cause: error });
+  return new RequestError(error.code, [...error.clientTexts, ...warnings], {
+    data: error.data,
+    detail: error.detail,
+    cause: error,
+  });
 }
 
 function admit(run: CallerRun, gate: ReplicationGate, effect: WriteEffect | undefined): void {

@@ -59,6 +59,7 @@ export function denyApprovalCheck({ request, decision, authorizations }: CallerR
   throw new RequestError(
     'permission-denied',
     `permission denied: approval required by ${approvers(decision.controlGroup)}`,
+    { detail: { type: 'approval-required', approvers: approvers(decision.controlGroup) } },
   );
 }
 

@@ -1,8 +1,8 @@
 import type { StoredPolicy } from '@coffer/core-api';
 import { coreContext, permits, reauthorize } from '@coffer/core-authorizer';
-import { isoTime } from '@coffer/kernel';
+import { clientName, isoTime } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
-import type { Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
+import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { PolicyService, PolicyWrite } from '../policy-service.ts';
 import { lineDiff } from './line-diff.ts';
 import { PolicyHistory } from './policy-history.ts';
@@ -15,16 +15,21 @@ const REVISION = {
   time: schema.string('Time of the change, in RFC 3339, if known.').nullable(),
   deleted: schema.bool('The change deleted the policy.'),
   author: schema.string('Display name of the token that made it, if known.').nullable(),
+  client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
   entity_id: schema.string("That token's entity, or empty."),
   request_id: schema.string('ID of the request in the audit log, or empty.'),
   rollback_of: schema.int('The revision that it restored.').nullable(),
 };
 
-const describe = ({ revision, timeMs, digest, author, rollbackOf }: Revision): Infer<typeof REVISION> => ({
+const describe = (
+  { revision, timeMs, digest, author, rollbackOf }: Revision,
+  namespace: NamespaceRef,
+): Infer<typeof REVISION> => ({
   revision,
   time: timeMs === 0 ? null : isoTime(timeMs),
   deleted: digest === undefined,
   author: author?.displayName ?? null,
+  client_name: author && (author.clientName ?? clientName({ ...author, namespace })),
   entity_id: author?.entityId ?? '',
   request_id: author?.requestId ?? '',
   rollback_of: rollbackOf ?? null,
@@ -109,7 +114,7 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
         const [before, after] = [from && (await history.policyAt(from)), await history.policyAt(to)];
         return {
           data: {
-            revisions: revisions.map(describe).reverse(),
+            revisions: revisions.map((revision) => describe(revision, context.request.namespace)).reverse(),
             revision: to.revision,
             policy: after?.text ?? null,
             ...(after?.expiresMs ? { expiration: isoTime(after.expiresMs) } : {}),

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { BarrierError } from '@coffer/barrier';
 import { POLICY_HISTORY, encodeJson, parseFrozen, placeOf, readDataFormat } from '@coffer/core-records';
 import type { CoreRequestContext, StoredPolicy } from '@coffer/core-api';
+import { clientName } from '@coffer/kernel';
 import { builtIn, parseLoaded } from '../loaded-policy.ts';
 import { recordKey } from '../policy-service.ts';
 
@@ -14,7 +15,12 @@ export interface Revision {
   /** Of the text and the settings; undefined for a deletion. */
   readonly digest?: string | undefined;
   /** Undefined for a policy that is older than its history. */
-  readonly author?: { readonly displayName: string; readonly entityId: string; readonly requestId: string };
+  readonly author?: {
+    readonly displayName: string;
+    readonly clientName?: string | undefined;
+    readonly entityId: string;
+    readonly requestId: string;
+  };
   readonly rollbackOf?: number | undefined;
 }
 
@@ -81,7 +87,8 @@ export class PolicyHistory {
     if (digest === last?.digest || (await readDataFormat(tx)) < HISTORY_FORMAT) return;
     if (before && last) tx.put(this.#textKey(last.revision), encodeJson(before));
     const displayName = token?.displayName.slice(0, DISPLAY_NAME_LENGTH_MAX) ?? '';
-    const author = { displayName, entityId: token?.entityId ?? '', requestId: request.id };
+    const name = token && clientName(token, request.namespace);
+    const author = { displayName, clientName: name, entityId: token?.entityId ?? '', requestId: request.id };
     const all = [...revisions, { revision: (last?.revision ?? 0) + 1, timeMs: nowMs, digest, author, rollbackOf }];
     for (const { revision } of all.slice(0, -REVISIONS_MAX)) tx.delete(this.#textKey(revision));
     tx.put(this.#listKey, encodeJson(all.slice(-REVISIONS_MAX)));

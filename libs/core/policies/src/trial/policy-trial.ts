@@ -8,7 +8,7 @@ import type {
   TokenEntry,
   TokenStore,
 } from '@coffer/core-api';
-import { loopShare } from '@coffer/kernel';
+import { clientName, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
@@ -45,6 +45,7 @@ export interface Proposal {
 /** Tokens of one entity, or of one name. */
 export interface Holder {
   readonly name: string;
+  readonly client_name: string;
   readonly tokens: number;
   readonly changes: readonly Change[];
 }
@@ -67,6 +68,7 @@ export interface TrialResult {
 const TOKENS_MAX = 100_000;
 /** Holders that are told. */
 const HOLDERS_MAX = 1000;
+const CLIENT_NAMES_MAX = 3;
 /** Changes that are told, those of all holders together. */
 const CHANGES_MAX = 10_000;
 /** Places that are compared, for each set of policies that tokens have. */
@@ -165,6 +167,7 @@ export class PolicyTrial {
   ): Promise<Pick<TrialResult, 'holders' | 'tokens' | 'complete'>> {
     const { policies, identity, tokens } = this.#deps;
     const holders = new Map<string, Holder>();
+    const clients = new Map<string, Set<string>>();
     let [seen, having, told] = [0, 0, 0];
     const result = (complete: boolean): Pick<TrialResult, 'holders' | 'tokens' | 'complete'> => ({
       holders: [...holders.values()],
@@ -187,14 +190,18 @@ export class PolicyTrial {
       const ownName = entity ? nameOf(entity) : entry.displayName;
       const who = isHome ? ownName : entry.namespace.path < namespace.path ? ANCESTOR_MEMBERS : DESCENDANT_TOKENS;
       const key = JSON.stringify([who, text]);
+      const names = clients.get(key) ?? new Set();
+      const client = isHome ? clientName(entry) : who;
+      clients.set(key, names.add(names.size < CLIENT_NAMES_MAX || names.has(client) ? client : '…'));
+      const named = { name: who, client_name: [...names].join(', ') };
       const known = holders.get(key);
       if (known) {
-        holders.set(key, { ...known, tokens: known.tokens + 1 });
+        holders.set(key, { ...known, ...named, tokens: known.tokens + 1 });
         continue;
       }
       told += changes.length;
       if (holders.size >= HOLDERS_MAX || told > CHANGES_MAX) return result(false);
-      holders.set(key, { name: who, tokens: 1, changes });
+      holders.set(key, { ...named, tokens: 1, changes });
     }
     return result(true);
   }

@@ -1,6 +1,6 @@
 import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
 import type { UsageGroup, UsagePeriod } from '@coffer/core-api';
-import { isoTime } from '@coffer/kernel';
+import { clientName, isoTime } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, policyText, returns, schema } from '@coffer/sdk';
 import type { Infer, OrdinaryAccess, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { IMMUTABLE } from '../built-in-policies.ts';
@@ -34,6 +34,7 @@ const REPLAY = {
     namespace: schema.string('Namespace of the requests.'),
     path: schema.string('Their path.'),
     operation: schema.string('Their operation.'),
+    client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
     display_name: schema.string('Display name of the client.'),
     entity_id: schema.string('Its entity, or empty.'),
     remote_address: schema.string('Its IP address.'),
@@ -109,6 +110,7 @@ async function report<Edit extends { readonly text: string }>(
           namespace: namespace.path,
           path,
           operation,
+          client_name: client && (client.clientName ?? clientName({ ...client, namespace })),
           display_name: client?.displayName ?? '',
           entity_id: client?.entityId ?? '',
           remote_address: client?.address ?? '',

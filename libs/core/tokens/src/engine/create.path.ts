@@ -1,5 +1,5 @@
 import { matchesAny } from '@coffer/glob';
-import { parseDurationSeconds, withoutEndSlashes } from '@coffer/kernel';
+import { loginName, loginNameOf, parseDurationSeconds, withoutEndSlashes } from '@coffer/kernel';
 import {
   ROOT_NAMESPACE,
   RequestError,
@@ -180,6 +180,13 @@ function displayName(sent: string): string {
   return sent === '' ? 'token' : `token-${sent}`.replaceAll(/[^a-zA-Z0-9-]/g, '-').replace(/-$/, '');
 }
 
+/** A token is named after its creator's login, which a descendant namespace is not told. */
+function inheritedName({ sent, parent, context, roleName }: TokenRequest): Pick<NewToken, 'loginName'> {
+  if (sent.entity_alias !== '') return { loginName: loginName(sent.entity_alias, `token role ${roleName}`) };
+  const name = context.request.namespace.id === parent.namespace.id ? loginNameOf(parent) : undefined;
+  return name === undefined ? {} : { loginName: name };
+}
+
 function isOrphan({ sent, role, sudo, orphanPath }: TokenRequest): boolean {
   if (role) return role.orphan;
   if (sent.no_parent) {
@@ -240,6 +247,7 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
     path: `auth/token/${withoutEndSlashes(context.relativePath)}${suffix}`,
     metadata: context.request.data.meta === null ? null : (sent.meta ?? null),
     displayName: displayName(sent.display_name),
+    ...inheritedName(asked),
     type,
     ...terms,
     renewable: sent.renewable && (role?.renewable ?? true) && !batch && !endless,

@@ -1,4 +1,5 @@
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { clientName } from '@coffer/kernel';
+import { RequestError, badRequest, definePath, field, returns, wantsDetails } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
 import { NO_ENTITY } from '@coffer/core-authorizer';
@@ -11,7 +12,7 @@ async function describe(
   deps: TokenEngineDeps,
   entry: TokenEntry,
   text: string,
-  { nowMs }: RequestContext,
+  { nowMs, request }: RequestContext,
 ): Promise<{ readonly data: DataOf<typeof lookupResponse> }> {
   const ends = entry.expiresMs > 0;
   const entity = entry.entityId === '' ? NO_ENTITY : await deps.identity().resolve(entry);
@@ -23,6 +24,7 @@ async function describe(
       ...(entry.boundCidrs.length > 0 ? { bound_cidrs: entry.boundCidrs } : {}),
       creation_time: Math.floor(entry.createdMs / 1000),
       creation_ttl: entry.ttlSeconds,
+      ...(wantsDetails(request) && { client_name: clientName(entry) }),
       display_name: entry.displayName,
       entity_id: entry.entityId,
       expire_time: ends ? new Date(entry.expiresMs).toISOString() : null,

@@ -52,6 +52,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName: '',
+          subject: role.name,
           policies: parameters.policies,
           metadata: known,
           chosenMetadata: secretId?.metadata ?? {},

@@ -56,6 +56,7 @@ export async function loginByDocument(
   return {
     login: {
       displayName: instanceId,
+      subject: `${name}/${instanceId}`,
       role: name,
       policies: tag?.policies ?? parameters.policies,
       metadata: {

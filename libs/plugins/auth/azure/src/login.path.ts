@@ -57,6 +57,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName: principal.objectId,
+          subject: `${name}/${principal.objectId}`,
           policies: role.parameters.policies,
           metadata: { ...metadata, role: name },
           alias: { name: principal.objectId, metadata },

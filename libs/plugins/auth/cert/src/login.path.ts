@@ -31,6 +31,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName,
+          subject: client.commonName || displayName,
           role: name,
           policies: parameters.policies,
           metadata,

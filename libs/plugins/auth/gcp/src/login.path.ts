@@ -50,6 +50,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName: instance?.name ?? account.email,
+          subject: instance ? `${name}/${instance.name}` : account.email,
           policies: role.parameters.policies,
           metadata: alias.metadata,
           alias,

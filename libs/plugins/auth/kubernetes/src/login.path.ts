@@ -56,6 +56,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName: `${account.namespace}-${account.name}`,
+          subject: `${account.namespace}/${account.name}`,
           policies: parameters.policies,
           metadata: { ...metadata, role: name },
           alias: { name: aliasNameOf(role, account), metadata: { ...annotations, ...metadata } },

@@ -30,7 +30,9 @@ export interface Person {
 
 /** The same for unknown names and for wrong passwords. */
 export const refusal = (): RequestError =>
-  new RequestError('invalid-credentials', 'ldap operation failed: failed to bind as user');
+  new RequestError('invalid-credentials', 'ldap operation failed: failed to bind as user', {
+    detail: { type: 'wrong-password' },
+  });
 
 interface Asking extends Inquiry, Pick<RequestContext, 'account'> {
   readonly ldap: Ldap;

@@ -69,4 +69,6 @@ export class Okta {
 
 /** The same for unknown names, wrong passwords and wrong passcodes. */
 export const refusal = (reason?: string): RequestError =>
-  new RequestError('invalid-credentials', `okta auth failed${reason ? `: ${reason}` : ''}`);
+  new RequestError('invalid-credentials', `okta auth failed${reason ? `: ${reason}` : ''}`, {
+    detail: reason ? undefined : { type: 'wrong-password' },
+  });

@@ -65,4 +65,6 @@ export class Radius {
 
 /** The same for unknown names and for wrong passwords. */
 export const refusal = (): RequestError =>
-  new RequestError('invalid-credentials', 'access denied by the authentication server');
+  new RequestError('invalid-credentials', 'access denied by the authentication server', {
+    detail: { type: 'wrong-password' },
+  });

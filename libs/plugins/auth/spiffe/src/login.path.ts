@@ -36,6 +36,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName,
+          subject: id,
           policies: parameters.policies,
           metadata,
           alias: { name: id, metadata: { ...aliasMetadata, ...metadata } },

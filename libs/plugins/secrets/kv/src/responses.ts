@@ -16,6 +16,7 @@ const versionShape = {
 
 export const authorShape = {
   actor: schema.string('Display name of the token.'),
+  client_name: schema.string('Name of the client. Only with the header `X-Coffer-Details: true`.').optional(),
   client_id: schema.string('ID of the client.').optional(),
   entity_id: schema.string('ID of its entity.').optional(),
   operation: schema.string('The operation that made the change.'),

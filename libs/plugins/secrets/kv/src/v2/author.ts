@@ -1,10 +1,14 @@
-import type { Infer, RequestContext } from '@coffer/sdk';
+import { clientName } from '@coffer/kernel';
+import type { Infer, Request, RequestContext } from '@coffer/sdk';
+import { wantsDetails } from '@coffer/sdk';
 import type { Author, AuthorOperation, KeyRecord, VersionRecord } from './records.ts';
 import type { authorShape } from '../responses.ts';
 
 /** Undefined where nobody asked: an upgrade writes by itself. */
 export function authorOf({ caller }: RequestContext, operation: AuthorOperation): Author | undefined {
-  return caller && { actor: caller.displayName, client_id: caller.entityId, operation };
+  if (!caller) return undefined;
+  const [actor, name] = [caller.displayName, caller.clientName?.()];
+  return { actor, client_id: caller.entityId, operation, clientName: name === actor ? undefined : name };
 }
 
 /**
@@ -34,14 +38,17 @@ export function lastAuthorOf({ updatedBy, versions }: KeyRecord): Author | undef
 }
 
 /** As a read of metadata shows it. */
-export function describeAuthor(author: Author | undefined): Infer<typeof authorShape> | null {
+export function describeAuthor(author: Author | undefined, request: Request): Infer<typeof authorShape> | null {
   if (!author) return null;
   const { actor, client_id, operation } = author;
   // Only in imported versions: no client wrote them.
   if (operation === 'upgrade') return { actor, operation };
   // An imported version has Vault's client ID, which for a token without an entity is a hash in base64.
   const hasEntity = client_id !== '' && !client_id.endsWith('=');
-  return { actor, client_id, ...(hasEntity ? { entity_id: client_id } : {}), operation };
+  const named = wantsDetails(request) && {
+    client_name: author.clientName ?? clientName({ displayName: actor, namespace: request.namespace }),
+  };
+  return { actor, client_id, ...named, ...(hasEntity ? { entity_id: client_id } : {}), operation };
 }
 
 /** A version that a request deletes. @param deletedMs the trusted time, so that no clock correction undeletes it */

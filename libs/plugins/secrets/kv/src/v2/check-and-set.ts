@@ -1,4 +1,4 @@
-import { badRequest, coerce, field, unknownMembers } from '@coffer/sdk';
+import { RequestError, badRequest, coerce, field, unknownMembers } from '@coffer/sdk';
 import type { KeyRecord, Kv2Config } from './records.ts';
 
 const casField = field.int('Expected current version (check-and-set).');
@@ -33,7 +33,9 @@ export function checkAndSet(
     throw badRequest('error parsing check-and-set parameter');
   }
   if (expected !== (key?.currentVersion ?? 0))
-    throw badRequest('check-and-set parameter did not match the current version');
+    throw new RequestError('bad-request', 'check-and-set parameter did not match the current version', {
+      detail: { type: 'cas-mismatch' },
+    });
 }
 
 /** The same for metadata. @throws RequestError `bad-request` */

@@ -22,7 +22,10 @@ interface PlainKey extends Omit<KeyRecord, 'versions' | 'isPacked'> {
 const NOBODY = 0;
 /** The author that made the version in the row before. */
 const AS_BEFORE = 1;
-type PackedAuthor = readonly [actor: string, clientId: string, Author['operation']] | typeof NOBODY | typeof AS_BEFORE;
+type PackedAuthor =
+  | readonly [actor: string, clientId: string, Author['operation'], clientName?: string]
+  | typeof NOBODY
+  | typeof AS_BEFORE;
 type Row = readonly [
   version: number,
   createdMs: number,
@@ -70,14 +73,18 @@ function parsePlain(text: string): KeyRecord {
 
 function packAuthor(author: Author | undefined, before?: Author): PackedAuthor {
   if (!author) return NOBODY;
-  const { actor, client_id, operation } = author;
+  const { actor, client_id, operation, clientName } = author;
   const isSame = actor === before?.actor && client_id === before.client_id && operation === before.operation;
-  return isSame ? AS_BEFORE : [actor, client_id, operation];
+  if (isSame && clientName === before.clientName) return AS_BEFORE;
+  // Older releases ignore the name.
+  return clientName === undefined ? [actor, client_id, operation] : [actor, client_id, operation, clientName];
 }
 
 function unpackAuthor(packed: PackedAuthor, before?: Author): Author | undefined {
   if (packed === NOBODY) return undefined;
-  return packed === AS_BEFORE ? before : { actor: packed[0], client_id: packed[1], operation: packed[2] };
+  return packed === AS_BEFORE
+    ? before
+    : { actor: packed[0], client_id: packed[1], operation: packed[2], clientName: packed[3] };
 }
 
 function packedText(key: KeyRecord): string {

@@ -1,5 +1,6 @@
 import { formatDuration, mergePatch } from '@coffer/kernel';
 import {
+  DETAILS_HEADER,
   RequestError,
   badRequest,
   definePath,
@@ -10,7 +11,7 @@ import {
   returns,
   trackExpiry,
 } from '@coffer/sdk';
-import type { DataOf, Page, RequestContext } from '@coffer/sdk';
+import type { DataOf, Page, Request, RequestContext } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { notDenied } from '../scan-filter.ts';
@@ -29,15 +30,15 @@ import { tellSettings } from './tell.ts';
 import { withoutDeleted } from './without-deleted.ts';
 import { detailsResponse, metadataResponse, scannedResponse } from '../responses.ts';
 
-function keyData(key: KeyRecord): DataOf<typeof metadataResponse> {
+function keyData(key: KeyRecord, request: Request): DataOf<typeof metadataResponse> {
   const versions = key.versions.map(
     (record) =>
       [
         record.version,
         {
-          created_by: describeAuthor(record.createdBy),
+          created_by: describeAuthor(record.createdBy, request),
           created_time: timeText(record.createdMs),
-          deleted_by: describeAuthor(record.deletedBy),
+          deleted_by: describeAuthor(record.deletedBy, request),
           deletion_time: timeText(record.deletedMs),
           destroyed: record.destroyed,
         },
@@ -50,7 +51,7 @@ function keyData(key: KeyRecord): DataOf<typeof metadataResponse> {
     current_version: key.currentVersion,
     custom_metadata: key.customMetadata,
     delete_version_after: formatDuration(key.deleteVersionAfterSeconds),
-    last_updated_by: describeAuthor(lastAuthorOf(key)),
+    last_updated_by: describeAuthor(lastAuthorOf(key), request),
     max_versions: key.maxVersions,
     metadata_cas_required: key.metadataCasRequired,
     oldest_version: key.oldestVersion,
@@ -140,14 +141,15 @@ export const metadataPath = definePath('metadata/:path*', {
     synopsis: 'Lists secrets; reads, writes, patches and deletes their metadata.',
     description: 'Deleting the metadata of a secret removes the secret with all its versions.',
   },
+  headers: [DETAILS_HEADER],
   answerHeaders: ['x-coffer-warning'],
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'The metadata of a secret',
     response: metadataResponse,
-    handler: async (_: Kv2, { path }, { view }) => {
+    handler: async (_: Kv2, { path }, { view, request }) => {
       const key = await keyRecords.get(view, path);
-      return key && { data: keyData(key) };
+      return key && { data: keyData(key, request) };
     },
   },
   update: {
@@ -254,7 +256,7 @@ function requireListable({ caller }: RequestContext, folder: string): void {
 }
 
 async function details(
-  { view, caller }: RequestContext,
+  { view, caller, request }: RequestContext,
   folder: string,
   names: readonly string[],
   isShown: (name: string) => boolean = () => true,
@@ -264,13 +266,14 @@ async function details(
     const isHidden =
       name.endsWith('/') || !isShown(name) || caller?.isRestricted?.(`metadata/${folder}${name}`, 'read');
     const key = isHidden ? undefined : await keyRecords.get(view, folder + name);
-    info.push([name, key ? keyData(key) : {}]);
+    info.push([name, key ? keyData(key, request) : {}]);
   }
   return Object.fromEntries(info);
 }
 
 export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   fields: detailedFields,
+  headers: [DETAILS_HEADER],
   help: { synopsis: 'Lists secrets together with their metadata.' },
   list: {
     summary: 'List the secrets at a path, with metadata',

@@ -1,4 +1,5 @@
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { Detail } from '@coffer/sdk';
 import type { Certificate, CertificateRequest } from '@coffer/x509';
 import {
   NO_URLS_WARNING,
@@ -83,7 +84,11 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
         );
         const { id: keyId, key } = await keyFor(pki, sent, context);
         const { parts, names } = authorityNames(sent);
-        const urls = await urlsForRoot(view, warn);
+        const details = pathLengthDetails(sent);
+        const urls = await urlsForRoot(view, (warning) => {
+          warn(warning);
+          details.push({ type: 'root-omits-urls', warning });
+        });
         if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
         warnOfRoot(sent, warn);
         const publicKey = Buffer.from(key.publicKey, 'base64');
@@ -111,6 +116,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
         await rebuildLists(pki, view, offLoop, nowMs, id);
         const shown = formatted(sent, certificate, sent.exported === 'exported' ? key : undefined, []);
         return {
+          details,
           data: {
             ...shown,
             issuing_ca: alone(sent, certificate),
@@ -126,8 +132,13 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
     },
   });
 
+const PATH_LENGTH_ZERO = 'The maximum path length is zero: the new CA cannot sign intermediate CAs.';
+
+const pathLengthDetails = (sent: { readonly max_path_length: number }): Detail[] =>
+  sent.max_path_length === 0 ? [{ type: 'path-length-zero', warning: PATH_LENGTH_ZERO }] : [];
+
 function warnOfLastAuthority(sent: { readonly max_path_length: number }, warn: (text: string) => void): void {
-  if (sent.max_path_length === 0) warn('The maximum path length is zero: the new CA cannot sign intermediate CAs.');
+  if (sent.max_path_length === 0) warn(PATH_LENGTH_ZERO);
 }
 
 function warnOfRoot(
@@ -229,6 +240,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
         const shown = formatted(sent, certificate, undefined, signers);
         const chain = shown.ca_chain ?? [];
         return {
+          details: pathLengthDetails(terms),
           data: {
             ...shown,
             ca_chain: [alone(sent, certificate), ...chain],

@@ -1,0 +1,2 @@
+/** Asks for client names. Vault and older releases ignore it. */
+export const DETAILS_HEADERS = { 'X-Coffer-Details': 'true' } as const;

@@ -1,0 +1,96 @@
+import { TestServer } from './access/test-server.fixture.ts';
+import type { Call } from './access/test-server.fixture.ts';
+
+const headers = { 'x-coffer-details': 'true' };
+const SECRET = 'team/kv/data/a';
+const POLICY = `path "kv/*" { capabilities = ["create", "read", "update"] }
+path "auth/token/create*" { capabilities = ["update"] }`;
+const POSE = { role_name: 'shop', username: 'ann', client_name: 'ann (userpass)' };
+
+let server: TestServer;
+let worker: string;
+let ann: string;
+
+const tokenOf = async (path: string, body: object, token = ''): Promise<string> =>
+  (await server.write(`team/auth/${path}`, body, token)).auth.client_token;
+const nameOf = async (token: string): Promise<string | undefined> =>
+  (await server.must({ path: 'team/auth/token/lookup-self', token, headers })).data.client_name;
+const namesIn = (rows: unknown): readonly string[] =>
+  [...new Set((rows as { client_name: string }[]).map((row) => row.client_name))].sort();
+
+async function appRole(name: string, type: string): Promise<string> {
+  const role = `team/auth/approle/role/${name}`;
+  await server.write(role, { role_id: `${name}-id`, token_policies: 'app', token_type: type });
+  const { data } = await server.write(`${role}/secret-id`, { metadata: JSON.stringify(POSE) });
+  return tokenOf('approle/login', { role_id: `${name}-id`, secret_id: data.secret_id });
+}
+
+beforeAll(async () => {
+  server = await TestServer.start();
+  await server.write('sys/namespaces/team');
+  await server.write('team/sys/mounts/kv', { type: 'kv-v2' });
+  await server.write('team/sys/policies/acl/app', { policy: POLICY });
+  for (const type of ['approle', 'userpass']) await server.write(`team/sys/auth/${type}`, { type });
+  await server.write('team/auth/userpass/users/ann', { password: 'right', token_policies: 'app' });
+  ann = await tokenOf('userpass/login/ann', { password: 'right' });
+  worker = await appRole('worker', 'service');
+  for (const token of [ann, worker, worker]) await server.write(SECRET, { data: { key: 'value' } }, token);
+  for (const token of [worker, await appRole('shop', 'batch')]) await server.must({ path: SECRET, token });
+});
+
+afterAll(() => server.stop());
+
+describe('client names', () => {
+  it('are in readers, previews, searches and incident reports', async () => {
+    const { readers } = (await server.write('team/sys/internal/audit/secret-readers', { path: 'kv/a' })).data;
+    expect(namesIn(readers)).toEqual(['shop (AppRole)', 'worker (AppRole)']);
+    const edit = { policy: 'path "other" { capabilities = ["read"] }' };
+    const { holders } = (await server.write('team/sys/policies/trial/acl/app', edit)).data;
+    expect(namesIn(holders)).toEqual(['ann (userpass)', 'worker (AppRole)']);
+    const { entries } = (await server.write('team/sys/internal/audit/search', { client_name: 'shop (AppRole)' })).data;
+    expect(namesIn(entries)).toEqual(['shop (AppRole)']);
+    const { tokens } = (await server.write('team/sys/incidents/report', { token: worker })).data;
+    expect(namesIn(tokens)).toEqual(['worker (AppRole)']);
+  });
+
+  it('are in the versions of a secret', async () => {
+    expect((await server.must({ path: 'team/kv/metadata/a', headers })).data.versions).toMatchObject({
+      1: { created_by: { client_name: 'ann (userpass)', actor: 'team-auth-userpass-ann' } },
+      3: { created_by: { client_name: 'worker (AppRole)', actor: 'team-auth-approle' } },
+    });
+  });
+
+  it.each(['kv/metadata/a', 'auth/token/lookup-self'])('are in %s only on request', async (path) => {
+    expect(JSON.stringify(await server.must({ path: `team/${path}`, token: ann }))).not.toContain('client_name');
+  });
+
+  it.each(['create', 'create-orphan'])('keep the login through %s, whatever the creator chooses', async (path) => {
+    const child = await tokenOf(`token/${path}`, { display_name: 'ann (userpass)', meta: POSE }, worker);
+    expect(await nameOf(child)).toBe('token-ann--userpass from worker (AppRole)');
+    expect(await nameOf(await tokenOf('token/create', { type: 'batch' }, child))).toBe('token from worker (AppRole)');
+  });
+});
+
+describe('details', () => {
+  const post = async (call: Call): Promise<object> =>
+    JSON.parse((await server.call({ method: 'POST', ...call })).text) as object;
+
+  it.each([
+    [SECRET, { data: {}, options: { cas: 0 } }, [{ type: 'cas-mismatch' }]],
+    ['team/auth/userpass/login/ann', { password: 'wrong' }, [{ type: 'wrong-password' }]],
+    ['team/auth/userpass/login/nobody', { password: 'wrong' }, [{ type: 'wrong-password' }]],
+    ['sys/policies/acl/bad', { policy: '\n}' }, [{ type: 'policy-syntax', line: 2, column: 1 }]],
+    ['nowhere', {}, []],
+  ])('describe an error of %s, only on request', async (path, body, details) => {
+    const plain = await post({ path, body });
+    expect(Object.keys(plain)).toEqual(['errors']);
+    expect(await post({ path, body, headers })).toMatchObject({ ...plain, details });
+  });
+
+  it('describe a warning, only on request', async () => {
+    await server.write('sys/mounts/pki', { type: 'pki' });
+    const call = { path: 'pki/root/generate/internal', body: { common_name: 'a', key_type: 'ec', max_path_length: 0 } };
+    expect(await post({ ...call, headers })).toMatchObject({ details: [{ type: 'path-length-zero' }] });
+    expect(await post(call)).not.toHaveProperty('details');
+  });
+});

@@ -1,0 +1,16 @@
+/** What an error means. Clients ignore types that they do not know. */
+export type ErrorDetail =
+  | { readonly type: 'outcome-unknown' }
+  | { readonly type: 'wrong-password' }
+  | { readonly type: 'cas-mismatch' }
+  | { readonly type: 'approval-required'; readonly approvers: string }
+  | { readonly type: 'mfa-required'; readonly methods: readonly { readonly name: string; readonly type: string }[] }
+  | { readonly type: 'mfa-failed'; readonly reason: string }
+  | { readonly type: 'private-address'; readonly host: string }
+  | { readonly type: 'policy-syntax'; readonly line: number; readonly column: number; readonly reason: string };
+
+/** What one of a response's `warnings` means. */
+export interface WarningDetail {
+  readonly type: 'access-may-remain' | 'path-length-zero' | 'root-omits-urls';
+  readonly warning: string;
+}
