@@ -8,7 +8,7 @@ import type { authorShape } from '../responses.ts';
 export function authorOf({ caller }: RequestContext, operation: AuthorOperation): Author | undefined {
   if (!caller) return undefined;
   const [actor, name] = [caller.displayName, caller.clientName?.()];
-  return { actor, client_id: caller.entityId, operation, clientName: name === actor ? undefined : name };
+  return { actor, client_id: caller.entityId, operation, ...(name && name !== actor && { clientName: name }) };
 }
 
 /**

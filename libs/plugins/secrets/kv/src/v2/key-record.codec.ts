@@ -82,9 +82,9 @@ function packAuthor(author: Author | undefined, before?: Author): PackedAuthor {
 
 function unpackAuthor(packed: PackedAuthor, before?: Author): Author | undefined {
   if (packed === NOBODY) return undefined;
-  return packed === AS_BEFORE
-    ? before
-    : { actor: packed[0], client_id: packed[1], operation: packed[2], clientName: packed[3] };
+  if (packed === AS_BEFORE) return before;
+  const [actor, client_id, operation, clientName] = packed;
+  return clientName === undefined ? { actor, client_id, operation } : { actor, client_id, operation, clientName };
 }
 
 function packedText(key: KeyRecord): string {

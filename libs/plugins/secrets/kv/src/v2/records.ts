@@ -28,7 +28,7 @@ export interface Author {
   /** The display name of its token. */
   readonly actor: string;
   /** Since 0.5.0, where it differs from `actor`. */
-  readonly clientName?: string | undefined;
+  readonly clientName?: string;
   /** Its entity; '' for a token without one. */
   readonly client_id: string;
   /** An `AuthorOperation`, or in imported versions whatever Vault recorded, such as `upgrade`. */
