@@ -117,3 +117,14 @@ it('changes no number of an entry, and compares them as they are written', async
       '<json:number name="n">12345678901234567890123</json:number>',
   );
 });
+
+it.each([
+  ['/auth/display_name', undefined],
+  ['/auth/metadata/role_name', undefined],
+  ['/auth/policies', 'worker (AppRole)'],
+])('hides the client name with what it repeats: %s', async (field, name) => {
+  const auth = { client_name: 'worker (AppRole)' };
+  const entry = { auth, response: { auth: { ...auth } } };
+  (await parseExclusions(JSON.stringify([{ fields: [field, `/response${field}`] }])))?.(entry);
+  expect([entry.auth.client_name, entry.response.auth.client_name]).toEqual([name, name]);
+});
