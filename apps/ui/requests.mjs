@@ -22,6 +22,7 @@ const MOUNTS = {
   totp: ['sys/mounts', { type: 'totp' }],
   transit: ['sys/mounts', { type: 'transit' }],
   database: ['sys/mounts', { type: 'database' }],
+  approle: ['sys/auth', { type: 'approle' }],
   userpass: ['sys/auth', { type: 'userpass' }],
   github: ['sys/auth', { type: 'github' }],
   okta: ['sys/auth', { type: 'okta' }],

@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { parseTruth } from '@coffer/kernel';
 import type { ApiResponse } from '@coffer/api-client';
 import { LoginError } from '@coffer/login-method';
@@ -70,16 +71,16 @@ const unknownAuth = (token: string): Auth => ({
 });
 
 /** @param data of a token lookup */
-export function authOf(token: string, data: Readonly<Record<string, unknown>>): Auth {
-  const policies = (data.policies ?? []) as readonly string[];
-  const identity = (data.identity_policies ?? null) as readonly string[] | null;
+export function authOf(token: string, data: Partial<Data<'GET auth/token/lookup-self'>>): Auth {
+  const policies = data.policies ?? [];
+  const identity = data.identity_policies ?? null;
   return {
     ...unknownAuth(typeof data.id === 'string' ? data.id : token),
     accessor: String(data.accessor ?? ''),
     policies: [...policies, ...(identity ?? [])],
     token_policies: policies,
     identity_policies: identity,
-    metadata: (data.meta ?? null) as Readonly<Record<string, string>> | null,
+    metadata: data.meta ?? null,
     lease_duration: Number(data.ttl ?? 0),
     renewable: Boolean(data.renewable),
   };

@@ -1,4 +1,5 @@
 import type { ApiClient } from '@coffer/api-client';
+import type { Data } from '@coffer/api-types';
 
 export interface VisibleMount {
   /** Ends with `/`. That of an auth method lacks `auth/`. */
@@ -8,9 +9,7 @@ export interface VisibleMount {
   readonly isKv2: boolean;
 }
 
-type Table = Readonly<
-  Record<string, { readonly type: string; readonly options?: { readonly version?: string } | null }>
->;
+type Table = Data<'GET sys/internal/ui/mounts'>['secret' | 'auth'];
 
 /** The mounts in which the token has any capability. It needs no policy for this. @throws ApiError, ConnectionError */
 export async function visibleMounts(client: ApiClient): Promise<Record<'secret' | 'auth', readonly VisibleMount[]>> {

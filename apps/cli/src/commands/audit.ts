@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
@@ -19,7 +20,7 @@ const auditList: Command = {
   async run({ client, flags, print }) {
     const answer = await withErrorPrefix('Error listing audits', client.send({ method: 'GET', path: 'sys/audit' }));
     if (!answer?.data) throw new CommandError('Error listing audits: data from server response is empty');
-    const devices = answer.data as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+    const devices = answer.data as Readonly<Record<string, Partial<Data<'GET sys/audit'>[string]>>>;
     const paths = Object.keys(devices).sort();
     if (print.value(new Map(paths.map((path) => [path, devices[path]])))) return 0;
     if (paths.length === 0) {
@@ -30,7 +31,7 @@ const auditList: Command = {
     const rows = paths.map((path) => {
       const device = devices[path] ?? {};
       const simple = [path, String(device.type), String(device.description ?? '')];
-      const options = Object.entries((device.options ?? {}) as Readonly<Record<string, string>>)
+      const options = Object.entries(device.options ?? {})
         .map(([key, value]) => `${key}=${value}`)
         .join(' ');
       return detailed ? [...simple, device.local === true ? 'local' : 'replicated', options] : simple;

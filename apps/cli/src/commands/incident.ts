@@ -57,7 +57,7 @@ const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
 /** Under strict replication, a response that no secondary confirms fails, but has taken effect on the primary. */
 function unconfirmed(error: unknown): ApiResponse {
   if (!(error instanceof ApiError) || !error.body?.data) throw error;
-  const report = error.body.data as unknown as IncidentReport;
+  const report = error.body.data as IncidentReport;
   return { data: { ...report, contained: false, unconfirmed: true, warnings: [...error.errors, ...report.warnings] } };
 }
 
@@ -70,7 +70,7 @@ async function send(
   const failure = action === 'report' ? 'Error creating the incident report' : 'Error responding to the incident';
   const response = await withErrorPrefix(failure, client.send(requestOf(action, body)).catch(unconfirmed));
   if (!response?.data) throw new CommandError(`${failure}: the response is wrapped or needs approval`);
-  const report = response.data as unknown as IncidentReport;
+  const report = response.data as IncidentReport;
   // A failure has them among its errors and data.
   if (report.unconfirmed) print.warn(report.warnings);
   // The server adds these after the report is made, when it has waited for the other sites.

@@ -35,7 +35,7 @@ export const namespaceUsage: Command = {
     const response = await withErrorPrefix('Error reading namespace usage', client.send({ method: 'GET', path }));
     if (!response?.data) throw new CommandError('Namespace not found');
     if (print.value(response.data)) return 0;
-    const { usage, quotas } = response.data as unknown as Usage;
+    const { usage, quotas } = response.data as Usage;
     const rows = Object.entries(usage).map(([resource, used]) => rowOf(resource, used, quotas));
     print.line(titledTable(['Resource', 'Used', 'Limit'], rows));
     return 0;

@@ -42,7 +42,7 @@ export async function fetchReport<Report extends Coverage>(
     client.send({ method: 'POST', path: `sys/internal/audit/${route}`, body }),
   );
   if (!response?.data) throw new CommandError(`${failure}: the response has no data`);
-  return response.data as unknown as Report;
+  return response.data as Report;
 }
 
 /** The period, and why the report is incomplete. */

@@ -5,7 +5,7 @@ import { cleanPath, orMissing } from '../commands/generic.ts';
 import { titledTable } from '../output/table.ts';
 import { readIssuer, relationOf } from './issuer.ts';
 import type { Relation } from './issuer.ts';
-import type { KeyInfo } from '@coffer/api-types';
+import type { Data, KeyInfo } from '@coffer/api-types';
 
 /** Answers of yes and no by name, with an empty line behind the table. @returns the exit code */
 function printAnswers(
@@ -60,7 +60,7 @@ async function pkiMounts(client: ApiClient): Promise<readonly string[]> {
     client.send({ method: 'GET', path: 'sys/mounts' }),
     1,
   );
-  const mounts = Object.entries(answer?.data ?? {}) as readonly (readonly [string, { readonly type?: string }])[];
+  const mounts = Object.entries((answer?.data ?? {}) as Data<'GET sys/mounts'>);
   return mounts.filter(([, { type }]) => type === 'pki').map(([path]) => cleanPath(path));
 }
 

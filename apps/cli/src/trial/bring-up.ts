@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConnectionError } from '@coffer/api-client';
+import type { Responses } from '@coffer/api-types';
 import { systemClock } from '@coffer/kernel';
 import { checkPorts } from './check-ports.ts';
 import { readKeys, restoreAdvice, startOverAdvice, writeKeys } from './keys-file.ts';
@@ -31,11 +32,7 @@ export interface RunningTrial extends Trial {
   readonly active: TrialNode;
 }
 
-interface SealStatus {
-  readonly initialized: boolean;
-  readonly sealed: boolean;
-  readonly t: number;
-}
+type SealStatus = Responses['GET sys/seal-status'];
 
 const sealStatus = async (node: TrialNode): Promise<Partial<SealStatus>> =>
   (await node.request<SealStatus>({ method: 'GET', path: 'sys/seal-status' })).body;
@@ -101,7 +98,7 @@ async function unseal(node: TrialNode, trial: Trial, shares: readonly string[]):
 }
 
 async function isActive(node: TrialNode): Promise<boolean> {
-  return (await node.request<{ is_self: boolean }>({ method: 'GET', path: 'sys/leader' })).body.is_self === true;
+  return (await node.request<Responses['GET sys/leader']>({ method: 'GET', path: 'sys/leader' })).body.is_self === true;
 }
 
 /** Waits until one node is active, and the others are its standbys and serve requests. @returns the active node */
@@ -111,7 +108,7 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
     const states = await Promise.all(
       nodes.map(async (node) => ({
         node,
-        ...(await node.request<{ cluster_id: string; replication_performance_mode: string }>({
+        ...(await node.request<Responses['GET sys/health']>({
           method: 'GET',
           path: 'sys/health',
         })),

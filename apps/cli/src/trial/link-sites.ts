@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Responses } from '@coffer/api-types';
 import { DR } from '../commands/operator/replication-status.ts';
 import type { ReplicationStatus } from '../commands/operator/replication-status.ts';
 import { waitFor } from './bring-up.ts';
@@ -36,9 +37,13 @@ export async function linkSites(
     );
   if (mode !== 'disabled' || paused) return;
   await write(primary, `${kind}/primary/enable`);
-  const activation = await write<{ wrap_info: { token: string } }>(primary, `${kind}/primary/secondary-token`, {
-    id: kind,
-  });
+  const activation = await write<NonNullable<Responses['POST sys/replication/dr/primary/secondary-token']>>(
+    primary,
+    `${kind}/primary/secondary-token`,
+    {
+      id: kind,
+    },
+  );
   await write(secondary, `${kind}/secondary/enable`, { token: activation.wrap_info?.token });
   // A secondary keeps its own unseal key, and has the primary's tokens.
   const file = join(secondary.data, 'init.json');

@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { ApiError } from '../api/api-error.ts';
 import { encodePath } from '../api/call.ts';
 import type { Values } from './layouts/object-kind.ts';
@@ -79,7 +80,7 @@ export function csrStep({ mount, commonName, keyType }: Intermediate): PlanStep 
   const path = `${mount}intermediate/generate/internal`;
   const run = async (made: Made): Promise<readonly string[]> => {
     const body = { common_name: commonName, key_type: keyType, exclude_cn_from_sans: true };
-    const { data, warnings } = await send<{ csr: string; key_id: string }>('POST', path, body);
+    const { data, warnings } = await send<Data<'POST {pki}/intermediate/generate/{exported}'>>('POST', path, body);
     if (!data) throw new ApiError(500, `${path} returned no CSR`);
     Object.assign(made, { csr: data.csr, keyId: data.key_id });
     return warnings ?? [];
@@ -91,9 +92,9 @@ export function signStep({ commonName, ttl, constraints }: Intermediate, signer:
   const path = `${signer}root/sign-intermediate`;
   const run = async (made: Made): Promise<readonly string[]> => {
     const body = { csr: made.csr, common_name: commonName, ttl, exclude_cn_from_sans: true, ...constraints };
-    const { data, ...reply } = await send<{ certificate: string; ca_chain: readonly string[] }>('POST', path, body);
+    const { data, ...reply } = await send<Data<'POST {pki}/root/sign-intermediate'>>('POST', path, body);
     if (!data) throw new ApiError(500, `${path} returned no certificate`);
-    made.bundle = [...new Set([data.certificate, ...data.ca_chain])].join('\n');
+    made.bundle = [...new Set([data.certificate, ...(data.ca_chain ?? [])])].join('\n');
     return unexpected(reply);
   };
   const uses = ['signer', 'ttl', 'domains', ...Object.keys(constraints)];
@@ -105,7 +106,7 @@ export function importStep(mount: string, pasted?: string): PlanStep {
   const path = `${mount}intermediate/set-signed`;
   const run = async (made: Made): Promise<readonly string[]> => {
     const certificate = pasted ?? made.bundle;
-    const { data, warnings } = await send<{ mapping: Record<string, string> }>('POST', path, { certificate });
+    const { data, warnings } = await send<Data<'POST {pki}/intermediate/set-signed'>>('POST', path, { certificate });
     const [issuerId] = Object.entries(data?.mapping ?? {}).find(([, keyId]) => keyId === made.keyId) ?? [];
     if (issuerId === undefined)
       throw new ApiError(400, 'The certificate was imported, but it is not the one for this CSR. Paste that one');

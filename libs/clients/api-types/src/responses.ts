@@ -25,6 +25,7 @@ export interface Responses {
   'DELETE {kv}/metadata/{path}': EmptyResult | undefined;
   'DELETE {totp}/keys/{name}': EmptyResult | undefined;
   'GET auth/token/lookup-self': AuthTokenReadLookupResult;
+  'GET auth/{approle}/role/{role_name}/role-id': AuthApproleReadRoleByRoleNameRoleIdResult;
   'GET auth/{oidc}/oidc/callback': AuthResult;
   'GET identity/entity/id/{id}': IdentityReadEntityIdByIdResult;
   'GET identity/entity/id/{id}/access': IdentityReadEntityIdByIdAccessResult;
@@ -37,6 +38,8 @@ export interface Responses {
   'GET sys/events/config': SysReadEventsConfigResult;
   'GET sys/events/webhooks/{name}': SysReadEventsWebhooksByNameResult;
   'GET sys/events/webhooks/{name}/deliveries': SysReadEventsWebhooksByNameDeliveriesResult;
+  'GET sys/ha-status': SysReadHaStatusResult;
+  'GET sys/health': SysReadHealthResult;
   'GET sys/import-hold': SysReadImportHoldResult;
   'GET sys/import-job': SysReadImportJobResult;
   'GET sys/incidents/exposed/{path}': SysReadIncidentsExposedByPathResult;
@@ -46,6 +49,7 @@ export interface Responses {
   'GET sys/internal/ui/namespaces': ListResult;
   'GET sys/internal/ui/resultant-acl': SysReadInternalUiResultantAclResult;
   'GET sys/internal/ui/session': SysReadInternalUiSessionResult;
+  'GET sys/leader': SysReadLeaderResult;
   'GET sys/leases': SysReadLeasesResult;
   'GET sys/metrics': SysReadMetricsResult;
   'GET sys/mounts': SysReadMountsResult;
@@ -67,8 +71,10 @@ export interface Responses {
   'GET sys/seal-status': SysReadSealStatusResult;
   'GET sys/secrets/search': SysReadSecretsSearchResult;
   'GET sys/storage/raft/autopilot/state': SysReadStorageRaftAutopilotStateResult;
+  'GET sys/storage/raft/configuration': SysReadStorageRaftConfigurationResult;
   'GET sys/storage/raft/snapshot-auto/config/{name}': SysReadStorageRaftSnapshotAutoConfigByNameResult;
   'GET sys/storage/raft/snapshot-auto/status/{name}': SysReadStorageRaftSnapshotAutoStatusByNameResult;
+  'GET sys/storage/raft/status': SysReadStorageRaftStatusResult;
   'GET sys/tasks/failing': SysReadTasksFailingResult;
   'GET {database}/config/{name}': DatabaseReadConfigByNameResult;
   'GET {database}/creds/{name}': DatabaseReadCredsByNameResult;
@@ -116,6 +122,7 @@ export interface Responses {
   'POST auth/token/renew-self': AuthResult;
   'POST auth/token/revoke-accessor': EmptyResult | undefined;
   'POST auth/token/revoke-self': EmptyResult | undefined;
+  'POST auth/{approle}/role/{role_name}/secret-id': AuthApproleWriteRoleByRoleNameSecretIdResult;
   'POST auth/{cert}/login': AuthResult;
   'POST auth/{github}/login': AuthResult;
   'POST auth/{oidc}/oidc/auth_url': AuthOidcWriteOidcAuthUrlResult;
@@ -207,8 +214,11 @@ export interface Responses {
   'POST {kv}/data/{path}': KvWriteDataByPathResult;
   'POST {kv}/destroy/{path}': EmptyResult | undefined;
   'POST {kv}/undelete/{path}': EmptyResult | undefined;
+  'POST {pki}/intermediate/generate/{exported}': PkiWriteIntermediateGenerateByExportedResult;
+  'POST {pki}/intermediate/set-signed': PkiWriteIntermediateSetSignedResult;
   'POST {pki}/issue/{role}': PkiWriteIssueByRoleResult;
   'POST {pki}/revoke': PkiWriteRevokeResult | undefined;
+  'POST {pki}/root/sign-intermediate': PkiWriteRootSignIntermediateResult;
   'POST {pki}/sign/{role}': PkiWriteIssueByRoleResult;
   'POST {ssh}/config/ca': SshReadConfigCaResult;
   'POST {ssh}/sign/{role}': SshWriteSignByRoleResult;
@@ -232,6 +242,21 @@ export type Data<R extends keyof Responses> = Member<Responses[R], 'data'>;
 
 /** The details of one entry of a list. */
 export type KeyInfo<R extends keyof Responses> = Member<Member<Data<R>, 'key_info'>, string>;
+
+type AuthApproleReadRoleByRoleNameRoleIdResult = Envelope & {
+  readonly data: { readonly role_id: string };
+  readonly auth: null;
+};
+
+type AuthApproleWriteRoleByRoleNameSecretIdResult = Envelope & {
+  readonly data: {
+    readonly secret_id: string;
+    readonly secret_id_accessor: string;
+    readonly secret_id_num_uses: number;
+    readonly secret_id_ttl: number;
+  };
+  readonly auth: null;
+};
 
 type AuthOidcWriteOidcAuthUrlResult = Envelope & {
   readonly data: {
@@ -939,6 +964,27 @@ type PkiReadIssuerByIssuerRefJsonResult = Envelope & {
   readonly auth: null;
 };
 
+type PkiWriteIntermediateGenerateByExportedResult = Envelope & {
+  readonly data: {
+    readonly csr: string;
+    readonly key_id: string;
+    readonly private_key?: string;
+    readonly private_key_type?: string;
+  };
+  readonly auth: null;
+};
+
+type PkiWriteIntermediateSetSignedResult = Envelope & {
+  readonly data: {
+    readonly mapping: Readonly<Record<string, string>>;
+    readonly imported_keys: readonly string[] | null;
+    readonly imported_issuers: readonly string[] | null;
+    readonly existing_keys: readonly string[] | null;
+    readonly existing_issuers: readonly string[] | null;
+  };
+  readonly auth: null;
+};
+
 type PkiWriteIssueByRoleResult = Envelope & {
   readonly data: {
     readonly certificate: string;
@@ -960,6 +1006,19 @@ type PkiWriteRevokeResult = Envelope & {
     readonly revocation_time: number;
     readonly revocation_time_rfc3339: string;
   } | null;
+  readonly auth: null;
+};
+
+type PkiWriteRootSignIntermediateResult = Envelope & {
+  readonly data: {
+    readonly certificate: string;
+    readonly issuing_ca?: string;
+    readonly ca_chain?: readonly string[];
+    readonly private_key?: string;
+    readonly private_key_type?: string;
+    readonly serial_number: string;
+    readonly expiration: number;
+  };
   readonly auth: null;
 };
 
@@ -1226,6 +1285,49 @@ type SysReadEventsWebhooksByNameResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadHaStatusResult = Envelope & {
+  readonly data: {
+    readonly nodes: readonly {
+      readonly hostname: string;
+      readonly api_address: string;
+      readonly cluster_address: string;
+      readonly active_node: boolean;
+      readonly last_echo: string | null;
+      readonly version: string;
+      readonly upgrade_version: string;
+      readonly redundancy_zone: string;
+      readonly clock_skew_ms: number;
+      readonly echo_duration_ms: number;
+      readonly replication_primary_canary_age_ms: number;
+    }[];
+  };
+  readonly auth: null;
+};
+
+type SysReadHealthResult = {
+  readonly initialized: boolean;
+  readonly sealed: boolean;
+  readonly standby: boolean;
+  readonly removed_from_cluster?: boolean;
+  readonly replication_performance_mode: string;
+  readonly replication_dr_mode: string;
+  readonly replication_dr_unconfirmed?: boolean;
+  readonly server_time_utc: number;
+  readonly version: string;
+  readonly cluster_name?: string;
+  readonly cluster_id?: string;
+  readonly storage_status?: string;
+  readonly storage_error?: string;
+  readonly seal_error?: string;
+  readonly clock_skew_ms: number;
+  readonly clock_hold?: boolean;
+  readonly clock_hold_remaining_seconds?: number;
+  readonly performance_standby: boolean;
+  readonly enterprise: boolean;
+  readonly echo_duration_ms: number;
+  readonly replication_primary_canary_age_ms: number;
+};
+
 type SysReadImportHoldResult = Envelope & {
   readonly data: {
     readonly held: boolean;
@@ -1467,6 +1569,18 @@ type SysReadInternalUiSessionResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadLeaderResult = {
+  readonly ha_enabled: boolean;
+  readonly is_self: boolean;
+  readonly active_time: string;
+  readonly leader_address: string;
+  readonly leader_cluster_address: string;
+  readonly raft_committed_index?: number;
+  readonly raft_applied_index?: number;
+  readonly performance_standby: boolean;
+  readonly performance_standby_last_remote_wal: number;
+};
+
 type SysReadLeasesResult = Envelope & {
   readonly data: {
     readonly lease_count: number;
@@ -1476,6 +1590,7 @@ type SysReadLeasesResult = Envelope & {
 };
 
 type SysReadMetricsResult = {
+  readonly Gauges?: readonly { readonly Name: string; readonly Value: number; readonly [name: string]: unknown }[];
   readonly node_id?: string;
   readonly samples?: readonly {
     readonly end_time: string;
@@ -1904,6 +2019,22 @@ type SysReadStorageRaftAutopilotStateResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadStorageRaftConfigurationResult = Envelope & {
+  readonly data: {
+    readonly config: {
+      readonly index: number;
+      readonly servers: readonly {
+        readonly node_id: string;
+        readonly address: string;
+        readonly leader: boolean;
+        readonly protocol_version: string;
+        readonly voter: boolean;
+      }[];
+    };
+  };
+  readonly auth: null;
+};
+
 type SysReadStorageRaftSnapshotAutoConfigByNameResult = Envelope & {
   readonly data: {
     readonly interval: number;
@@ -1943,6 +2074,36 @@ type SysReadStorageRaftSnapshotAutoStatusByNameResult = Envelope & {
     readonly next_snapshot_start: string | null;
     readonly snapshot_start: string | null;
     readonly snapshot_url: string;
+  };
+  readonly auth: null;
+};
+
+type SysReadStorageRaftStatusResult = Envelope & {
+  readonly data: {
+    readonly node_id: string;
+    readonly disk: string;
+    readonly disk_error: string;
+    readonly disk_bytes: number;
+    readonly disk_free_bytes: number;
+    readonly audit_disk_free_bytes?: number;
+    readonly state_bytes: number;
+    readonly log_entries: number;
+    readonly log_bytes: number;
+    readonly log_first_index: number;
+    readonly log_last_index: number;
+    readonly commit_index: number;
+    readonly applied_index: number;
+    readonly digest: string;
+    readonly scrub_age_seconds: number;
+    readonly term: number;
+    readonly last_write_ms: number;
+    readonly longest_write_ms: number;
+    readonly decryption_check?: {
+      readonly status: string;
+      readonly records?: number;
+      readonly failed?: number;
+      readonly not_checked?: number;
+    };
   };
   readonly auth: null;
 };

@@ -50,7 +50,13 @@ export const failingTasksResponse = returns.data({
   }),
 });
 
-const historyShape = {
+const metricsShape = {
+  Gauges: schema
+    .array(
+      'In the default format: the gauges.',
+      schema.object('A gauge.', { Name: schema.string('Its name.'), Value: schema.float('Its value.') }).open(),
+    )
+    .optional(),
   node_id: schema.string('With `format=history`: ID of the node.').optional(),
   samples: schema
     .array('With `format=history`: the last hour.', {
@@ -67,7 +73,7 @@ const historyShape = {
 };
 
 export const metricsResponse = returns.bare(
-  schema.object('The metrics, in the requested format.', historyShape).open(),
+  schema.object('The metrics, in the requested format.', metricsShape).open(),
   { contentTypes: ['text/plain'] },
 );
 

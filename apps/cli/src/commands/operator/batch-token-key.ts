@@ -5,8 +5,6 @@ import type { Data } from '@coffer/api-types';
 
 const PATH = 'sys/rotate/batch-token-key';
 
-type KeyVersion = Data<'GET sys/rotate/batch-token-key'>['keys'][number];
-
 export const batchTokenKey: Command = {
   name: 'operator batch-token-key',
   synopsis: 'Shows, rotates and retires the keys of batch tokens',
@@ -34,7 +32,7 @@ export const batchTokenKey: Command = {
     if (flags.bool('retire')) status = await send('retiring', 'POST', `${PATH}/retire`);
     status ??= await send('reading', 'GET', PATH);
     if (print.value(status)) return 0;
-    const { keys } = status as { readonly keys: readonly KeyVersion[] };
+    const { keys } = status as Data<'GET sys/rotate/batch-token-key'>;
     const rows = keys.map((key) => [String(key.version), key.creation_time ?? 'n/a', key.rotation_time ?? 'n/a']);
     print.line(titledTable(['Version', 'Created', 'Rotated'], rows));
     return 0;

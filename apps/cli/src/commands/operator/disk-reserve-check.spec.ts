@@ -21,7 +21,7 @@ const connect: ConnectToNode = (id = 'roomy') => {
   const responses: Record<string, Record<string, unknown>> = {
     'sys/seal-status': { storage_type: 'raft' },
     'sys/storage/raft/configuration': { data: { config: { servers } } },
-    'sys/ha-status': { nodes: IDS.map((each) => ({ api_address: each })) },
+    'sys/ha-status': { data: { nodes: IDS.map((each) => ({ api_address: each })) } },
     'sys/storage/raft/status': { data: { node_id: id, disk_free_bytes: free } },
     'sys/metrics': { Gauges: reserve.map((Value) => ({ Name: 'vault.raft_storage.disk.reserve_bytes', Value })) },
   };

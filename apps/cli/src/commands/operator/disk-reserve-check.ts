@@ -1,6 +1,7 @@
 /* The part of `operator upgrade check` that compares each Raft voter's free space with its disk reserve. */
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import type { Responses } from '@coffer/api-types';
 import type { Printer } from '../../output/printer.ts';
 import { titledTable } from '../../output/table.ts';
 
@@ -29,8 +30,8 @@ export interface DiskReserveReport {
 /** Whether the node would make the cluster reject writes. */
 export const lacksSpace = ({ status }: NodeSpace): boolean => status === 'below' || status === 'at_risk';
 
-const read = async <T>(client: ReturnType<ConnectToNode>, path: string): Promise<T> =>
-  (await client.send({ method: 'GET', path })) as T;
+const read = async <R extends keyof Responses>(client: ReturnType<ConnectToNode>, request: R): Promise<Responses[R]> =>
+  (await client.send({ method: 'GET', path: request.slice('GET '.length) })) as Responses[R];
 
 /** Asks each node, since none reports the space of the others. Failed requests are listed in `errors`. */
 export async function checkDiskReserve(connect: ConnectToNode): Promise<DiskReserveReport> {
@@ -50,24 +51,20 @@ export async function checkDiskReserve(connect: ConnectToNode): Promise<DiskRese
 async function membersOf(
   client: ReturnType<ConnectToNode>,
 ): Promise<{ voters: string[]; addresses: (string | undefined)[] } | undefined> {
-  const { storage_type: type } = await read<{ storage_type: string }>(client, 'sys/seal-status');
+  const { storage_type: type } = await read(client, 'GET sys/seal-status');
   if (type !== 'raft' && type !== 'file') return undefined;
-  type Configuration = { data: { config: { servers: { node_id: string; voter: boolean }[] } } };
-  const { servers } = (await read<Configuration>(client, 'sys/storage/raft/configuration')).data.config;
+  const { servers } = (await read(client, 'GET sys/storage/raft/configuration')).data.config;
   const voters = servers.filter(({ voter }) => voter).map(({ node_id: id }) => id);
   // A sole node's own address may not be reachable from here.
   if (servers.length === 1) return { voters, addresses: [undefined] };
-  const { nodes } = await read<{ nodes: { api_address: string }[] }>(client, 'sys/ha-status');
+  const { nodes } = (await read(client, 'GET sys/ha-status')).data;
   return { voters, addresses: nodes.map((node) => node.api_address).filter(Boolean) };
 }
 
 async function spaceOf(connect: ConnectToNode, address: string | undefined): Promise<NodeSpace> {
   const client = connect(address);
-  const { data } = await read<{ data: { node_id: string; disk_free_bytes: number } }>(
-    client,
-    'sys/storage/raft/status',
-  );
-  const { Gauges } = await read<{ Gauges: { Name: string; Value: number }[] }>(client, 'sys/metrics');
+  const { data } = await read(client, 'GET sys/storage/raft/status');
+  const { Gauges = [] } = await read(client, 'GET sys/metrics');
   const reserve = Gauges.find(({ Name }) => RESERVE_GAUGE.test(Name))?.Value;
   const ifShort = reserve === undefined ? 'at_risk' : 'below';
   const status = data.disk_free_bytes < (reserve ?? RESERVE_BYTES_MAX) ? ifShort : 'ok';

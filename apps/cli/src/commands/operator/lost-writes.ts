@@ -35,7 +35,7 @@ export async function readReport(client: ApiClient): Promise<LostWritesReport> {
     throw new CommandError(`${address} has no report of lost writes. A former primary has one after update-primary.`);
   if (!Array.isArray(response.data.objects))
     throw new CommandError(`${address} runs a release that reports only leases. Read ${LOST_WRITES} there.`);
-  return response.data as unknown as LostWritesReport;
+  return response.data as LostWritesReport;
 }
 
 export const exitCodeOf = ({ complete, remaining }: LostWritesReport): number =>

@@ -48,7 +48,7 @@ function usageTable({ by_namespace: namespaces, total }: Usage): string {
 
 function show({ print }: CommandContext, answer: ApiResponse): number {
   if (print.format !== 'table') return print.secret(answer);
-  const usage = answer.data as unknown as Usage;
+  const usage = answer.data as Usage;
   print.line(`Period start: ${usage.start_time}\nPeriod end: ${usage.end_time}\n`);
   print.line(usageTable(usage));
   return 0;

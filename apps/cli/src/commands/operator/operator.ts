@@ -1,4 +1,5 @@
 import type { ApiResponse } from '@coffer/api-client';
+import type { Data } from '@coffer/api-types';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
@@ -299,11 +300,11 @@ const members: Command = {
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
   async run({ client, print }) {
     const answer = await client.send({ method: 'GET', path: 'sys/ha-status' });
-    const nodes = (answer?.nodes ?? answer?.data?.nodes ?? []) as readonly Readonly<Record<string, unknown>>[];
+    const nodes = (answer?.nodes ?? answer?.data?.nodes ?? []) as Data<'GET sys/ha-status'>['nodes'];
     if (print.value({ Nodes: nodes })) return 0;
     // few have zones: a column for those who do
     const zones = nodes.some((node) => node.redundancy_zone);
-    const columns: readonly (readonly [string, string])[] = [
+    const columns: readonly (readonly [string, keyof (typeof nodes)[number]])[] = [
       ['Host Name', 'hostname'],
       ['API Address', 'api_address'],
       ['Cluster Address', 'cluster_address'],

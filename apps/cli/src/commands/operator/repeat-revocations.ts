@@ -52,7 +52,7 @@ function inOrder(objects: readonly LostObject[]): readonly LostObject[] {
 async function readAgain(sites: Sites, { id }: LostObject): Promise<LostObject | undefined> {
   await caughtUp(sites);
   const reading = sites.former.send({ method: 'GET', path: `${LOST_WRITES}/${id}` });
-  return (await withErrorPrefix('Error reading the report', reading))?.data as unknown as LostObject | undefined;
+  return (await withErrorPrefix('Error reading the report', reading))?.data as LostObject | undefined;
 }
 
 async function repeat({ print }: CommandContext, sites: Sites, listed: LostObject, outcome: Outcome): Promise<void> {

@@ -19,7 +19,7 @@ export async function readStatus(client: ApiClient): Promise<ReplicationStatus> 
   const what = `Error reading the replication status of ${client.settings.address}`;
   const response = await withErrorPrefix(what, client.send({ method: 'GET', path: `${DR}/status` }));
   if (typeof response?.data?.mode !== 'string') throw new CommandError(`${what}: the response has no mode`);
-  return response.data as unknown as ReplicationStatus;
+  return response.data as ReplicationStatus;
 }
 
 const ROWS: readonly (readonly [string, string])[] = [

@@ -66,7 +66,7 @@ export const policyExplain: Command = {
       `Error explaining ${path}`,
       client.send({ method: 'POST', path: 'sys/internal/explain', body }),
     );
-    if (!print.value(answer?.data ?? {})) show(context, answer?.data as unknown as Explanation);
+    if (!print.value(answer?.data ?? {})) show(context, answer?.data as Explanation);
     return 0;
   },
 };

@@ -14,7 +14,7 @@ async function readHistory(context: CommandContext, query: Readonly<Record<strin
   const path = `sys/policies/history/acl/${nameOf(context)}`;
   const response = await withErrorPrefix(failure, context.client.send({ method: 'GET', path, query }));
   if (!response?.data) throw new CommandError(`${failure}: the response has no data`);
-  return response.data as unknown as History;
+  return response.data as History;
 }
 
 const history: Command = {

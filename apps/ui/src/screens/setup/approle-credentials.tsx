@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
@@ -11,7 +12,7 @@ import { listed } from '../../words/time.ts';
 import { Answer } from '../engines/answer.tsx';
 import '../engines/settings/settings.css';
 
-type SecretId = Readonly<Record<'secret_id' | 'secret_id_accessor', string>>;
+type SecretId = Pick<Data<'POST auth/{approle}/role/{role_name}/secret-id'>, 'secret_id' | 'secret_id_accessor'>;
 
 const NOT_SECRET = [{ name: 'secret_id_accessor', schema: {}, isRequired: false }];
 
@@ -34,7 +35,8 @@ export function AppRoleCredentials({ mount, name }: { readonly mount: string; re
   const { data: roleId, error } = useQuery({
     queryKey: ['thing', idPath],
     enabled: may(idPath, 'read'),
-    queryFn: async () => (await sendForData<{ role_id: string }>('GET', idPath)).role_id,
+    queryFn: async () =>
+      (await sendForData<Data<'GET auth/{approle}/role/{role_name}/role-id'>>('GET', idPath)).role_id,
   });
   const [secret, setSecret] = useState<SecretId>();
   const [status, setStatus] = useState({ text: '', failed: false });

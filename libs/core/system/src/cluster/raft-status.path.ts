@@ -1,5 +1,7 @@
 import { definePath } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
+import { raftStatusResponse } from './responses.ts';
+import type { decryptionCheckShape } from './responses.ts';
 
 /** How this very node's raft storage is: sizes in bytes, times in milliseconds. */
 export interface RaftStatusReport {
@@ -36,7 +38,7 @@ export interface DecryptionCheckStatus {
   readonly counts?: { readonly records: number; readonly failed: number; readonly notChecked: number };
 }
 
-const checkData = ({ status, counts }: DecryptionCheckStatus): object => ({
+const checkData = ({ status, counts }: DecryptionCheckStatus): Infer<typeof decryptionCheckShape> => ({
   status,
   ...(counts && { records: counts.records, failed: counts.failed, not_checked: counts.notChecked }),
 });
@@ -63,7 +65,8 @@ export function raftStatusPaths(
       read: {
         summary: 'Read the Raft storage status',
         runs: 'local',
-        handler: (): Response => {
+        response: raftStatusResponse,
+        handler: () => {
           const status = raft.storageStatus();
           const auditBytes = auditFreeBytes();
           const check = decryptionCheck();

@@ -2,6 +2,7 @@ import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { operationTokenField } from './operation-token-field.ts';
+import { raftConfigurationResponse } from './responses.ts';
 
 /** What `sys/storage/raft/` asks of the node; only where the store is raft. */
 export interface RaftOperations {
@@ -71,7 +72,8 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
   const members = {
     summary: 'Read the Raft configuration',
     runs: 'active',
-    handler: (): Response => {
+    response: raftConfigurationResponse,
+    handler: () => {
       const { index, servers } = raft.configuration();
       const shown = servers.map((server) => ({
         node_id: server.nodeId,

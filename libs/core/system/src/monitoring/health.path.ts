@@ -1,9 +1,11 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sdk';
+import type { DataOf, Infer, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
 import type { NodeOperations } from '../node-operations.ts';
 import { sealStatusData } from '../seal/seal.path.ts';
 import { sealStatusResponse } from '../responses.ts';
+import { haStatusResponse, healthResponse, leaderResponse } from './health-responses.ts';
+import type { haNodeShape } from './health-responses.ts';
 
 const codes = {
   standbyok: field.string('Return the active status code on a standby.'),
@@ -58,8 +60,9 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
 function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof codes> {
   return {
     summary: 'Read the health of this node',
+    response: healthResponse,
     runs: 'local',
-    handler: async (_, fields, { nowMs }): Promise<Response> => {
+    handler: async (_, fields, { nowMs }) => {
       const expected = {
         active: codeOf(fields.activecode, 200),
         unconfirmed: codeOf(fields.unconfirmedcode ?? fields.activecode, 200),
@@ -120,6 +123,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       rootNamespaceOnly: false,
       read: {
         summary: 'Read the leader status',
+        response: leaderResponse,
         runs: 'local',
         // A sealed node is told of none.
         handler: async () => {
@@ -136,6 +140,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       onSecondary: 'serve',
       read: {
         summary: 'Read the HA status',
+        response: haStatusResponse,
         runs: 'active',
         handler: () => ({ alsoAtTopLevel: true, data: { nodes: node.haNodes().map(haNodeData) } }),
       },
@@ -156,7 +161,7 @@ function healthData(
   status: SealStatus,
   standby: boolean,
   nowMs: number,
-): Record<string, unknown> {
+): DataOf<typeof healthResponse> {
   const identity = status.sealed ? undefined : node.clusterIdentity();
   const removed = node.removedFromCluster();
   const trouble = node.storageTrouble();
@@ -183,7 +188,7 @@ function healthData(
   };
 }
 
-function leaderData(node: NodeOperations): Record<string, unknown> {
+function leaderData(node: NodeOperations): DataOf<typeof leaderResponse> {
   const leader = node.leader();
   return {
     ha_enabled: leader.haEnabled,
@@ -198,7 +203,7 @@ function leaderData(node: NodeOperations): Record<string, unknown> {
   };
 }
 
-function haNodeData(haNode: ReturnType<NodeOperations['haNodes']>[number]): Record<string, unknown> {
+function haNodeData(haNode: ReturnType<NodeOperations['haNodes']>[number]): Infer<typeof haNodeShape> {
   return {
     hostname: haNode.hostname,
     api_address: haNode.address.apiAddress,

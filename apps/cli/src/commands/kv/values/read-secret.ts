@@ -1,5 +1,6 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
+import type { Data } from '@coffer/api-types';
 import { displayJson } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
@@ -34,7 +35,7 @@ function rejectUnsupportedFlags({ client, print }: CommandContext): void {
 }
 
 const versionOf = (response: ApiResponse | undefined): number | undefined =>
-  (response?.data?.metadata as { readonly version?: number } | null | undefined)?.version;
+  (response?.data?.metadata as Data<'GET {kv}/data/{path}'>['metadata'] | null | undefined)?.version;
 
 /**
  * Only the engine's own 404 counts as a secret without keys.
