@@ -1,6 +1,8 @@
 import { connect } from 'node:net';
 import { Readable } from 'node:stream';
 import { NEVER_ABORTED } from '@coffer/sdk';
+import { jest } from '@jest/globals';
+import { AbandonedRequests } from './limits/abandoned-requests.ts';
 import type { CorsRules } from './response/cors.ts';
 import { ResponseHeaders } from './response/response-headers.ts';
 import { ask, closeServers, serve } from './serving.fixture.ts';
@@ -18,6 +20,17 @@ describe('a request over HTTP', () => {
       headers: { 'x-vault-namespace': namespace },
       body: 'ü',
     });
+  });
+
+  it.each([
+    ['/v1/a', 200],
+    ['/v1/a?list=maybe', 400],
+  ])('to %s no longer counts as running after its %i', async (target, status) => {
+    const finished = jest.fn();
+    const follow = jest.spyOn(AbandonedRequests.prototype, 'follow').mockReturnValue(finished);
+    const response = await ask(await serve(), 'GET', target).finally(() => follow.mockRestore());
+    expect(response.status).toBe(status);
+    expect(finished).toHaveBeenCalledTimes(1);
   });
 
   it('has its body overwritten after a sealed node has served it', async () => {

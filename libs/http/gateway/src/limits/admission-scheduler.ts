@@ -107,10 +107,14 @@ export class AdmissionScheduler implements HandshakeTurns {
     return true;
   }
 
-  /** Calls `start` in a later iteration. */
-  enqueue(isAuthenticated: boolean, address: string, start: () => void): void {
+  /**
+   * Calls `start` in a later iteration.
+   *
+   * @param isProbe such requests queue apart from the others of their address, which may be a proxy's
+   */
+  enqueue(isAuthenticated: boolean, address: string, start: () => void, isProbe = false): void {
     if (isAuthenticated) this.#authenticated.push(address, start);
-    else this.#unauthenticated.push(address, start, this.#probeAddresses.has(address));
+    else this.#unauthenticated.push(isProbe ? `${address} probe` : address, start, this.#probeAddresses.has(address));
     this.#schedule();
   }
 

@@ -7,6 +7,7 @@ import type { ReadThrottle } from './read-throttle.ts';
 import type { AdmissionScheduler } from './admission-scheduler.ts';
 import { MessageFramer } from '@coffer/kernel/message-framer';
 import type { Doubt } from '@coffer/kernel/message-framer';
+import { isProbeRequest } from './health-probe.ts';
 
 /** Serves one message. */
 export type Serve = (message: IncomingMessage, response: ServerResponse) => void;
@@ -302,15 +303,16 @@ export class ConnectionGate implements Client {
     socket.unshift(rest);
     this.#unreadBytes = UNREAD_BYTES;
     this.#updateBacklog();
-    if (!this.#response) this.#queue();
+    if (!this.#response) this.#queue(!this.#trusted && isProbeRequest(rest));
   }
 
-  #queue(): void {
+  #queue(isProbe = false): void {
     if (this.#admissionState === 'queued' || this.#defersLastChunk) return;
     this.#admissionState = 'queued';
-    this.#deps.admission.enqueue(this.#trusted, this.#deps.place.household, () => {
+    const start = (): void => {
       this.#admissionState = 'admitted';
       this.socket.resume();
-    });
+    };
+    this.#deps.admission.enqueue(this.#trusted, this.household, start, isProbe);
   }
 }

@@ -24,13 +24,12 @@ import { STRICT_TRANSPORT } from '../response/response-headers.ts';
 import { askingFor, withOneHandshake, withTicketKeys } from '../tls/tls-options.ts';
 import { ConnectionGate } from '../limits/connection-gate.ts';
 import type { Serve, ServeClient } from '../limits/connection-gate.ts';
+import { isProbePath } from '../limits/health-probe.ts';
 
 /** How often connections are looked at for timeouts, in milliseconds. */
 const CHECK_MS = 1000;
 /** A client that takes nothing of its answer for so long is given up, in milliseconds. */
 const SILENCE_MS_MAX = 60_000;
-/** What kubelets, load balancers and `coffer status` request. */
-const HEALTH_PROBE = /^\/(?:health\/|v1\/sys\/(?:health|seal-status)\b)/;
 
 /** One address on which the API is served. */
 export class Listener {
@@ -58,7 +57,7 @@ export class Listener {
     this.#arrivals = new Arrivals(limits.connections, options.tls !== undefined);
     const serve = this.#connections.admitted((message, response, client) => {
       normalizeRequest(message);
-      if (!client.trusted && HEALTH_PROBE.test(message.url ?? '')) limits.admission.probeReceived(client.household);
+      if (!client.trusted && isProbePath(message.url ?? '')) limits.admission.probeReceived(client.household);
       if (options.writeTimeoutMs > 0) endAfter(response, options.writeTimeoutMs);
       if (message.headers.host === undefined && message.httpVersion === '1.1') answerRefusal(response, MISSING_HOST);
       else if (isApiTarget(message.url ?? '')) this.#serveApi(message, response, client);

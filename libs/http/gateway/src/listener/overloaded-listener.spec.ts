@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { jest } from '@jest/globals';
-import { RecordWriter, recordHello } from '@coffer/testing';
+import { RecordWriter, recordHello, until } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
 import { GatewayLimits } from '../limits/gateway-limits.ts';
 import { GET, open, talk, tell } from './open-listener.fixture.ts';
@@ -42,6 +42,22 @@ describe('an overloaded listener', () => {
     for (const path of ['/v1/sys/health?standbyok=true', '/health/ready', '/v1/sys/seal-status', '/v1/kv/health/a'])
       await talk(port, [GET.replace('/v1/x', path)]);
     expect(probeReceived.mock.calls).toEqual(Array(3).fill(['127.0.0.1']));
+  });
+
+  it("serves a health probe before the queued requests of its own address, such as a proxy's", async () => {
+    const limits = new GatewayLimits();
+    const isDraining = jest.spyOn(limits.admission.accepts, 'isDraining', 'get').mockReturnValue(true);
+    const enqueue = jest.spyOn(limits.admission, 'enqueue');
+    const serve = jest.fn(tell);
+    const port = await open({}, serve, serve, limits);
+    limits.admission.probeReceived('127.0.0.1');
+    const others = Array.from({ length: 20 }, () => talk(port, [GET]));
+    await until(() => enqueue.mock.calls.length === 20);
+    const probe = talk(port, [GET.replace('/v1/x', '/v1/sys/health')]);
+    await until(() => enqueue.mock.calls.length === 21);
+    isDraining.mockRestore();
+    await Promise.all([...others, probe]);
+    expect(serve.mock.calls.findIndex(([{ url }]) => url === '/v1/sys/health')).toBe(1);
   });
 
   it('begins no batch while it drains the accept backlog', async () => {
