@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { root } from '../harness/program.mjs';
 
-const options = (semiSpace, percent) => `--max-semi-space-size=${semiSpace} --heap-growing-percent=${percent}\n`;
-const [SMALL, LARGE] = [options(8, 30), options(32, 50)];
+const SMALL = '--max-semi-space-size=8 --heap-growing-percent=30\n';
+const LARGE = '--max-semi-space-size=32 --initial-old-space-size=80 --heap-growing-percent=50\n';
 const MIB = 2 ** 20;
 const machine = (mib) => ({ 'proc/meminfo': `MemTotal:  ${mib * 1024} kB\nMemFree: 1 kB` });
 const cgroup = (lines, limits) => ({

@@ -2,6 +2,7 @@
 
 # heap_options [ROOT] prints V8's options for the memory of the machine, or of the process's cgroup if that has less.
 # A request's objects must die young: the semi-space should hold several times what the requests in flight allocate.
+# Sockets' read buffers count towards a full collection: without a minimum size, a small heap has one each second.
 heap_options() {
   mib=0
   if [ -r "$1/proc/meminfo" ] && read -r label kib unit <"$1/proc/meminfo"; then mib=$((kib / 1024)); fi
@@ -15,7 +16,7 @@ heap_options() {
   fi
   # A machine of 1 GiB reports a little less.
   if [ "$mib" -ge 900 ]; then
-    echo --max-semi-space-size=32 --heap-growing-percent=50
+    echo --max-semi-space-size=32 --initial-old-space-size=80 --heap-growing-percent=50
   else
     echo --max-semi-space-size=8 --heap-growing-percent=30
   fi
