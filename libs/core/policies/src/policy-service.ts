@@ -228,17 +228,24 @@ export class PolicyService implements PolicyStore {
   aclFor(entry: TokenEntry, address?: string, resolved?: ResolvedEntity, edit?: Edit): MaybePromise<Acl> {
     return whenReady(resolved ?? this.#entityOf(entry), (entity) => {
       if (entity.isDisabled) return BARRED_ACL;
-      const isLimited = entry.creators?.length || entry.parent || entry.creator || entry.limits;
-      return isLimited ? this.#jointAcl(entry, entity, address, edit) : this.#rulesOf(entry, entity, address, edit);
+      const found = entry.creators ?? (entry.parent || entry.creator ? this.#deps.tokens().creatorsOf(entry) : []);
+      return whenReady(found, (creators) =>
+        entry.limits?.length || creators.length > 0
+          ? this.#jointAcl(entry, entity, creators, address, edit)
+          : this.#rulesOf(entry, entity, address, edit),
+      );
     });
   }
 
   /** The token's rules, within its limits and the rules of its creators. */
-  async #jointAcl(entry: TokenEntry, entity: ResolvedEntity, address?: string, edit?: Edit): Promise<Acl> {
+  async #jointAcl(
+    entry: TokenEntry,
+    entity: ResolvedEntity,
+    creators: NonNullable<TokenEntry['creators']>,
+    address?: string,
+    edit?: Edit,
+  ): Promise<Acl> {
     const own = await this.#rulesOf(entry, entity, address, edit);
-    const creators =
-      entry.creators ?? (entry.parent || entry.creator ? await this.#deps.tokens().creatorsOf(entry) : []);
-    if (!entry.limits?.length && creators.length === 0) return own;
     const limits = (entry.limits ?? []).map(async (limit) => atAddress(await this.#limit(entry, limit), address));
     const limited = await Promise.all(limits);
     const inherited = creators.map(async (creator) => {
