@@ -1,5 +1,6 @@
 /** A processor profile of a server that was started with `INSPECTED`: what its loop did, function by function. */
 import { writeFileSync } from 'node:fs';
+import { GROUPINGS, PROFILES, sumProfile } from '../bench/compare/profile.mjs';
 import { INSPECT, connectInspector } from '../harness/inspector.mjs';
 
 /** Goes before a server's command: its debugger listens on the loopback address, on a port that its log tells. */
@@ -28,25 +29,12 @@ export async function profile(server) {
   };
 }
 
-function busiest({ nodes, samples, timeDeltas }) {
-  const byId = new Map(nodes.map((node) => [node.id, node]));
-  for (const node of nodes) for (const id of node.children ?? []) byId.get(id).caller = node;
-  const nameOf = ({ callFrame: { functionName, url, lineNumber }, caller }) => {
-    if (url !== '') return `${functionName || '(anonymous)'} ${url.split('/').at(-1)}:${lineNumber + 1}`;
-    // what is not JavaScript has no place; the engine's own work has no caller either
-    return functionName.startsWith('(') || !caller ? functionName : `${functionName} < ${nameOf(caller)}`;
-  };
-  const spentMs = new Map();
-  let allMs = 0;
-  for (const [index, id] of samples.entries()) {
-    const name = nameOf(byId.get(id));
-    if (name === '(idle)') continue;
-    const ms = timeDeltas[index] / 1000;
-    spentMs.set(name, (spentMs.get(name) ?? 0) + ms);
-    allMs += ms;
-  }
-  return [...spentMs]
+/** @param {{nodes: object[]}} found @returns {string[]} */
+function busiest(found) {
+  const sums = [...sumProfile(PROFILES.cpu.treeOf(found), GROUPINGS.function)];
+  const all = sums.reduce((total, [, samples]) => total + samples, 0);
+  return sums
     .sort(([, a], [, b]) => b - a)
     .slice(0, SHOWN)
-    .map(([name, ms]) => `${((ms / allMs) * 100).toFixed(1).padStart(5)} %  ${name}`);
+    .map(([name, samples]) => `${((samples / all) * 100).toFixed(1).padStart(5)} %  ${name}`);
 }

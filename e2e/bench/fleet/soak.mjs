@@ -1,5 +1,5 @@
 // `npm run bench:soak -- [MINUTES [REQUESTS_A_SECOND]]`: mixed load with expiring tokens on three nodes.
-// Fails if a request fails, or if memory, disk or open files still grow in the last third.
+// Fails if a request fails, if the rate is missed, or if memory, disk or open files still grow in the last third.
 import { readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,6 +19,7 @@ if (!(minutes >= 1 && rate >= 1)) throw new Error('MINUTES and REQUESTS_A_SECOND
 const APPS = 10;
 const PERIODS = 6;
 const GROWTH_MAX = 1.1;
+const RATE_SHARE_MIN = 0.9;
 
 const { cluster, pods } = await startServer(coffer, { nodes: 3, apps: APPS, env: { COFFER_NODE_OPTIONS: INSPECT } });
 // Live data must not grow: one version of each secret, and tokens that expire after their pod has logged in again.
@@ -100,5 +101,7 @@ for (const [index, name] of names.entries()) {
   const [earlier, last] = [peakOf(rows.slice(0, -PERIODS / 3)), peakOf(rows.slice(-PERIODS / 3))];
   check(`${name}: ${last} in the last third, ${earlier} before`, last <= earlier * GROWTH_MAX);
 }
+const reached = succeeded / (minutes * 60);
+check(`${reached.toFixed(0)} requests a second, of ${rate}`, reached >= rate * RATE_SHARE_MIN);
 check(`failed requests: ${JSON.stringify(errors)}`, Object.keys(errors).length === 0);
 process.exit();
