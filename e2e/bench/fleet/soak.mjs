@@ -29,7 +29,7 @@ for (const app of range(APPS))
 const TOKEN_USE_MS = 45_000;
 
 const context = createSecureContext({ ca: readFileSync(cluster.tls.certificate) });
-const keepAlive = agentOf(context, { maxFreeSockets: 32 });
+const keepAlive = agentOf(context, { maxSockets: 16 });
 const reconnect = agentOf(context, { keepAlive: false });
 const errors = {};
 let succeeded = 0;
