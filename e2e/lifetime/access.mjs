@@ -12,7 +12,9 @@
  * @property {boolean} [isNew] the grant needs that format too
  */
 import bcrypt from 'bcrypt';
+import { describeResponse } from './client.mjs';
 import { DATABASE_ROLE, LOGIN, PROBE, READER } from './tenant.mjs';
+import { ensure } from './violation.mjs';
 
 const CHEAPEST_COST = 4;
 const [FIRST_HASH, SECOND_HASH] = ['first', 'second'].map((password) => bcrypt.hashSync(password, CHEAPEST_COST));
@@ -132,6 +134,29 @@ export const ACCESS = {
     },
     withdraw: revoke,
     works: (tenant, { token }) => tenant.accepts('POST', 'sys/wrapping/lookup', { token }),
+  },
+  'withdraw-held-request': {
+    async grant(tenant, name) {
+      const policy = READER.replace(']', '] control_group = { factor "f" { identity { group_names = ["leads"] } } }');
+      await tenant.write(`sys/policies/acl/${name}`, { policy });
+      const { token: requester } = await entityToken(tenant, name, [name]);
+      const headers = { 'X-Vault-Namespace': tenant.namespace, 'X-Coffer-Approval': 'request' };
+      return { ...(await tenant.must('GET', PROBE, undefined, { token: requester, headers })).wrap_info, requester };
+    },
+    withdraw: (tenant, { accessor, requester }, reason) =>
+      tenant.once('POST', 'sys/control-group/reject', { accessor, reason }, { token: requester }),
+    async works(tenant, { token, accessor, requester }) {
+      const isHeld = await tenant.accepts('POST', 'sys/wrapping/lookup', { token });
+      const review = await tenant.request('POST', 'sys/control-group/review', { accessor }, { token: requester });
+      ensure(
+        (review.body.data?.status === 'pending') === isHeld,
+        'a review agrees with its request',
+        describeResponse(review),
+      );
+      return isHeld;
+    },
+    format: 6,
+    isNew: true,
   },
   'delete-policy': token(policyToken, deleting('sys/policies/acl')),
   'narrow-policy': token(policyToken, updating('sys/policies/acl', { policy: READER.replace('"read"', '"deny"') })),

@@ -67,6 +67,8 @@ const REQUESTS = {
     ['transit/keys/k', { type: 'managed_key' }],
   ],
   6: [
+    ['sys/control-group/reject', { reason: 'no' }],
+    ['sys/control-group/review/values', { accessor: 'a' }],
     [`${DR}/config`, { require_confirmation: 'always' }],
     ['identity/entity/import/id', undefined, 'DELETE'],
   ],

@@ -1,6 +1,6 @@
 /** Held requests and wrapped responses. The caller is the approver, the requester or the recipient. */
 import { Client, read, update } from '../client.mjs';
-import { isUnrestricted, permits } from '../model/decide.mjs';
+import { decide, isUnrestricted, permits } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { MARKERS, SECRET } from '../site.mjs';
 import { byOwnRule, returns } from './observe.mjs';
@@ -27,6 +27,44 @@ async function actAsManager({ site, root, client, caller, home, target }, reques
 
 const controlGroup = (namespace, action, accessor = 'ACCESSOR') =>
   update(`${namespace}sys/control-group/${action}`, { accessor });
+
+const REASON = 'reason-of-the-requester';
+
+/** As a manager, the caller looks at a held write to the marked secret. */
+const reviewShows = (marker) => async (scenario, request) => {
+  const { site, root, caller, home, target } = scenario;
+  const members = [site.managers[home].entity, caller.entity].filter(Boolean);
+  await root.write(`${home}identity/group/name/managers`, { member_entity_ids: members });
+  const write = {
+    ...update(`${target}kv-v1/${SECRET}`, { other: 'x' }),
+    headers: { ...HOLD, 'x-coffer-reason': REASON },
+  };
+  const { accessor } = (await site.requesters[home].must(write)).wrap_info;
+  const isShown = await returns(marker)(scenario, request.data ? { ...request, data: { accessor } } : request);
+  await site.managers[home].must(controlGroup(home, 'reject', accessor));
+  return isShown;
+};
+
+/** Reasons and keys are for whoever can approve, also if that takes MFA. Values need a read besides. */
+function reviewProbes(home, target) {
+  const [authorize, status] = [controlGroup(home, 'authorize'), controlGroup(home, 'request')];
+  const list = { operation: 'list', path: `${home}sys/control-group/reviews/` };
+  return [
+    ['reviews list', list, REASON],
+    ['review update', controlGroup(home, 'review'), MARKERS.key],
+    ['review/values update', controlGroup(home, 'review/values'), MARKERS.value, read(`${target}kv-v1/${SECRET}`)],
+  ].map(([route, request, marker, ...reads]) => ({
+    route: `sys/control-group/${route}`,
+    request,
+    ordinary: [authorize, status, ...reads],
+    allowed: ({ caller }) =>
+      (permits(caller, authorize) ||
+        ((request === list || permits(caller, status)) && decide(caller, authorize).effect === 'conditional')) &&
+      isUnrestricted(caller, request, status) &&
+      permits(caller, ...reads),
+    reaches: reviewShows(marker),
+  }));
+}
 
 function wrappingProbe(target, action) {
   const secret = read(`${target}kv-v1/${SECRET}`);
@@ -85,6 +123,7 @@ export function approvalProbes({ home, target }) {
         return hasRun;
       },
     },
+    ...reviewProbes(home, target),
     ...['unwrap', 'rewrap'].map((action) => wrappingProbe(target, action)),
   ].map((probe) => ({ ...probe, mayFail: true }));
 }

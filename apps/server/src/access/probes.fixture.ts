@@ -245,6 +245,12 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   'sys/wrapping/rewrap update': takeWrapped('sys/wrapping/rewrap'),
   ...Object.fromEntries(Object.entries(INDIRECT).map(([name, call]) => [name, indirect(call)])),
   'sys/control-group/reject update': borrowingRule(post('sys/control-group/reject', { accessor: 'unknown' }), 400),
+  'sys/control-group/review update': borrowingRule(post('sys/control-group/review', { accessor: 'unknown' }), 400),
+  'sys/control-group/review/values update': borrowingRule(
+    post('sys/control-group/review/values', { accessor: 'unknown' }),
+    400,
+  ),
+  'sys/control-group/reviews list': borrowingRule({ path: 'sys/control-group/reviews?list=true&after=~' }, 404),
   'sys/control-group/run update': borrowingRule(post('sys/control-group/run', { accessor: 'unknown' }), 400),
   'sys/internal/ui/session read': borrowingRule({ path: 'sys/internal/ui/session' }, 200),
   'sys/internal/ui/session update': borrowingRule(post('sys/internal/ui/session', {}), 403),

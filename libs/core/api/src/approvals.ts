@@ -1,11 +1,12 @@
-import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
+import type { JsonObject, NamespaceRef, Operation, WritePreview } from '@coffer/sdk';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Capability } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
 /**
  * For a request that needs approval. `check`: deny it instead of holding it. `request`: hold it for the requester's
- * entity, so that a client need not store the wrapping token.
+ * entity, so that a client need not store the wrapping token. `token`: the same, for the sending token alone. A held
+ * request's response repeats either of the two.
  */
 export const APPROVAL_HEADER = 'x-coffer-approval';
 
@@ -33,6 +34,7 @@ export interface ControlGroup {
 export interface Authorization {
   readonly entityId: string;
   readonly entityName: string;
+  readonly clientName?: string;
   readonly groupIds: readonly string[];
   /** In the namespace of the policies that ask. */
   readonly groupNames: readonly string[];
@@ -41,7 +43,7 @@ export interface Authorization {
   /** The approver's aliases at the time, as `<mount accessor>/<name>`. */
   readonly logins?: readonly string[];
   /** The approving request, to check at unwrapping that its policies still allow it. */
-  readonly by?: { readonly token: TokenEntry; readonly namespace: NamespaceRef; readonly address: string };
+  readonly by?: { readonly token: TokenEntry; readonly namespace: NamespaceRef; readonly address: string } | undefined;
 }
 
 /** A request that waits for approvals, with all that it takes to do it later. */
@@ -53,6 +55,15 @@ export interface HeldRequest {
   readonly wrapTtlSeconds?: number;
   /** For a write: its object when it was held. Never returned to a client. */
   readonly target?: TargetState | undefined;
+  /** Of the mount that had its path. */
+  readonly mountUuid?: string;
+  /** The secret that it changes, and whether its sender could read that without approval. */
+  readonly secret?:
+    (Pick<WritePreview, 'action' | 'name'> & { readonly mount: string; readonly isReadable: boolean }) | undefined;
+  readonly reason?: string | undefined;
+  readonly clientName?: string;
+  /** Of its wrapping token, once it is released. */
+  readonly accessor?: string;
   /** The MFA methods that it passed when it was sent. */
   readonly verifiedMfa?: readonly RequiredMfa[];
   /** Of the token that sent it. */
@@ -67,6 +78,8 @@ export interface HeldRequest {
   readonly logins?: readonly string[];
   /** The requester may run or cancel it by its accessor, also with a later token. See `APPROVAL_HEADER`. */
   readonly isBoundToEntity?: boolean;
+  /** The same, with the token that sent it. */
+  readonly isBoundToToken?: boolean;
   readonly controlGroup: ControlGroup;
   /** Namespace of the policies that ask for it: names of groups are meant there. */
   readonly policyNamespaceId: string;

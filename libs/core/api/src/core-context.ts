@@ -11,7 +11,9 @@ import type { TokenEntry } from './tokens.ts';
 /** What a request does at another path than its own, such as to one secret of a copy. */
 export interface IndirectAccess {
   readonly mount: LiveMount;
-  /** Within the request's namespace. */
+  /** Default: that of the request. */
+  readonly namespace?: Located['namespace'];
+  /** Within the namespace. */
   readonly path: string;
   readonly operation: Operation;
 }

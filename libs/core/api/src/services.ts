@@ -180,6 +180,8 @@ export interface Wrapping {
   responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined>;
   /** Keeps a request until others have approved it. Who unwraps the token then has it done. */
   hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo>;
+  /** Records that a released request has run, or why it failed. @param error must not contain any of its data */
+  finish(accessor: string, error: string | undefined): Promise<void>;
 }
 
 /** Knows who uses the cluster. */

@@ -259,7 +259,7 @@ export interface TokenTaker {
 /** What belongs to a token and goes with it. */
 export interface TokenBelongings {
   /** Called in the last transaction of the token's revocation. */
-  cleanUp(tx: Transaction, saltedId: string): MaybePromise<void>;
+  cleanUp(tx: Transaction, saltedId: string, accessor: string): MaybePromise<void>;
 }
 
 /** Stores the response of a wrapping token that is imported in the same transaction. */

@@ -1,6 +1,6 @@
 import { parseFrozen } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
-import type { MountEntry } from '@coffer/core-api';
+import type { EventOrigin } from '@coffer/core-api';
 import type { MountEvent, NamespaceRef } from '@coffer/sdk';
 
 /** An event as it is stored: what a mount said, and which mount that was. */
@@ -29,7 +29,7 @@ export interface PluginInfo {
 /** The last part of a type says what was done. */
 export const operationOf = (type: string): string => type.slice(type.indexOf('/') + 1);
 
-export function eventRecord(id: string, timeMs: number, from: MountEntry, event: MountEvent): EventRecord {
+export function eventRecord(id: string, timeMs: number, from: EventOrigin, event: MountEvent): EventRecord {
   const { type, path, dataPath, modified, details } = event;
   const { pluginVersion, options } = from;
   // As Vault's engines: a path leads from the namespace to what it names.
@@ -61,3 +61,7 @@ export const parseEvent = (bytes: Uint8Array): EventRecord => parseFrozen(bytes)
 
 /** The path whose `subscribe` lets hear of an event: that of its data, where it is about some. */
 export const judgedPathOf = ({ metadata }: EventRecord): string => metadata.data_path ?? metadata.path ?? '';
+
+/** The path of the held request that an event is about. It needs `subscribe`, too. */
+export const heldPathOf = ({ plugin, metadata }: EventRecord): string | undefined =>
+  plugin.plugin === 'system' ? metadata.request_path : undefined;

@@ -1,7 +1,7 @@
 import { isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-records';
-import type { ActiveNode, EventSender, MountEntry } from '@coffer/core-api';
+import type { ActiveNode, EventSender, EventOrigin } from '@coffer/core-api';
 import type { MountEvent } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { Audience } from './audience.ts';
@@ -90,7 +90,7 @@ export class EventService implements EventSender {
     return new LiveEvent(event, `vault://${clusterId()}`, () => stateToken(index));
   }
 
-  send(tx: Transaction, from: MountEntry, event: MountEvent): MaybePromise<void> {
+  send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void> {
     return whenReady(readListeners(tx), ({ subscribedUntilMs, webhooks, selections }) => {
       const nowMs = this.#deps.clock.nowMs();
       const hasSubscribers = subscribedUntilMs > nowMs;

@@ -7,7 +7,7 @@ import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedBatch } from '@coffer/storage';
 import { Backlog } from './backlog.ts';
-import { judgedPathOf } from './event-record.ts';
+import { heldPathOf, judgedPathOf } from './event-record.ts';
 import type { LiveEvent } from './live-event.ts';
 import type { Selection } from './selection.ts';
 import { Subscription } from './subscription.ts';
@@ -138,12 +138,11 @@ export class Subscribers {
     const { subscription } = subscriber;
     try {
       const path = judgedPathOf(event.record);
-      const isPermitted = permits(await subscriber.reauthorize(), {
-        namespace,
-        path,
-        operation: 'read',
-        eventType: type,
-      });
+      const authorized = await subscriber.reauthorize();
+      const isPermitted = [path, heldPathOf(event.record)].every(
+        (each) =>
+          each === undefined || permits(authorized, { namespace, path: each, operation: 'read', eventType: type }),
+      );
       if (isPermitted && (await this.#isOpen(namespace, path))) subscription.take(event);
       if (this.#backlog.isFull) this.#makeRoom();
     } catch (error) {

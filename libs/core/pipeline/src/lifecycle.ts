@@ -8,6 +8,7 @@ import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
 import { isServing, isUnsealed, newRun, withCaller } from './run.ts';
 import type { AtLeast, CallerRun, LocatedRun, Run, UnsealedRun } from './run.ts';
+import { recordOutcome } from './serve/released-outcome.ts';
 import { isOutcome } from './stage.ts';
 import type { Forward, Passage, StageContext } from './stage.ts';
 import { auditFailure, auditOutcome, auditRejection, auditStart, isRecorded } from './stages/audit.stage.ts';
@@ -182,15 +183,17 @@ export async function settle(run: AtLeast<Run>, stages: Promise<Outcome | Forwar
  * Serves a request that a control group has approved, in the place of the one that unwrapped it. That one was rate
  * limited and brought to this node. Token and policies are checked again: what the token lost meanwhile is not done.
  */
-function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext): Promise<Passage> {
+async function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext): Promise<Passage> {
   const { namespace, path, operation, data, wrapTtlSeconds, authorizations, saltedTokenId } = held;
   const request = { ...unwrapping.request, namespace, path, operation, data, wrapTtlSeconds, token: undefined };
   const released = newRun(request, unwrapping.nowMs, { authorizations, verifiedMfa: [...(held.verifiedMfa ?? [])] });
   released.held = held;
-  return settle(
+  const passage = await settle(
     released,
     serveAdmitted(released, context, (caller) => identifyHolder(caller, saltedTokenId)),
   );
+  await recordOutcome(held, passage, context);
+  return passage;
 }
 
 /** See `Subrequest`. The request that makes it was rate limited and brought to this node. */

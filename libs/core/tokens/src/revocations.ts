@@ -23,7 +23,7 @@ import {
 import type { RevocationRecord } from './records.ts';
 
 /** Something of a token that goes with it. May be called again for the same token. */
-export type CleanUp = (tx: Transaction, saltedId: string) => MaybePromise<void>;
+export type CleanUp = (tx: Transaction, saltedId: string, accessor: string) => MaybePromise<void>;
 
 export interface RevocationDeps {
   readonly transactor: Transactor;
@@ -266,7 +266,7 @@ export class Revocations {
       if (entry.parent !== '') tx.delete(childKey(entry.parent, saltedId));
       if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
       await this.#deps.lineage.remove(tx, entry);
-      for (const cleanUp of this.#deps.cleanUps ?? []) await cleanUp(tx, saltedId);
+      for (const cleanUp of this.#deps.cleanUps ?? []) await cleanUp(tx, saltedId, entry.accessor);
     });
   }
 

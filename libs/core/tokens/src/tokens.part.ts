@@ -51,7 +51,7 @@ export const tokens = definePart({
       random,
       log: log.named('core').named('tokens'),
       othersWrite: settings.othersWrite,
-      cleanUps: [wrapping, activity].map((part) => (tx, saltedId) => part().cleanUp(tx, saltedId)),
+      cleanUps: [wrapping, activity].map((part) => (tx, saltedId, accessor) => part().cleanUp(tx, saltedId, accessor)),
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),

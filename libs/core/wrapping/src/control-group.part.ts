@@ -1,28 +1,34 @@
 import { definePart } from '@coffer/core-define-part';
 import type { PathDeclaration } from '@coffer/sdk';
 import { controlGroupPaths } from './control-group.path.ts';
-import type { ControlGroups } from './control-group.path.ts';
 import { pendingRequestsPath } from './pending-requests.path.ts';
-import type { PendingRequestDeps } from './pending-requests.path.ts';
 import { resolveRequestPaths } from './resolve-request.path.ts';
+import { reviewPaths } from './review.path.ts';
+import type { ReviewDeps } from './review.path.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
-type Deps = ControlGroups & PendingRequestDeps;
-
-const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, ...resolveRequestPaths, pendingRequestsPath];
+const paths: readonly PathDeclaration<ReviewDeps>[] = [
+  ...controlGroupPaths,
+  ...resolveRequestPaths,
+  pendingRequestsPath,
+  ...reviewPaths,
+];
 
 /** Lets requests through that others had to approve. */
 export const controlGroups = definePart({
   name: 'controlGroups',
-  needs: ['wrapping', 'tokens', 'identity', 'authorizer'],
-  uses: ['namespaces'],
+  needs: ['wrapping', 'tokens', 'identity', 'authorizer', 'router'],
+  uses: ['namespaces', 'mounts', 'quotas'],
   // The part that keeps answers is the one of this package.
-  create: ({ wrapping, tokens, identity, authorizer, namespaces, barrier }): Deps => ({
+  create: ({ wrapping, tokens, identity, authorizer, namespaces, router, mounts, quotas, barrier }): ReviewDeps => ({
     wrapping: wrapping as WrappingService,
     tokens,
     identity,
     authorizer,
     namespaces,
+    router,
+    mounts,
+    quotas,
     backend: barrier,
   }),
   paths,

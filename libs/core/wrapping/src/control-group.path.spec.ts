@@ -6,7 +6,7 @@ import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { controlGroupPaths } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
 import { holdingLimitKey, holdingSeconds } from './holding-time.ts';
-import { plainTokens } from './plain-tokens.fixture.ts';
+import { NO_HISTORY, plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 
 const FACTORS = { factors: [{ name: 'a', groupNames: ['a'], groupIds: [], approvals: 1 }] };
@@ -90,6 +90,7 @@ describe('sys/control-group', () => {
     const entity = (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1.abcdef', name: 'a' }] });
     const identity = { entity, isBarred: () => false } as never;
     const wrapping = new WrappingService({
+      ...NO_HISTORY,
       identity,
       tokens,
       clock,
@@ -97,7 +98,13 @@ describe('sys/control-group', () => {
       apiAddress: '',
       ...MAY_APPROVE,
     });
-    const request = { operation: 'read', path: 'kv/a', namespace: team, connection: {} } as unknown as Request;
+    const request = {
+      operation: 'read',
+      path: 'kv/a',
+      namespace: team,
+      connection: {},
+      headers: {},
+    } as unknown as Request;
     const byAccessor = (accessor: string) => transactor.run((tx) => tokens.inTransaction(tx, accessor.slice(1)));
     const service = { wrapping, tokens: { byAccessor }, identity, ...MAY_APPROVE } as unknown as ControlGroups;
     const { ask } = askPaths(
@@ -107,7 +114,11 @@ describe('sys/control-group', () => {
     const approveFor = async ({ id }: typeof team) => {
       const held = { controlGroup: FACTORS, authorizations: [], entityId: 'ann', policyNamespaceId: id };
       const { accessor } = await transactor.run((tx) => wrapping.hold(tx, held as unknown as HeldRequest, request));
-      const context = { request, ...APPROVER, token: { entityId: 'bob' } } as unknown as CoreRequestContext;
+      const context = {
+        request,
+        ...APPROVER,
+        token: { entityId: 'bob', displayName: 'bob' },
+      } as unknown as CoreRequestContext;
       return outcomeOf(ask('update', 'control-group/authorize', { accessor }, context));
     };
     expect(await approveFor(ROOT_NAMESPACE)).toEqual({ approved: false });
@@ -122,7 +133,7 @@ describe('an approval', () => {
   ])('is denied to %s', async (_, entityId, actsForAnother, message) => {
     const held = { controlGroup: FACTORS, authorizations: [], entityId: 'ann', policyNamespaceId: ROOT_NAMESPACE.id };
     const service = {
-      wrapping: { heldBy: () => ({ key: 'held', wrapped: { held } }) },
+      wrapping: { ...NO_HISTORY, heldBy: () => ({ key: 'held', wrapped: { held } }) },
       tokens: { byAccessor: () => PLAIN },
       identity: {
         entity: (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1', name: 'a' }] }),
@@ -144,6 +155,6 @@ describe('an approval', () => {
         } as unknown as CoreRequestContext),
       );
     expect(await approve({ token: { entityId }, caller: { actsForAnother } })).toEqual([403, message]);
-    expect(await approve({ token: { entityId: 'bob' } })).toEqual({ approved: true });
+    expect(await approve({ token: { entityId: 'bob', displayName: 'bob' } })).toEqual({ approved: true });
   });
 });

@@ -19,6 +19,7 @@ import {
 import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
 import { approvalResponse, configResponse, requestShape } from './responses.ts';
+import { actorOf } from './request-record.ts';
 
 /** What the paths of control groups ask. */
 export interface ControlGroups extends ApprovalDeps {
@@ -45,7 +46,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     update: {
       summary: 'Approve a request',
       response: approvalResponse,
-      handler: async (deps: ControlGroups, { accessor }, context) => {
+      handler: async (deps: ControlGroups, { accessor = '' }, context) => {
         const { wrapping, tokens, identity } = deps;
         const { transaction, token, request, caller, stepUp } = coreContext(context);
         const { key, wrapped } = await wrapping.heldBy(transaction, await holderOf(tokens, accessor, context));
@@ -67,7 +68,8 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         await stepUp(mfa);
         const logins = loginsOf(entity);
         const by = { token, namespace: request.namespace, address: request.connection.remoteAddress };
-        const given: Authorization = { ...approverOf(entity, held), logins, by };
+        const actor = actorOf(token, held);
+        const given: Authorization = { ...approverOf(entity, held), clientName: actor.clientName, logins, by };
         const requester = await requesterOf(deps, held);
         const counts = held.controlGroup.factors.some((factor) => countsFor(factor, given));
         if (!counts || [entity.id, ...logins].some((mark) => requester.has(mark))) {
@@ -80,7 +82,11 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const others = held.authorizations.filter(({ entityId }) => entityId !== entity.id);
         const changed = { ...held, authorizations: [...others, given] };
         transaction.put(key, encodeJson({ ...wrapped, held: changed }));
-        return { data: { approved: isApproved(held.controlGroup, await validApprovals(deps, changed)) } };
+        const approved = isApproved(held.controlGroup, await validApprovals(deps, changed));
+        const status = approved ? 'approved' : 'pending';
+        if (others.length === held.authorizations.length)
+          await wrapping.history.announce(transaction, 'approve', { accessor, held }, { status, by: actor });
+        return { data: { approved } };
       },
     },
   }),

@@ -1,14 +1,15 @@
 import { coreContext, countsFor, hasSudo, isApproved } from '@coffer/core-authorizer';
 import { isNowhere } from '@coffer/core-router';
-import type { NamespaceTree, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { NamespaceTree, TokenStore } from '@coffer/core-api';
 import { RequestError, definePath, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { EntityView, Infer, NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { Infer, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { describePeople } from './describe-people.ts';
-import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
+import { roleOf } from './participants.ts';
+import type { RequestRecord } from './request-record.ts';
+import { validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import { heldRequestsIn } from './wrapping-service.ts';
-import type { WrappedRequest } from './wrapping-service.ts';
 import { pendingShape } from './responses.ts';
 
 /** What the list of pending requests needs. */
@@ -17,11 +18,6 @@ export interface PendingRequestDeps extends ApprovalDeps {
   readonly backend: Pick<ParsingBackend, 'keys' | 'getParsed'>;
   readonly tokens: Pick<TokenStore, 'bySaltedId'>;
   readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve' | 'refuseClosed'>;
-}
-
-interface Pending {
-  readonly holder: TokenEntry;
-  readonly wrapped: WrappedRequest;
 }
 
 /** False for a namespace that is locked or being deleted. */
@@ -35,34 +31,26 @@ async function isOpen({ namespaces }: PendingRequestDeps, namespace: NamespaceRe
   }
 }
 
-/** The requests of a namespace and its descendants: a policy can require its own groups' approval there. */
-async function* pendingBelow(deps: PendingRequestDeps, namespace: NamespaceRef): AsyncGenerator<Pending> {
-  for await (const { saltedId, wrapped } of heldRequestsIn(deps.backend, namespace)) {
-    const holder = await deps.tokens.bySaltedId(saltedId);
-    if (holder) yield { holder, wrapped };
-  }
+/** A namespace and its open descendants: a policy can require its own groups' approval there. */
+export async function* namespacesFrom(deps: PendingRequestDeps, namespace: NamespaceRef): AsyncGenerator<NamespaceRef> {
+  yield namespace;
   for (const name of await deps.namespaces().childNames(namespace)) {
     const { namespace: child } = await deps.namespaces().resolve(`${namespace.path}${name}/`, '');
-    if (!isNowhere(child) && (await isOpen(deps, child))) yield* pendingBelow(deps, child);
+    if (!isNowhere(child) && (await isOpen(deps, child))) yield* namespacesFrom(deps, child);
   }
 }
 
-/** What the caller is to a request. */
-async function roleOf(
-  deps: ApprovalDeps,
-  { held }: WrappedRequest,
-  caller: EntityView | undefined,
-): Promise<'requester' | 'approver' | 'none'> {
-  if (!caller) return 'none';
-  const requester = await requesterOf(deps, held);
-  if ([caller.id, ...loginsOf(caller)].some((mark) => requester.has(mark))) return 'requester';
-  const approver = approverOf(caller, held);
-  return held.controlGroup.factors.some((factor) => countsFor(factor, approver)) ? 'approver' : 'none';
+/** The requests that wait in one namespace. */
+export async function* pendingIn(deps: PendingRequestDeps, namespace: NamespaceRef): AsyncGenerator<RequestRecord> {
+  for await (const { saltedId, wrapped } of heldRequestsIn(deps.backend, namespace)) {
+    const holder = await deps.tokens.bySaltedId(saltedId);
+    if (holder) yield { ...wrapped, held: { ...wrapped.held, data: {} }, accessor: holder.accessor };
+  }
 }
 
 /** Never the data of the request, which may hold secrets. */
-async function describe(deps: ApprovalDeps, { held, createdMs, ttlSeconds }: WrappedRequest) {
-  const approvals = await validApprovals(deps, held);
+export async function describeRequest(deps: ApprovalDeps, { held, createdMs, ttlSeconds, outcome }: RequestRecord) {
+  const approvals = outcome ? held.authorizations : await validApprovals(deps, held);
   return {
     approved: isApproved(held.controlGroup, approvals),
     request_operation: held.operation,
@@ -98,15 +86,16 @@ export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePa
       const seesAll = hasSudo(context);
       const { after = '', limit } = pageOf(fields);
       const visible = [];
-      for await (const { holder, wrapped } of pendingBelow(deps, request.namespace)) {
-        if (holder.accessor <= after) continue;
-        const role = await roleOf(deps, wrapped, caller);
-        if (seesAll || role !== 'none') visible.push({ accessor: holder.accessor, wrapped, role });
-      }
+      for await (const namespace of namespacesFrom(deps, request.namespace))
+        for await (const record of pendingIn(deps, namespace)) {
+          if (record.accessor <= after) continue;
+          const role = await roleOf(deps, record.held, caller);
+          if (seesAll || role !== 'none') visible.push({ accessor: record.accessor, record, role });
+        }
       const page = visible.sort((a, b) => (a.accessor < b.accessor ? -1 : 1)).slice(0, limit);
       const details: [string, Infer<typeof pendingShape>][] = [];
-      for (const { accessor, wrapped, role } of page)
-        details.push([accessor, { ...(await describe(deps, wrapped)), caller_role: role }]);
+      for (const { accessor, record, role } of page)
+        details.push([accessor, { ...(await describeRequest(deps, record)), caller_role: role }]);
       return listResponse(
         page.map(({ accessor }) => accessor),
         Object.fromEntries(details),

@@ -22,3 +22,8 @@ export function plainTokens() {
     consume: (tx: Transaction, entry: TokenEntry) => tx.delete(`token/${entry.saltedId}`),
   };
 }
+
+/** For specs of the service alone. Outcomes and events are tested on a whole server. */
+export const NO_HISTORY = {
+  history: { announce: () => undefined, close: () => undefined } as never,
+};

@@ -1,30 +1,25 @@
 import { coreContext, countsFor, mfaFor } from '@coffer/core-authorizer';
-import type { Access, Principal, RequiredMfa, TokenEntry } from '@coffer/core-api';
+import type { Access, Principal, TokenEntry } from '@coffer/core-api';
 import { assert } from '@coffer/kernel';
-import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { namespaceIdOf } from '@coffer/core-records';
-import { isWithin } from '@coffer/core-router';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
-import { AUTHORIZE, approvalAccesses, approverOf, isDelegated } from './valid-approvals.ts';
+import { BORROWS_RULES, UNWRAP, actsInPerson, isBoundTo, principalOf, roleOf, unwrapBy } from './participants.ts';
+import type { Mfa } from './participants.ts';
+import { REASON_CHARACTERS_MAX, checkReason } from './reason.ts';
+import { AUTHORIZE, approvalAccesses, approverOf } from './valid-approvals.ts';
+import { NOT_PENDING } from './wrapping-service.ts';
 import type { WrappedRequest } from './wrapping-service.ts';
-
-const UNWRAP = 'sys/wrapping/unwrap';
+import { actorOf } from './request-record.ts';
 
 const fields = { accessor: field.string('Accessor of the wrapping token of the control group request.') };
-
-/** The handlers authorize by the rules for `AUTHORIZE` and `UNWRAP`, so that these paths need no rule of their own. */
-const traits = { unauthenticated: true, optionalToken: true, neverWrapped: true } as const;
 
 interface Found {
   readonly principal: Principal;
   readonly entry: TokenEntry;
   readonly wrapped: WrappedRequest;
 }
-
-/** The MFA that the caller must pass; undefined if it may not act in that role. */
-type Mfa = readonly RequiredMfa[] | undefined;
 
 /** A rule for the request's own path grants nothing, but its restrictions hold. */
 function mfaAs(context: RequestContext, ...ordinary: readonly Access[]): Mfa {
@@ -35,31 +30,25 @@ function mfaAs(context: RequestContext, ...ordinary: readonly Access[]): Mfa {
   return mfaFor(coreContext(context), ...ordinary.flatMap(withOwn));
 }
 
-const unwrapBy = ({ token }: Principal): Access => ({ namespace: token.namespace, path: UNWRAP, operation: 'update' });
-
 async function find(deps: ControlGroups, accessor: string | undefined, context: RequestContext): Promise<Found> {
-  const { principal, transaction, request } = coreContext(context);
-  if (!principal || !isWithin(request.namespace, principal.token.namespace))
-    throw new RequestError('permission-denied');
+  const { transaction, request } = coreContext(context);
+  const principal = principalOf(context);
   if (!mfaAs(context, { ...request, path: AUTHORIZE }) && !mfaAs(context, unwrapBy(principal)))
     throw new RequestError('permission-denied');
   const entry = await holderOf(deps.tokens, accessor, context);
+  const closed = entry ? undefined : await deps.wrapping.history.find(transaction, accessor ?? '');
+  if (closed?.outcome && (await isBoundTo(deps, closed.held, context))) {
+    const { status, by, reason } = closed.outcome;
+    // What a person wrote stays out of errors, which the audit log does not hash.
+    throw badRequest(`${NOT_PENDING}; its status is "${status}"${reason && !by ? `: ${reason}` : ''}`);
+  }
   const { wrapped } = await deps.wrapping.heldBy(transaction, entry);
   assert(entry !== undefined, 'a held request has a wrapping token');
   return { principal, entry, wrapped };
 }
 
-const actsInPerson = (token: TokenEntry, { caller }: RequestContext): boolean =>
-  token.entityId !== '' && !isDelegated(token) && !caller?.actsForAnother;
-
 async function asRequester(deps: ControlGroups, { principal, wrapped }: Found, context: RequestContext): Promise<Mfa> {
-  const [{ token, entity }, { held }] = [principal, wrapped];
-  // Policies of a descendant namespace reach only the tokens of the entity's own.
-  const homeId = held.controlGroup.factors[0]?.namespaceId ? namespaceIdOf(held.entityId) : held.policyNamespaceId;
-  const isSameEntity = entity.id === (await deps.identity.entity(held.entityId))?.id && token.namespace.id === homeId;
-  const isOwn =
-    token.saltedId === held.saltedTokenId || (isSameEntity && token.type === 'service' && actsInPerson(token, context));
-  return held.isBoundToEntity && isOwn ? mfaAs(context, unwrapBy(principal)) : undefined;
+  return (await isBoundTo(deps, wrapped.held, context)) ? mfaAs(context, unwrapBy(principal)) : undefined;
 }
 
 async function asApprover(deps: ControlGroups, { principal, wrapped }: Found, context: RequestContext): Promise<Mfa> {
@@ -72,26 +61,34 @@ async function asApprover(deps: ControlGroups, { principal, wrapped }: Found, co
 /** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
 export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
   definePath('control-group/reject', {
-    fields,
+    fields: {
+      ...fields,
+      reason: field.string(`Why, for the requester. At most ${String(REASON_CHARACTERS_MAX)} characters.`, {
+        sinceFormat: 6,
+      }),
+    },
     help: {
       synopsis: 'Rejects a control group request, so that it can never run.',
       description:
         `Requires update on ${AUTHORIZE} and membership in an approver group. ` +
         'Whoever may use sys/control-group/run for a request can cancel it here.',
     },
-    rootNamespaceOnly: false,
     sinceFormat: 5,
     checksOtherPaths: true,
-    ...traits,
+    ...BORROWS_RULES,
     update: {
       summary: 'Reject a request',
       response: returns.empty,
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<undefined> => {
+      handler: async (deps: ControlGroups, { accessor, reason: sent }, context): Promise<undefined> => {
         const found = await find(deps, accessor, context);
         const mfa = (await asRequester(deps, found, context)) ?? (await asApprover(deps, found, context));
         if (!mfa) throw new RequestError('permission-denied', 'only an approver of the request can reject it');
+        const reason = checkReason('reason', sent);
         await coreContext(context).stepUp(mfa);
-        deps.wrapping.discard(coreContext(context).transaction, found);
+        const by = actorOf(found.principal.token, found.wrapped.held);
+        const role = await roleOf(deps, found.wrapped.held, await deps.identity.entity(by.entityId));
+        const status = role === 'requester' ? 'withdrawn' : 'rejected';
+        await deps.wrapping.discard(coreContext(context).transaction, found, { status, by, reason });
       },
     },
   }),
@@ -100,13 +97,13 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     help: {
       synopsis: 'Runs an approved request with the calling token, and returns its response.',
       description:
-        'For a request that the same entity sent with the header "X-Coffer-Approval: request". ' +
+        'For a request that the same entity sent with the header "X-Coffer-Approval: request", or the same ' +
+        'token with "X-Coffer-Approval: token". ' +
         `Requires update on ${UNWRAP}.`,
     },
-    rootNamespaceOnly: false,
     sinceFormat: 5,
     checksOtherPaths: true,
-    ...traits,
+    ...BORROWS_RULES,
     // The released request spends the use.
     keepsUseCount: true,
     effect: 'irreversible',

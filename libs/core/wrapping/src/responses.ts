@@ -1,4 +1,5 @@
-import { returns, schema } from '@coffer/sdk';
+import { SECRET_ACTIONS, returns, schema } from '@coffer/sdk';
+import { CLOSED_STATUSES } from './request-record.ts';
 
 const approved = schema.bool('Whether the request has all required approvals.');
 
@@ -34,6 +35,60 @@ export const pendingShape = {
     approvals_required: schema.int('Approvals required.'),
   }),
 };
+
+export const summaryShape = {
+  ...pendingShape,
+  accessor: schema.string('Accessor of its wrapping token.'),
+  status: schema.enum('Its state. `started`: it was collected, and its result is not known.', [
+    'pending',
+    'approved',
+    ...CLOSED_STATUSES,
+  ]),
+  client_name: schema.string('Name of the requester, for display.'),
+  approved_by: schema.strings('Names of the approvers, for display.'),
+  reason: schema.string("The requester's reason; null unless the caller is requester or approver.").nullable(),
+  secret: schema
+    .object('The KV secret that it changes.', {
+      action: schema.enum('What it does. `remove` permanently deletes the whole secret.', SECRET_ACTIONS),
+      mount: schema.string('Path of the mount.'),
+      name: schema.string('Path of the secret in the mount.'),
+    })
+    .nullable(),
+  can_approve: schema.bool('Whether it waits for an approval that the caller can give.'),
+  can_collect: schema.bool('Whether the caller can withdraw it, and run it once approved, by its accessor.'),
+  outcome: schema
+    .object('How it ended; null while it is open.', {
+      time: schema.string('When (RFC 3339).'),
+      entity_id: schema.string('Who rejected or withdrew it.'),
+      client_name: schema.string('Their name, for display.'),
+      reason: schema.string('Their reason, or why it failed.'),
+    })
+    .nullable(),
+};
+
+export const changeShape = {
+  key: schema.string('Name of the key.'),
+  change: schema.enum('`overwritten`: not compared, as neither caller nor requester may read the secret.', [
+    'added',
+    'changed',
+    'removed',
+    'unchanged',
+    'overwritten',
+  ]),
+  from: schema.any('The stored value. Only from `review/values`.').optional(),
+  to: schema.any('The new value. Only from `review/values`.').optional(),
+};
+
+export const changesShape = {
+  fields: schema.strings('Names of the keys or fields that an open request sends.'),
+  outdated: schema.bool('Whether its object has changed, so that it would fail; null if unknown.').nullable(),
+  changes: schema.array('What it does to the keys of a KV secret; null if unknown.', changeShape).nullable(),
+  current_version: schema.int('The version that `changes` compares with.').nullable(),
+  versions: schema.array('The versions that it deletes, restores or destroys.', schema.int()).nullable(),
+  can_read_values: schema.bool('Whether the caller may ask for the values. That may take MFA.'),
+};
+
+export const reviewResponse = returns.data({ ...summaryShape, ...changesShape });
 
 export const configResponse = returns.data({
   max_ttl: schema.string('How long a request may await approval.'),

@@ -3,13 +3,14 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { HeldRequest, NewToken } from '@coffer/core-api';
 import { ManualClock, TestStore, checksAtOnce } from '@coffer/testing';
-import { plainTokens } from './plain-tokens.fixture.ts';
+import { NO_HISTORY, plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 
 const request = {
   operation: 'read',
   path: 'secret/app',
   namespace: ROOT_NAMESPACE,
+  headers: {},
   connection: {},
 } as unknown as Request;
 const nobodysRules = (): never => {
@@ -24,6 +25,7 @@ function world() {
   const tokens = plainTokens();
   const transactor = store.transactor();
   const service = new WrappingService({
+    ...NO_HISTORY,
     tokens,
     namespaces: nobodysRules,
     identity: { entity: () => undefined, isBarred: () => true },

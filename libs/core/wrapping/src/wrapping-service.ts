@@ -1,4 +1,11 @@
-import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
+import {
+  Secret,
+  clientName,
+  equalInConstantTime,
+  parseExactJson,
+  withEndSlash,
+  withoutEndSlashes,
+} from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
@@ -17,6 +24,9 @@ import type {
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
+import { reasonOf } from './reason.ts';
+import type { RequestHistory } from './request-history.ts';
+import type { Outcome } from './request-record.ts';
 import { requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import { chargeKey, chargeWrapped } from './wrapped-charge.ts';
@@ -27,6 +37,7 @@ export interface WrappingServiceDeps extends ApprovalDeps {
   readonly tokens: TokenTaker & Pick<TokenStore, 'spendUse'>;
   readonly authorizer: Pick<Authorizer, 'authenticate' | 'authorize' | 'requireOpen' | 'resolve'>;
   readonly clock: Clock;
+  readonly history: RequestHistory;
   /**
    * How long a wrapping token lives at most, whatever is asked for: nothing else ends it before its answer is taken.
    */
@@ -39,6 +50,8 @@ export interface WrappingServiceDeps extends ApprovalDeps {
 export const WRAPPING_POLICY = 'response-wrapping';
 /** The same of one that stands for a request. */
 const HOLDING_POLICY = 'control-group';
+
+export const NOT_PENDING = 'invalid accessor: expected the accessor of a pending control group request';
 
 const invalid = (): RequestError => badRequest('wrapping token is not valid or does not exist');
 
@@ -119,6 +132,10 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     this.#deps = deps;
   }
 
+  get history(): RequestHistory {
+    return this.#deps.history;
+  }
+
   wrap(
     tx: Transaction,
     response: Response,
@@ -191,16 +208,27 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
    */
   async unwrap(tx: Transaction, found: FoundWrapping): Promise<Response | HeldRequest> {
     const { held, response } = found.wrapped;
-    const released = held && { ...held, authorizations: await validApprovals(this.#deps, held) };
+    const { accessor } = found.entry;
+    const released = held && { ...held, accessor, authorizations: await validApprovals(this.#deps, held) };
     if (released && !isApproved(released.controlGroup, released.authorizations))
       throw badRequest('request needs further approval');
     this.#take(tx, found);
+    if (released) await this.history.close(tx, { ...found.wrapped, held: released, accessor }, { status: 'started' });
     return released ?? response;
   }
 
+  finish(accessor: string, error: string | undefined): Promise<void> {
+    return this.history.finish(accessor, error);
+  }
+
   /** Deletes a held request without running it, and revokes its wrapping token. */
-  discard(tx: Transaction, found: FoundWrapping): void {
+  async discard(
+    tx: Transaction,
+    found: FoundWrapping & { readonly wrapped: WrappedRequest },
+    outcome: Outcome,
+  ): Promise<void> {
     this.#take(tx, found);
+    await this.history.close(tx, { ...found.wrapped, accessor: found.entry.accessor }, outcome);
   }
 
   async responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined> {
@@ -213,15 +241,22 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
       await holdingSeconds(tx, held.controlGroup, request.namespace),
       this.#deps.ttlSecondsMax,
     );
-    const { laterMakerIds } = (await this.#deps.tokens.inTransaction(tx, held.saltedTokenId)) ?? {};
-    const whole = { ...held, ...(laterMakerIds && { laterMakerIds }) };
-    return this.#store(tx, request, {
+    const sender = await this.#deps.tokens.inTransaction(tx, held.saltedTokenId);
+    const whole = {
+      ...held,
+      reason: reasonOf(request) || held.reason,
+      ...(sender && { clientName: clientName(sender, held.namespace) }),
+      ...(sender?.laterMakerIds && { laterMakerIds: sender.laterMakerIds }),
+    };
+    const info = await this.#store(tx, request, {
       response: {},
       held: { ...whole, logins: [...(await requesterOf(this.#deps, whole))] },
       createdMs: this.#deps.clock.nowMs(),
       creationPath: creationPathOf(request),
       ttlSeconds,
     });
+    await this.history.announce(tx, 'request', { accessor: info.accessor, held: whole }, { status: 'pending' });
+    return info;
   }
 
   /** The request that a token stands for, and where it is kept. @throws RequestError `bad-request`, `locked` */
@@ -231,7 +266,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   ): Promise<{ readonly key: string; readonly wrapped: WrappedRequest }> {
     const key = wrappedKey(entry?.saltedId ?? '');
     const wrapped = entry?.wrapping ? await tx.getParsed(key, parseWrapped) : undefined;
-    if (!wrapped?.held) throw badRequest('invalid accessor: expected the accessor of a pending control group request');
+    if (!wrapped?.held) throw badRequest(NOT_PENDING);
     await this.#deps.authorizer.requireOpen(wrapped.held);
     return { key, wrapped: { ...wrapped, held: wrapped.held } };
   }
@@ -265,8 +300,10 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   }
 
   /** Part of a token's revocation (`TokenServiceDeps.cleanUps`). */
-  readonly cleanUp = async (tx: Transaction, saltedId: string): Promise<void> => {
-    deleteWrapped(tx, saltedId, await tx.getParsed(wrappedKey(saltedId), parseWrapped));
+  readonly cleanUp = async (tx: Transaction, saltedId: string, accessor: string): Promise<void> => {
+    const wrapped = await tx.getParsed(wrappedKey(saltedId), parseWrapped);
+    deleteWrapped(tx, saltedId, wrapped);
+    if (wrapped?.held) await this.history.closeRevoked(tx, { ...wrapped, held: wrapped.held, accessor });
   };
 
   async #store(tx: Transaction, request: Request, wrapped: WrappedResponse): Promise<WrapInfo> {

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { RequestHistory } from './request-history.ts';
 import { WrappingService } from './wrapping-service.ts';
 import { wrappingPaths } from './wrapping.path.ts';
 
@@ -6,16 +7,32 @@ import { wrappingPaths } from './wrapping.path.ts';
 export const wrapping = definePart({
   name: 'wrapping',
   needs: ['tokens', 'authorizer', 'identity'],
-  uses: ['namespaces'],
-  create: ({ tokens, namespaces, authorizer, identity, clock, settings, apiAddress }) =>
+  uses: ['namespaces', 'events', 'mounts'],
+  create: ({
+    tokens,
+    namespaces,
+    authorizer,
+    identity,
+    clock,
+    settings,
+    apiAddress,
+    barrier,
+    transactor,
+    events,
+    log,
+  }) =>
     new WrappingService({
       tokens,
       namespaces,
       authorizer,
       identity,
       clock,
+      history: new RequestHistory({ barrier, transactor, clock, events, mounts, namespaces, log: log.named('core') }),
       ttlSecondsMax: settings.systemTtl.maxSeconds,
       apiAddress,
     }),
+  activate: ({ history }) => history.expiry.start(),
+  deactivate: ({ history }) => history.expiry.stop(),
+  stop: ({ history }) => history.stop(),
   paths: wrappingPaths,
 });

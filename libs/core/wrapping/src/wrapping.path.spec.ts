@@ -6,7 +6,7 @@ import { servedPaths } from '@coffer/core-define-part';
 import type { Acl, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
-import { plainTokens } from './plain-tokens.fixture.ts';
+import { NO_HISTORY, plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 import { wrappingPaths } from './wrapping.path.ts';
 
@@ -41,6 +41,7 @@ function world() {
     transactor,
   });
   const service = new WrappingService({
+    ...NO_HISTORY,
     tokens,
     namespaces: () => ({ byId: () => ROOT_NAMESPACE }),
     identity: { entity: () => undefined, isBarred: () => true },

@@ -74,3 +74,4 @@ export * from './fields/identity-values.ts';
 export * from './fields/older-token-fields.ts';
 export * from './written-data.ts';
 export * from './paths/write-effect.ts';
+export * from './paths/write-preview.ts';

@@ -17,6 +17,7 @@ const DERIVED = [
   ...['due', 'away', 'token', 'irrevocable', 'batch-owner', 'unconfirmed'].map((index) => `sys/expire/${index}/`),
   'sys/wrapping/response/',
   'sys/wrapping/owner/',
+  'sys/control-group/',
   'sys/activity/clients/',
   'sys/lease-counts/',
   'sys/policy-history/',

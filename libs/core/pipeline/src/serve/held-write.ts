@@ -1,8 +1,8 @@
-import { hash } from 'node:crypto';
 import type { CoreRequestContext, HeldRequest, TargetState } from '@coffer/core-api';
 import { askEngine } from '@coffer/core-engine-host';
+import { entryDigest } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import { RunningTransaction } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
 import type { ServingRun } from '../run.ts';
@@ -10,10 +10,19 @@ import { isRead, runsWhere } from '../runs-where.ts';
 import { contextFor } from './request-context.ts';
 
 const CONFLICT = 'the object has changed since this request was made, so nothing was written: request approval again';
+const REPLACED = 'the mount was replaced since this request was made, so it did not run: request approval again';
 const UNCHECKED =
   'Coffer could not check whether this request overwrote changes that were made while it waited for approval.';
 
-const digestOf = (value: Uint8Array | string): string => hash('sha256', value, 'base64url');
+/** An approved request would no longer do what was approved. */
+export class OutdatedError extends RequestError {
+  readonly reason: string;
+
+  constructor(reason: string, cause?: RequestError) {
+    super('bad-request', [...(cause?.clientTexts ?? []), reason], { detail: cause?.detail });
+    this.reason = reason;
+  }
+}
 
 const isWrite = ({ operation, declared, path }: ServingRun): boolean =>
   !isRead(operation) && declared.runs !== 'any' && path.target !== false;
@@ -46,9 +55,9 @@ export async function targetState(run: ServingRun, tx: Transaction): Promise<Tar
     // Some paths report a missing object as an error.
     result = error.code;
   }
-  if (tx.keysRead.length === start) return { result: digestOf(JSON.stringify([result])), entries: {} };
+  if (tx.keysRead.length === start) return { result: entryDigest(JSON.stringify([result])), entries: {} };
   const entries: Record<string, string> = {};
-  for (const key of new Set(tx.keysRead.slice(start))) entries[key] = digestOf((await tx.get(key)) ?? '');
+  for (const key of new Set(tx.keysRead.slice(start))) entries[key] = entryDigest(await tx.get(key));
   return { entries };
 }
 
@@ -69,7 +78,9 @@ export class HeldWrite {
     this.#isUnchecked = !held && Boolean(run.route.mount.entry.external ?? readerOf(run));
   }
 
-  static of(run: ServingRun, { target }: HeldRequest): HeldWrite | undefined {
+  /** @throws OutdatedError for any request whose path now leads to another mount */
+  static of(run: ServingRun, { target, mountUuid }: HeldRequest): HeldWrite | undefined {
+    if (mountUuid !== undefined && mountUuid !== run.route.mount.entry.uuid) throw new OutdatedError(REPLACED);
     return isWrite(run) ? new HeldWrite(run, target) : undefined;
   }
 
@@ -82,10 +93,24 @@ export class HeldWrite {
     if (!this.#held || this.#isReading) return;
     this.#isReading = true;
     this.#current = await targetState(this.#run, tx).finally(() => (this.#isReading = false));
-    if (!this.#current || this.#current.result !== this.#held.result) throw badRequest(CONFLICT);
+    if (!this.#current || this.#current.result !== this.#held.result) throw new OutdatedError(CONFLICT);
+  }
+
+  /** A handler may fail first, such as on `cas`, because the secret has changed. Clients still get its message. */
+  explain(error: unknown): unknown {
+    if (!(error instanceof RequestError) || error instanceof OutdatedError) return error;
+    return [400, 404].includes(error.status) && this.#hasSecretChanged() ? new OutdatedError(CONFLICT, error) : error;
+  }
+
+  /** The target of a path with a preview is its secret alone, so a change counts even if nothing is left to write. */
+  #hasSecretChanged(): boolean {
+    const [held, current] = [this.#held?.entries, this.#current?.entries];
+    if (!this.#run.path.preview || !held || !current) return false;
+    return Object.keys({ ...held, ...current }).some((key) => held[key] !== current[key]);
   }
 
   async afterWrite(tx: Transaction): Promise<void> {
+    if (this.#hasSecretChanged()) throw new OutdatedError(CONFLICT);
     if (!tx.dirty) return;
     assert(tx instanceof RunningTransaction, 'a transaction records its writes');
     const [held, current] = [this.#held?.entries ?? {}, this.#current?.entries ?? {}];
@@ -93,7 +118,7 @@ export class HeldWrite {
     const written = new Set(tx.ops().map(({ key }) => key));
     // A read may also consult other objects, such as the mount's settings.
     const own = read.filter((key) => written.has(key));
-    if ((own.length > 0 ? own : read).some((key) => held[key] !== current[key])) throw badRequest(CONFLICT);
+    if ((own.length > 0 ? own : read).some((key) => held[key] !== current[key])) throw new OutdatedError(CONFLICT);
     if (own.length > 0) return;
     const { operation, data } = this.#run.request;
     // A request without data, such as a rotation, has no old value to put back.

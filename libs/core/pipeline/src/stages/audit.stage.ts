@@ -129,10 +129,10 @@ const DERIVED_AT_ONCE = 250;
 
 /** See `CoreRequestContext.auditAccesses`. */
 export function auditAccesses(run: AuditedRun, accesses: readonly IndirectAccess[]): Promise<void> {
-  const entries = accesses.map(({ mount, path, operation }): [string, Derive] => [
+  const entries = accesses.map(({ mount, namespace, path, operation }): [string, Derive] => [
     `${operation} ${path}`,
     ({ request, events = [] }) => ({
-      request: { ...request, path, operation, data: {} },
+      request: { ...request, namespace: namespace ?? request.namespace, path, operation, data: {} },
       operation,
       mount: mount.entry,
       isBuiltIn: false,

@@ -1,9 +1,10 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import { setWriter } from '@coffer/core-authorizer';
+import { permits, setWriter } from '@coffer/core-authorizer';
 import { APPROVAL_HEADER } from '@coffer/core-api';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
+import { isRead } from '../runs-where.ts';
 import { targetState } from '../serve/held-write.ts';
 import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
@@ -25,6 +26,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   // Its sender would be unknown, and could approve it by another token.
   if (!entity) throw badRequest('control group approval requires a token with an entity: log in first');
   const { namespace, path, data, wrapTtlSeconds } = request;
+  const binding = ['request', 'token'].find((value) => value === request.headers[APPROVAL_HEADER]);
   const held: HeldRequest = {
     namespace,
     path,
@@ -37,7 +39,11 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     entityId: entity.id,
     entityName: entity.name,
     ...(token.makerId === undefined ? {} : { makerId: token.makerId }),
-    ...(request.headers[APPROVAL_HEADER] === 'request' && { isBoundToEntity: true }),
+    ...(binding === 'request' && { isBoundToEntity: true }),
+    ...(binding === 'token' && { isBoundToToken: true }),
+    mountUuid: run.route.mount.entry.uuid,
+    secret: secretOf(run),
+    reason: run.held?.reason,
     controlGroup,
     policyNamespaceId: (run.decision?.policyNamespace ?? token.namespace).id,
     authorizations: [],
@@ -48,8 +54,22 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
     const wrapInfo = await services.wrapping.hold(transaction, { ...held, target }, request);
-    return { ...answer(run, { wrapInfo }, [whoseApproval(controlGroup)]), events: ['held'] };
+    const response = { wrapInfo, ...(binding && { headers: { [APPROVAL_HEADER]: binding } }) };
+    return { ...answer(run, response, [whoseApproval(controlGroup)]), events: ['held'] };
   });
+}
+
+function secretOf({ request, path, fields, route, principal, verifiedMfa }: ServingRun): HeldRequest['secret'] {
+  const preview = isRead(request.operation) ? undefined : path.preview?.(fields, request);
+  if (!preview) return undefined;
+  const { prefix: mount } = route.mount;
+  const read = {
+    namespace: request.namespace,
+    path: mount + preview.readPath,
+    operation: 'read',
+    verifiedMfa,
+  } as const;
+  return { action: preview.action, mount, name: preview.name, isReadable: permits({ principal }, read) };
 }
 
 /** @throws RequestError `permission-denied` for a request that needs approval, if its client only checks for that */

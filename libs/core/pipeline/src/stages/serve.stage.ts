@@ -73,7 +73,7 @@ async function commit(run: ServingRun, visit: MountVisit): Promise<Committed> {
       try {
         committed = await run.services.transactor.run(attempt);
       } catch (error) {
-        if (!(error instanceof MustWait)) throw error;
+        if (!(error instanceof MustWait)) throw run.heldWrite?.explain(error) ?? error;
         // The credentials were right, and other logins of the name need not wait with this one.
         run.loginAttempt?.succeeded();
         await visit.awayFor(error.wait);

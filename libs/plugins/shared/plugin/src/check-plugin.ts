@@ -7,7 +7,7 @@ const SUPPORTED = undefined;
 const REMOVE = 'remove it';
 
 /** What to do instead of each trait. The compiler rejects a new trait that is missing here. */
-const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> = {
+const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs' | 'preview', string | undefined>> = {
   unauthenticated: SUPPORTED,
   sudo: SUPPORTED,
   login: SUPPORTED,
@@ -22,6 +22,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> 
   bodyBytesMax: REMOVE,
   legacySudo: REMOVE,
   actsAs: REMOVE,
+  preview: REMOVE,
   optionalToken: REMOVE,
   enabledByListener: REMOVE,
   openedToAllBy: REMOVE,

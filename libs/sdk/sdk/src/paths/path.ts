@@ -11,6 +11,7 @@ import type { ReadableView } from '../storage-view.ts';
 import type { CompatibilityRule } from '../compatibility.ts';
 import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
+import type { Previewer } from './write-preview.ts';
 
 export type Handler<E, F extends Fields> = (
   engine: E,
@@ -206,6 +207,11 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    */
   readonly target?: false | ((engine: E, fields: FieldValues<F>, context: RequestContext) => unknown);
   /**
+   * Describes a write, patch or delete of a secret to its approvers, who otherwise see the names of its fields. The
+   * path's `target` must read nothing but that secret.
+   */
+  readonly preview?: Previewer<FieldValues<F>>;
+  /**
    * For a second route to an object, such as `import/…`: the ordinary requests that have the same effect. The caller's
    * policies must allow each of them too, so that the object's rules cannot be bypassed.
    */
@@ -225,5 +231,6 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly operations: Readonly<Partial<Record<Operation, OperationDeclaration<E, Fields>>>>;
   readonly exists?: (engine: E, fields: FieldValues<Fields>, context: RequestContext) => MaybePromise<boolean>;
   readonly target?: false | ((engine: E, fields: FieldValues<Fields>, context: RequestContext) => unknown);
+  readonly preview?: Previewer<FieldValues<Fields>>;
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
 }

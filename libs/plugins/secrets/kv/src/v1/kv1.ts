@@ -51,6 +51,16 @@ const entryPath = definePath(':path*', {
   },
   arbitraryFields: true,
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
+  preview: ({ path }, { operation, data }) => {
+    const after = operation === 'delete' ? {} : data;
+    return {
+      action: operation === 'delete' ? 'remove' : 'write',
+      name: path,
+      readPath: path,
+      sentKeys: Object.keys(after),
+      effect: async (view) => ({ before: (await entryRecords.get(view, path)) ?? {}, after }),
+    };
+  },
   read: {
     summary: 'Read a secret',
     response: entryResponse,

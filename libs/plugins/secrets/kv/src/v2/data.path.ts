@@ -13,6 +13,7 @@ import { tellNewest } from './tell.ts';
 import { getData } from './version-store.ts';
 import { inNewestForm, writeVersion } from './write-version.ts';
 import { secretResponse, versionResponse } from '../responses.ts';
+import { previewData } from './preview.ts';
 
 /**
  * A version, or the newest for 0 and below: its number, its key and its data; `data` is undefined where it may not be
@@ -48,6 +49,7 @@ export const dataPath = definePath('data/:path*', {
       'Each write creates a version. With `cas` in `options`, the write succeeds only if that is the current version (0: the secret must not exist).',
   },
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
+  preview: ({ path }, request) => previewData(path, request),
   read: {
     summary: 'Read a version',
     response: secretResponse,

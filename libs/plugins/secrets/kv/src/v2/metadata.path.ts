@@ -29,6 +29,7 @@ import { kv2Secrets } from './secret-tree.ts';
 import { tellSettings } from './tell.ts';
 import { withoutDeleted } from './without-deleted.ts';
 import { detailsResponse, metadataResponse, scannedResponse } from '../responses.ts';
+import { previewVersions } from './preview.ts';
 
 function keyData(key: KeyRecord, request: Request): DataOf<typeof metadataResponse> {
   const versions = key.versions.map(
@@ -144,6 +145,7 @@ export const metadataPath = definePath('metadata/:path*', {
   headers: [DETAILS_HEADER],
   answerHeaders: ['x-coffer-warning'],
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
+  preview: ({ path }, { operation }) => (operation === 'delete' ? previewVersions('remove', path, 'all') : undefined),
   read: {
     summary: 'The metadata of a secret',
     response: metadataResponse,

@@ -6,6 +6,7 @@ import { configOf, deletionMs, isGone, keyRecords } from './records.ts';
 import type { KeyRecord, VersionRecord } from './records.ts';
 import { tellVersions } from './tell.ts';
 import { deleteData } from './version-store.ts';
+import { previewVersions } from './preview.ts';
 
 type Change = (record: VersionRecord, key: KeyRecord) => VersionRecord;
 
@@ -43,6 +44,7 @@ export const deletePath = definePath('delete/:path*', {
   fields,
   help: { synopsis: 'Marks versions of a secret as deleted; they can be undeleted.' },
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
+  preview: ({ path, versions }) => previewVersions('delete', path, versions),
   update: {
     summary: 'Delete versions',
     response: returns.empty,
@@ -60,6 +62,7 @@ export const undeletePath = definePath('undelete/:path*', {
   help: { synopsis: 'Restores soft-deleted versions of a secret.' },
   effect: 'ordinary',
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
+  preview: ({ path, versions }) => previewVersions('undelete', path, versions),
   update: {
     summary: 'Undelete versions',
     response: returns.empty,
@@ -80,6 +83,7 @@ export const destroyPath = definePath('destroy/:path*', {
   fields,
   help: { synopsis: 'Permanently removes the data of versions of a secret.' },
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
+  preview: ({ path, versions }) => previewVersions('destroy', path, versions),
   update: {
     summary: 'Destroy versions',
     response: returns.empty,

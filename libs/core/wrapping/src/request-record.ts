@@ -1,0 +1,29 @@
+import type { HeldRequest, TokenEntry } from '@coffer/core-api';
+import { clientName } from '@coffer/kernel';
+
+/** `started`: it was released, and its result is not known. `revoked`: by way of its wrapping token. */
+export const CLOSED_STATUSES = ['rejected', 'withdrawn', 'revoked', 'expired', 'started', 'run', 'failed'] as const;
+
+/** How a held request ended. */
+export interface Outcome {
+  readonly status: (typeof CLOSED_STATUSES)[number];
+  /** Who rejected or withdrew it. */
+  readonly by?: { readonly entityId: string; readonly clientName: string };
+  /** Why they did, or why it failed. */
+  readonly reason?: string | undefined;
+}
+
+/** A held request. Once it has an outcome, it has no data. */
+export interface RequestRecord {
+  readonly accessor: string;
+  readonly held: HeldRequest;
+  readonly createdMs: number;
+  readonly ttlSeconds: number;
+  readonly outcome?: Outcome & { readonly atMs: number };
+}
+
+/** The client that acts on a request, as approvals, outcomes and events record it. */
+export const actorOf = (token: TokenEntry, { namespace }: HeldRequest): NonNullable<Outcome['by']> => ({
+  entityId: token.entityId,
+  clientName: clientName(token, namespace),
+});

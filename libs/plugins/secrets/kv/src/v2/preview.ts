@@ -1,0 +1,49 @@
+import { isRawJson, mergePatch } from '@coffer/kernel';
+import type { JsonObject, ReadableView, Request, WritePreview } from '@coffer/sdk';
+import { isGone, keyRecords, versionOf } from './records.ts';
+import type { VersionRecord } from './records.ts';
+import { getData } from './version-store.ts';
+
+/** `data` is what a read returns: that of a deleted version stays hidden. */
+async function stored(view: ReadableView, name: string, nowMs: number) {
+  const key = await keyRecords.get(view, name);
+  const current = key && versionOf(key, key.currentVersion);
+  const data = current && !isGone(current, nowMs) ? await getData(view, name, current) : undefined;
+  return { version: key?.currentVersion ?? 0, records: key?.versions ?? [], data: data ?? {} };
+}
+
+/** Previews a request that deletes, restores or destroys versions. */
+export function previewVersions(
+  action: 'delete' | 'undelete' | 'destroy' | 'remove',
+  name: string,
+  chosen: readonly number[] | 'latest' | 'all' = [],
+): WritePreview {
+  const effect: WritePreview['effect'] = async (view, nowMs) => {
+    const { version, records, data } = await stored(view, name, nowMs);
+    const named = chosen === 'all' ? undefined : new Set(chosen === 'latest' ? [version] : chosen);
+    const isAffected = (record: VersionRecord): boolean => {
+      if (record.destroyed || named?.has(record.version) === false) return false;
+      return action === 'delete' ? !isGone(record, nowMs) : action !== 'undelete' || record.deletedMs !== 0;
+    };
+    const versions = records.filter(isAffected).map((record) => record.version);
+    return { version, versions, before: action !== 'undelete' && versions.includes(version) ? data : {}, after: {} };
+  };
+  return { action, name, readPath: `data/${name}`, sentKeys: [], effect };
+}
+
+/** Previews a request to `data/`. */
+export function previewData(name: string, request: Pick<Request, 'operation' | 'data'>): WritePreview | undefined {
+  if (request.operation === 'delete') return previewVersions('delete', name, 'latest');
+  const { data: body } = request.data;
+  if (typeof body !== 'object') return undefined;
+  const sent = (isRawJson(body) ? {} : (body ?? {})) as JsonObject;
+  // A patch that is no object replaces the whole secret.
+  const action = request.operation === 'patch' && sent === body ? 'patch' : 'write';
+  const effect: WritePreview['effect'] = async (view, nowMs) => {
+    const { version, data } = await stored(view, name, nowMs);
+    if (action === 'write') return { version, before: data, after: sent };
+    const before = Object.fromEntries(Object.entries(data).filter(([key]) => Object.hasOwn(sent, key)));
+    return { version, before, after: mergePatch(before, { ...sent }) as JsonObject };
+  };
+  return { action, name, readPath: `data/${name}`, sentKeys: Object.keys(sent), effect };
+}

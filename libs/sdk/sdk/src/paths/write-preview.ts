@@ -1,0 +1,30 @@
+import type { JsonObject, Request } from '../request.ts';
+import type { ReadableView } from '../storage-view.ts';
+
+/** `delete` can be undone; `destroy` removes versions for good, and `remove` the whole secret. */
+export const SECRET_ACTIONS = ['write', 'patch', 'delete', 'undelete', 'destroy', 'remove'] as const;
+
+/** What a write would do to a secret. Only `effect` may depend on what is stored. */
+export interface WritePreview {
+  readonly action: (typeof SECRET_ACTIONS)[number];
+  /** As users write it, below the mount: `shop/api`. */
+  readonly name: string;
+  /** Below the mount. A `read` of it returns `before` now, and `after` once the write has run. */
+  readonly readPath: string;
+  /** The keys that the request sends. */
+  readonly sentKeys: readonly string[];
+  readonly effect: (view: ReadableView, nowMs: number) => Promise<SecretChange>;
+}
+
+/** A secret before and after a write. Keys that the write leaves alone may be omitted from both. */
+export interface SecretChange {
+  readonly before: JsonObject;
+  readonly after: JsonObject;
+  /** The current version; 0 if there is none. Omitted by engines without versions. */
+  readonly version?: number;
+  /** The versions that it deletes, restores or destroys. */
+  readonly versions?: readonly number[];
+}
+
+/** See `PathSpec.preview`. */
+export type Previewer<V> = (fields: V, request: Pick<Request, 'operation' | 'data'>) => WritePreview | undefined;
