@@ -45,6 +45,12 @@ export const HTTP_FLAGS: readonly FlagSpec[] = [
   { name: 'output-curl-string', kind: 'bool', help: 'Print an equivalent cURL command string and exit.' },
   { name: 'output-policy', kind: 'bool', help: 'Print an example policy for the command and exit.' },
   { name: 'policy-override', kind: 'bool', help: 'Override soft-mandatory policies.' },
+  {
+    name: 'reason',
+    kind: 'text',
+    value: 'string',
+    help: 'Reason for a request that needs approval, or for a rejection.',
+  },
   { name: 'unlock-key', kind: 'text', value: 'string', help: 'Key to unlock a namespace API lock.' },
   {
     name: 'wrap-ttl',

@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
+import type { ClientSettings } from '@coffer/api-client';
 import { lossWarning } from '@coffer/kernel';
 import { callerEnvironment } from './caller-environment.ts';
 import { CommandError } from './command-error.ts';
@@ -14,6 +15,7 @@ import type { Connection } from './connection.ts';
 import { DryClient, DryRun } from './dry-run.ts';
 import { UsageError, parseFlags, settingsFirst, trailingFlags } from './flags.ts';
 import type { FlagValues } from './flags.ts';
+import { approvalHeaders, howToCollect } from './held-requests.ts';
 import { commandHelp, flagsOf, groupHelp, programHelp } from './help.ts';
 import { SetupError, clientSettings, fromEnvironment } from './http-flags.ts';
 import { argumentLosses } from './lossy-arguments.ts';
@@ -169,7 +171,14 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
     : { settings: clientSettings(parseFlags([], []).flags, {}, undefined), helper: lazyTokenHelper(env) };
   const { helper, project, warning } = connection;
   if (warning !== undefined) print.error(`WARNING! ${warning}`);
-  const settings = { ...connection.settings, onWarnings: (warnings: readonly string[]) => print.warn(warnings) };
+  const { headers = [], namespace } = connection.settings;
+  const reason = flags.text('reason');
+  const settings: ClientSettings = {
+    ...connection.settings,
+    headers: session.dry && !reason ? headers : [...approvalHeaders(reason), ...headers],
+    onWarnings: (warnings) => print.warn(warnings),
+    onHeld: (held) => print.held(held.accessor, howToCollect(session.program, held, namespace)),
+  };
   const probe = new ApiClient(settings);
   const client = session.dry ? new DryClient(probe, session.dry, session.program) : probe;
   try {

@@ -1,5 +1,6 @@
 import type { Command, CommandGroup } from '../command.ts';
 import { agentCommands } from './agent.ts';
+import { approvalCommands } from './approval.ts';
 import { debugCommands } from './debug.ts';
 import { eventsCommands } from './events.ts';
 import { incidentCommands } from './incident.ts';
@@ -78,6 +79,7 @@ export const COMMANDS: readonly Command[] = [
   ...debugCommands,
   ...printTokenCommands,
   ...unwrapCommands,
+  ...approvalCommands,
   ...leaseCommands,
   ...auditCommands,
   ...incidentCommands,
@@ -132,6 +134,7 @@ const group = (name: string, synopsis: string): CommandGroup => ({
 
 /** Words with commands below them. */
 export const GROUPS: readonly CommandGroup[] = [
+  group('approval', 'Review and collect requests that need approval'),
   group('audit', 'Interact with audit devices'),
   group('auth', 'Interact with auth methods'),
   group('events', 'Interact with event notifications'),

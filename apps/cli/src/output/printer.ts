@@ -15,6 +15,8 @@ export class Printer {
   readonly #streams: Streams;
   readonly #received = new Set<string>();
   readonly #warned = new Set<string>();
+  /** By accessor. */
+  readonly #held = new Map<string, string>();
   readonly #yaml: ((value: unknown) => string) | undefined;
 
   /** @param yaml writes YAML; it is loaded only where it is asked for, since its library is most of the program */
@@ -75,6 +77,7 @@ export class Printer {
     if (this.field !== undefined) return this.fieldOf(response, this.field);
     if (this.format === 'json' || this.format === 'yaml') {
       this.value(secretJson(response));
+      this.#held.delete(response.wrap_info?.accessor ?? '');
       this.#omitWarnings(response);
       return 0;
     }
@@ -96,8 +99,16 @@ export class Printer {
     if (this.format !== 'json' && this.format !== 'yaml') this.flushWarnings();
   }
 
+  /** Says how to collect a held request. Like a warning, it is omitted if the response is printed in JSON or YAML. */
+  held(accessor: string, advice: string): void {
+    this.#held.set(accessor, advice);
+    this.warn([]);
+  }
+
   /** Prints the warnings that no output has shown yet, on standard error. */
   flushWarnings(): void {
+    for (const advice of this.#held.values()) this.#streams.err(`${advice}\n\n`);
+    this.#held.clear();
     const unseen = [...this.#received].filter((warning) => !this.#warned.has(warning));
     if (unseen.length === 0) return;
     for (const warning of unseen) this.#warned.add(warning);

@@ -48,6 +48,13 @@ export interface ClientSettings {
   readonly connectionsMax?: number | undefined;
   /** Gets the warnings of each response that has any, whatever its status. */
   readonly onWarnings?: ((warnings: readonly string[]) => void) | undefined;
+  /** Called when a control group holds a request that was sent with `X-Coffer-Approval`. */
+  readonly onHeld?: ((held: HeldResponse) => void) | undefined;
+}
+
+/** Identifies a request that waits for approval. */
+export interface HeldResponse {
+  readonly accessor: string;
 }
 
 /** What is sent. */
@@ -231,6 +238,10 @@ export class ApiClient {
       const answer = await ask(url);
       const warnings = this.settings.onWarnings && !request.reportsWarnings ? warningsOf(answer) : [];
       if (warnings.length > 0) this.settings.onWarnings?.(warnings);
+      if (answer.headers['x-coffer-approval'] !== undefined) {
+        const response: ApiResponse | undefined = jsonObjectIn(answer.body.toString('utf8'));
+        if (response?.wrap_info) this.settings.onHeld?.(response.wrap_info);
+      }
       const { location } = answer.headers;
       if (![301, 302, 307, 308].includes(answer.status) || location === undefined) return answer;
       if (this.settings.disableRedirects || hop >= REDIRECTS_MAX) return answer;

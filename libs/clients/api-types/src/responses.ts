@@ -101,7 +101,7 @@ export interface Responses {
   'LIST identity/mfa/login-enforcement': IdentityListMfaLoginEnforcementResult;
   'LIST identity/mfa/method': IdentityListMfaMethodResult;
   'LIST identity/persona/id': IdentityListEntityAliasIdResult;
-  'LIST sys/control-group/requests': SysListControlGroupRequestsResult;
+  'LIST sys/control-group/reviews': SysListControlGroupReviewsResult;
   'LIST sys/events/webhooks': SysListEventsWebhooksResult;
   'LIST sys/incidents/exposed': SysListIncidentsExposedResult;
   'LIST sys/leases/lookup/{prefix}': ListResult;
@@ -151,7 +151,8 @@ export interface Responses {
   'POST sys/capabilities-self': SysWriteCapabilitiesSelfResult;
   'POST sys/control-group/authorize': SysWriteControlGroupAuthorizeResult;
   'POST sys/control-group/reject': EmptyResult | undefined;
-  'POST sys/control-group/request': SysWriteControlGroupRequestResult;
+  'POST sys/control-group/review': SysWriteControlGroupReviewResult;
+  'POST sys/control-group/review/values': SysWriteControlGroupReviewResult;
   'POST sys/events/config': EmptyResult | undefined;
   'POST sys/events/webhooks/{name}': SysWriteEventsWebhooksByNameResult | undefined;
   'POST sys/events/webhooks/{name}/test': SysWriteEventsWebhooksByNameTestResult;
@@ -1043,7 +1044,7 @@ type SysDeleteNamespacesByPathResult = Envelope & {
   readonly auth: null;
 };
 
-type SysListControlGroupRequestsResult = Envelope & {
+type SysListControlGroupReviewsResult = Envelope & {
   readonly data: {
     readonly keys: readonly string[];
     readonly key_info?: Readonly<
@@ -1070,6 +1071,25 @@ type SysListControlGroupRequestsResult = Envelope & {
             readonly approvals: number;
             readonly approvals_required: number;
           }[];
+          readonly accessor: string;
+          readonly status:
+            'pending' | 'approved' | 'rejected' | 'withdrawn' | 'revoked' | 'expired' | 'started' | 'run' | 'failed';
+          readonly client_name: string;
+          readonly approved_by: readonly string[];
+          readonly reason: string | null;
+          readonly secret: {
+            readonly action: 'write' | 'patch' | 'delete' | 'undelete' | 'destroy' | 'remove';
+            readonly mount: string;
+            readonly name: string;
+          } | null;
+          readonly can_approve: boolean;
+          readonly can_collect: boolean;
+          readonly outcome: {
+            readonly time: string;
+            readonly entity_id: string;
+            readonly client_name: string;
+            readonly reason: string;
+          } | null;
         }
       >
     >;
@@ -2150,7 +2170,7 @@ type SysWriteControlGroupAuthorizeResult = Envelope & {
   readonly auth: null;
 };
 
-type SysWriteControlGroupRequestResult = Envelope & {
+type SysWriteControlGroupReviewResult = Envelope & {
   readonly data: {
     readonly approved: boolean;
     readonly request_operation: string;
@@ -2161,6 +2181,49 @@ type SysWriteControlGroupRequestResult = Envelope & {
       readonly entity_name: string;
       readonly entity_aliases: readonly string[];
     }[];
+    readonly caller_role: 'requester' | 'approver' | 'none';
+    readonly namespace_path: string;
+    readonly creation_time: string;
+    readonly expire_time: string;
+    readonly factors: readonly {
+      readonly name: string;
+      readonly group_names: readonly string[];
+      readonly group_ids: readonly string[];
+      readonly approvals: number;
+      readonly approvals_required: number;
+    }[];
+    readonly accessor: string;
+    readonly status:
+      'pending' | 'approved' | 'rejected' | 'withdrawn' | 'revoked' | 'expired' | 'started' | 'run' | 'failed';
+    readonly client_name: string;
+    readonly approved_by: readonly string[];
+    readonly reason: string | null;
+    readonly secret: {
+      readonly action: 'write' | 'patch' | 'delete' | 'undelete' | 'destroy' | 'remove';
+      readonly mount: string;
+      readonly name: string;
+    } | null;
+    readonly can_approve: boolean;
+    readonly can_collect: boolean;
+    readonly outcome: {
+      readonly time: string;
+      readonly entity_id: string;
+      readonly client_name: string;
+      readonly reason: string;
+    } | null;
+    readonly fields: readonly string[];
+    readonly outdated: boolean | null;
+    readonly changes:
+      | readonly {
+          readonly key: string;
+          readonly change: 'added' | 'changed' | 'removed' | 'unchanged' | 'overwritten';
+          readonly from?: unknown;
+          readonly to?: unknown;
+        }[]
+      | null;
+    readonly current_version: number | null;
+    readonly versions: readonly number[] | null;
+    readonly can_read_values: boolean;
   };
   readonly auth: null;
 };

@@ -1,0 +1,106 @@
+import { ApiError } from '@coffer/api-client';
+import type { ApiResponse } from '@coffer/api-client';
+import type { Command, CommandContext } from '../command.ts';
+import { CommandError, failure, withErrorPrefix } from '../command-error.ts';
+import type { Review, Summary } from './approval-text.ts';
+
+const BY_ACCESSOR = { usage: '[options] ACCESSOR', http: true, arguments: { min: 1, max: 1 } } as const;
+
+function send({ client, args }: CommandContext, action: string, more = {}): Promise<ApiResponse | undefined> {
+  const body = { accessor: args[0]?.trim(), ...more };
+  return client.send({ method: 'POST', path: `sys/control-group/${action}`, body, wrapTtl: '' });
+}
+
+const list: Command = {
+  name: 'approval list',
+  synopsis: 'Lists the requests that you made or can approve',
+  usage: '[options]',
+  help: 'Lists the open requests that you made or can approve, the latest first.\n\n    $ vault approval list -all',
+  http: true,
+  output: 'format',
+  flags: [{ name: 'all', kind: 'bool', help: 'Also list the outcomes of the last 7 days.' }],
+  arguments: { min: 0, max: 0 },
+  async run({ client, flags, print }) {
+    const query = { list: 'true', include_closed: String(flags.bool('all')) };
+    const response = await client
+      .send({ method: 'GET', path: 'sys/control-group/reviews', query })
+      .catch((error: unknown) => {
+        if (error instanceof ApiError && error.status === 404 && error.errors.length === 0) return undefined;
+        throw failure('Error listing requests', error);
+      });
+    const requests = Object.values((response?.data?.key_info ?? {}) as Record<string, Summary>);
+    requests.sort((a, b) => b.creation_time.localeCompare(a.creation_time));
+    if (print.value(requests)) return 0;
+    if (requests.length > 0) print.line((await import('./approval-text.ts')).listText(requests));
+    else print.line(`No ${flags.bool('all') ? 'recent' : 'open'} requests that you made or can approve.`);
+    return 0;
+  },
+};
+
+const show: Command = {
+  name: 'approval show',
+  synopsis: 'Shows what a request changes, or its outcome',
+  help: 'Shows the reason and status of a request, and the keys that it adds, changes and removes.',
+  ...BY_ACCESSOR,
+  output: 'format',
+  flags: [{ name: 'show-values', kind: 'bool', help: 'Show the old and new values. This reads the secret.' }],
+  async run(context) {
+    const { flags, print } = context;
+    const [failed, withValues] = ['Error reading the request', flags.bool('show-values')];
+    const response = await withErrorPrefix(failed, send(context, withValues ? 'review/values' : 'review'));
+    if (!response?.data) throw new CommandError(`${failed}: the response has no data`);
+    const review = response.data as unknown as Review;
+    if (!print.value(review)) print.line((await import('./approval-text.ts')).reviewText(review, withValues));
+    return 0;
+  },
+};
+
+const approve: Command = {
+  name: 'approval approve',
+  synopsis: 'Approves a request',
+  help: 'Approves a request. It runs when its requester collects it. Exits with 2 if the approval does not count.',
+  ...BY_ACCESSOR,
+  async run(context) {
+    const response = await withErrorPrefix('Error approving the request', send(context, 'authorize'));
+    if (!response?.data || response.warnings?.length) throw new CommandError('Your approval was not recorded.');
+    const next = response.data.approved ? 'The requester can now collect it.' : 'It needs further approvals.';
+    context.print.line(`Success! Approved the request. ${next}`);
+    return 0;
+  },
+};
+
+const reject: Command = {
+  name: 'approval reject',
+  synopsis: 'Rejects a request, or withdraws your own',
+  help: 'Closes a request, so that it can never run.\n\n    $ vault approval reject -reason="Keep DATABASE_URL" ACCESSOR',
+  ...BY_ACCESSOR,
+  async run(context) {
+    const reason = context.flags.text('reason');
+    await withErrorPrefix('Error rejecting the request', send(context, 'reject', reason ? { reason } : {}));
+    context.print.line('Success! The request is closed, and will not run.');
+    return 0;
+  },
+};
+
+const collect: Command = {
+  name: 'approval collect',
+  synopsis: 'Runs your approved request, and prints its response',
+  help: 'Runs an approved request once. Use the token that sent it. If it was sent with -reason, or from the web UI, any of your logins will do.\n\n    $ vault approval collect -field=PORT ACCESSOR',
+  ...BY_ACCESSOR,
+  output: 'field',
+  async run(context) {
+    const { print } = context;
+    const response = await withErrorPrefix('Error collecting the request', send(context, 'run'));
+    if (!response) {
+      if (print.format === 'table') print.line('Success! The request has run.');
+      return 0;
+    }
+    const { data, metadata, keys } = response.data ?? {};
+    if (print.field === undefined && Array.isArray(keys)) return print.keys(response);
+    // As "kv get" does, it shows the keys of a KV version 2 secret.
+    const isSecret = metadata && data && typeof data === 'object' && (print.field || print.format === 'table');
+    return print.secret(isSecret ? { ...response, data: { ...data } } : response);
+  },
+};
+
+export const approvalCommands: readonly Command[] = [list, show, approve, reject, collect];
