@@ -197,23 +197,28 @@ const TASKS = {
     const quota = await api('GET', `sys/quotas/tenant/${own}`);
     assert.deepEqual([quota.max_mounts, quota.max_tokens], [-1, 500]);
   },
-  'approves one request and rejects another': async ({ visit, press, submit, see, own, checkAxe }) => {
+  'approves one request and rejects another': async ({ page, visit, press, submit, see, own, checkAxe }) => {
     const [good, bad] = [await heldRead(`${own}-a`), await heldRead(`${own}-b`)];
     await visit('approvals');
     await see('0 of 1 from managers');
     await checkAxe();
-    await press(`Approve secret/data/payroll/${own}-a for ann`);
+    const review = (name) => page.getByRole('link', { name: `Read secret/data/payroll/${own}-${name}` }).press('Enter');
+    await review('a');
+    await press('Approve…');
     await submit('Approve');
     await see('1 of 1 from managers');
-    await press(`Reject secret/data/payroll/${own}-b for ann`);
+    await visit('approvals');
+    await review('b');
+    await press('Reject…');
     await submit('Reject');
     assert.equal(await statusOf(`sys/control-group/requests?list=true`), 200);
     assert.deepEqual([await unwrap(good), await unwrap(bad)], [200, 400]);
     assert.equal(await statusOf(`sys/control-group/requests?list=true`), 404);
   },
-  'approves a request by its accessor': async ({ page, press, fill, submit, own }) => {
+  'approves a request by its accessor': async ({ page, visit, press, fill, submit, own }) => {
     const request = await heldRead(`${own}-c`);
-    await fill({ 'Accessor of the wrapping token': request.accessor });
+    await visit('approvals');
+    await fill({ Accessor: request.accessor });
     await press('Look up');
     await press('Approve…');
     await page.getByRole('dialog').waitFor();
@@ -432,7 +437,7 @@ describe('the administration screens', () => {
     assert.equal(await page.getByRole('main').getByRole('button').count(), 0);
     for (const route of ['approvals', 'webhooks', 'plugins', 'audit-devices']) {
       await visit(route);
-      await see(route === 'approvals' ? 'The inbox needs the list capability' : 'You do not have permission');
+      await see(route === 'approvals' ? 'No recent requests' : 'You do not have permission');
     }
     await visit('namespaces');
     await button('Switch to shop').waitFor();

@@ -38,8 +38,9 @@ describe('a developer in a namespace', () => {
   const see = (page, text) => page.getByText(text).first().waitFor();
 
   async function decide(verb) {
-    await bob.reload();
-    await press(bob, new RegExp(`^${verb} team/`));
+    await bob.goto(urlOf('approvals'));
+    await bob.getByRole('region', { name: 'To review' }).getByRole('link').click();
+    await press(bob, `${verb}…`);
     await press(bob, verb);
     await bob.getByRole('dialog').waitFor({ state: 'detached' });
   }
@@ -125,6 +126,7 @@ describe('a developer in a namespace', () => {
     await assertNowhere(ann, 'hvs.');
     await decide('Reject');
     await press(ann, 'Request again');
+    await press(ann, 'Request access');
     await see(ann, 'Waiting for approval.');
     await decide('Approve');
     await press(ann, 'Open');
@@ -149,7 +151,8 @@ describe('a developer in a namespace', () => {
     await tab.close();
     await ann.evaluate(() => dispatchEvent(new Event('focus')));
     await ann.getByRole('link', { name: 'Approvals' }).click();
-    await press(ann, 'Run patch team/secret/data/prod');
+    await ann.getByRole('region', { name: 'Your requests' }).getByRole('link', { name: 'Change secret/prod' }).click();
+    await press(ann, 'Run…');
     await press(ann, 'Run');
     await see(ann, 'The request has run.');
     assert.equal((await must(server, 'GET', 'team/secret/data/prod')).data.data.key, 'approved-value');

@@ -163,17 +163,17 @@ describe('previews and notices of the web UI', () => {
     await open(`identity?group=${(await api('GET', 'identity/group/name/managers')).id}`);
     await press('Add members');
     await page.getByRole('textbox', { name: 'Entities' }).fill('ann');
-    await page.getByRole('checkbox', { name: /^ann \(entity_\w+\)$/ }).waitFor();
+    await page.getByRole('checkbox', { name: 'ann (userpass)' }).waitFor();
   });
 
-  it('lets an approver without the inbox approve by accessor', async () => {
+  it('lets an approver with only the rule to authorize approve by accessor', async () => {
     await api('POST', 'secret/data/pay', { data: { total: '1' } });
     const { accessor } = (await must({ ...server, token: ann.client_token }, 'GET', 'secret/data/pay')).wrap_info;
     const denied = [];
     narrow.on('response', (response) => response.status() === 403 && denied.push(response.url()));
     await open('approvals', narrow);
-    await see('The inbox needs the list capability on sys/control-group/requests/', narrow);
-    await field('Accessor of the wrapping token', narrow).fill(accessor);
+    await see('Read secret/data/pay', narrow);
+    await field('Accessor', narrow).fill(accessor);
     await press('Look up', narrow);
     await see(/^ann \(entity_\w+\)$/, narrow);
     await press('Approve…', narrow);

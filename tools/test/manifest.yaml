@@ -558,6 +558,7 @@ tasks:
   interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
+  interface/reviews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
   interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }

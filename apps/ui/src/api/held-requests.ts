@@ -97,16 +97,13 @@ function keep({ key, isReusable }: Outgoing, response: Response): Response {
 
 async function withApproval(outgoing: Outgoing, approvers: string): Promise<Response> {
   const { key, subject, isRead, hasBody, send } = outgoing;
-  if (!findRequest(key)) {
-    const action = isRead ? 'Request access' : 'Request approval';
-    const text = `This request requires approval by ${approvers}.`;
-    if ((await promptUser({ kind: 'confirm', subject, title: 'Approval required', action, text })) === undefined)
-      throw new Cancelled('The request requires approval, and was not sent');
-  }
   for (;;) {
     let request = findRequest(key);
     if (!request) {
-      const response = await withStepUp(subject, (headers) => send({ ...headers, [APPROVAL]: 'request' }));
+      const reason = await promptUser({ kind: 'request', subject, approvers, isRead });
+      if (reason === undefined) throw new Cancelled('The request requires approval, and was not sent');
+      const asking = { [APPROVAL]: 'request', 'x-coffer-reason': encodeURIComponent(reason.toWellFormed()) };
+      const response = await withStepUp(subject, (headers) => send({ ...headers, ...asking }));
       const held = await wrapInfoOf(response);
       // The policy has changed meanwhile.
       if (!held) return response;

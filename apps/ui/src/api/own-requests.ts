@@ -1,7 +1,7 @@
 import { nowMs } from '../clock.ts';
 import { Observable } from './observable.ts';
 
-/** A request of this user that waits for approval. Its accessor is no credential, and its data is not stored. */
+/** A held request, remembered so that repeating the action files no second one. Its data is not stored. */
 export interface OwnRequest {
   readonly accessor: string;
   /** The operation and full path, for display. */
@@ -32,7 +32,7 @@ export function setRequester(entityId: string): void {
 /** When the session is locked. */
 export const discardBodies = (): void => inMemory.clear();
 
-export const ownRequests = (): readonly OwnRequest[] =>
+const ownRequests = (): readonly OwnRequest[] =>
   (JSON.parse(localStorage.getItem(storageKey) ?? '[]') as OwnRequest[]).filter(({ expiresMs }) => expiresMs > nowMs());
 
 export const findRequest = (key: string): OwnRequest | undefined =>

@@ -19,6 +19,7 @@ export interface MfaDemand {
 export type Prompt = { readonly subject: string } & (
   | ({ readonly kind: 'confirm' } & Confirmation)
   | ({ readonly kind: 'mfa' } & MfaDemand)
+  | { readonly kind: 'request'; readonly approvers: string; readonly isRead: boolean }
   | { readonly kind: 'pending'; readonly request: OwnRequest }
 );
 

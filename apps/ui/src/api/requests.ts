@@ -142,7 +142,7 @@ export interface Requests {
   'LIST identity/mfa/login-enforcement': Record<string, never>;
   'LIST identity/mfa/method': Record<string, never>;
   'LIST identity/persona/id': { after?: string; limit?: number };
-  'LIST sys/control-group/requests': { after?: string; limit?: number };
+  'LIST sys/control-group/reviews': { after?: string; limit?: number; include_closed?: boolean };
   'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/incidents/exposed': { after?: string; limit?: number };
   'LIST sys/leases/lookup/{prefix}': { prefix: string };
@@ -345,8 +345,9 @@ export interface Requests {
     conditions?: boolean;
   };
   'POST sys/control-group/authorize': { accessor: string };
-  'POST sys/control-group/reject': { accessor?: string };
-  'POST sys/control-group/request': { accessor: string };
+  'POST sys/control-group/reject': { accessor?: string; reason?: string };
+  'POST sys/control-group/review': { accessor: string };
+  'POST sys/control-group/review/values': { accessor: string };
   'POST sys/events/config': { allowed_internal_addresses?: readonly string[] };
   'POST sys/events/webhooks/{name}': {
     name: string;

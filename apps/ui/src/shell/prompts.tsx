@@ -1,16 +1,19 @@
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { useLocation } from '@tanstack/react-router';
-import { sentenceOf } from '../api/api-error.ts';
+import { Link, useLocation } from '@tanstack/react-router';
+import { ApiError, sentenceOf } from '../api/api-error.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { blockedReads, discardHeldReads, unblock } from '../api/held-requests.ts';
+import { signInNamespace } from '../api/namespace.ts';
 import { discardBodies, forgetRequest } from '../api/own-requests.ts';
 import { prompts } from '../api/prompts.ts';
 import type { OpenPrompt } from '../api/prompts.ts';
+import { Reason, ReasonField } from '../approvals/reason.tsx';
+import { statusOf } from '../approvals/request-text.ts';
+import { useReview } from '../approvals/use-review.ts';
 import { Question } from '../parts/question.tsx';
 import { say } from '../parts/said.tsx';
-import { useRequestState } from '../screens/admin/use-request-state.ts';
 import { SaveSnapshot } from '../screens/snapshots/save-snapshot.tsx';
 
 const SNAPSHOT = 'sys/storage/raft/snapshot';
@@ -35,6 +38,7 @@ export function Prompts(): ReactElement {
     <>
       {open.map((prompt) => {
         if (prompt.kind === 'confirm') return <Confirm key={prompt.id} prompt={prompt} />;
+        if (prompt.kind === 'request') return <RequestApproval key={prompt.id} prompt={prompt} />;
         return prompt.kind === 'mfa' ? (
           <StepUp key={prompt.id} prompt={prompt} />
         ) : (
@@ -97,9 +101,38 @@ function StepUp({ prompt }: Props<'mfa'>): ReactElement {
   );
 }
 
+function RequestApproval({ prompt }: Props<'request'>): ReactElement {
+  const [reason, setReason] = useState('');
+  const action = prompt.isRead ? 'Request access' : 'Request approval';
+  return (
+    <Question title="Approval required" action={action} {...settling(prompt, reason)}>
+      <p>
+        <code>{prompt.subject}</code>
+      </p>
+      <p>This request requires approval by {prompt.approvers}.</p>
+      <ReasonField value={reason} change={setReason} />
+    </Question>
+  );
+}
+
+function pendingState({ data, error }: ReturnType<typeof useReview>): {
+  isGone: boolean;
+  mayRun: boolean;
+  text: string;
+} {
+  if (error instanceof ApiError && error.status === 400)
+    return { isGone: true, mayRun: false, text: 'The request is closed. Its outcome is unknown.' };
+  // The server decides.
+  if (error) return { isGone: false, mayRun: true, text: `The status is unknown. ${sentenceOf(error)}` };
+  if (!data) return { isGone: false, mayRun: false, text: 'Checking the status.' };
+  const text = statusOf(data) + (data.outdated ? ' It is out of date, and will fail.' : '');
+  return { isGone: data.outcome !== null, mayRun: data.status === 'approved', text };
+}
+
 function Pending({ prompt }: Props<'pending'>): ReactElement {
   const { accessor, subject, isRead } = prompt.request;
-  const { isGone, mayRun, text } = useRequestState(accessor);
+  const review = useReview(accessor, signInNamespace());
+  const { isGone, mayRun, text } = pendingState(review);
   useEffect(() => {
     if (isGone) forgetRequest(accessor);
   }, [isGone, accessor]);
@@ -117,10 +150,14 @@ function Pending({ prompt }: Props<'pending'>): ReactElement {
       <p role="status">
         <b>{text}</b>
       </p>
+      <Reason text={review.data?.outcome?.reason} />
       {!isGone && (
         <p>
-          You can close this and return later, here or under Approvals. Approvers find the request in their inbox, or by
-          its accessor <code>{accessor}</code>.
+          Approvers find it in their inbox. You can close this and return later, here or on{' '}
+          <Link to="/approvals" search={{ request: accessor }}>
+            its page
+          </Link>
+          .
         </p>
       )}
     </Question>

@@ -8,7 +8,7 @@ import { AUDIT_SEARCH } from '../audit/audit-log.ts';
 import { IMPORT_JOB } from '../import/import-job.ts';
 import type { IconName } from '../parts/icon.tsx';
 import { ADMIN_PATHS } from '../screens/admin/paths.ts';
-import { useOwnRequests } from '../screens/admin/use-request-state.ts';
+import { useHasRequests } from '../approvals/use-waiting.ts';
 import { storageOf, useSeal } from '../session/cluster.ts';
 
 /** What decides whether a screen has anything for the session. */
@@ -189,7 +189,7 @@ export function useScreens(): readonly Screen[] {
     isRootNamespace: namespace() === '',
     hasPki: mounts.some(({ type }) => type === 'pki'),
     hasRaft: storageOf(seal) === 'raft',
-    hasRequests: useOwnRequests().length > 0,
+    hasRequests: useHasRequests(),
   };
   const routes = SCREENS.filter(({ isShown }) => isShown?.(situation) ?? true)
     .map(({ to }) => to)

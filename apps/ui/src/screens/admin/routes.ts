@@ -15,7 +15,8 @@ export const adminRoutes = [
   createRoute({
     ...under,
     path: '/approvals',
-    component: lazyRouteComponent(() => import('./approvals.tsx'), 'Approvals'),
+    validateSearch: ({ request }): { readonly request?: string } => (typeof request === 'string' ? { request } : {}),
+    component: lazyRouteComponent(() => import('../approvals/approvals.tsx'), 'Approvals'),
   }),
   createRoute({
     ...under,

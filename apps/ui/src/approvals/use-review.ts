@@ -1,0 +1,18 @@
+import { useQuery } from '@tanstack/react-query';
+import type { UseQueryResult } from '@tanstack/react-query';
+import type { Data } from '@coffer/api-types';
+import { askData } from '../api/ask.ts';
+
+export type Review = Data<'POST sys/control-group/review'>;
+
+const POLL_MS = 3000;
+
+/** Follows a request until it has a result. It reads no values. */
+export const useReview = (accessor: string, namespace: string): UseQueryResult<Review> =>
+  useQuery({
+    queryKey: ['approvals', 'review', accessor, namespace],
+    queryFn: ({ signal }) => askData('POST sys/control-group/review', { accessor }, { signal, namespace }),
+    staleTime: 0,
+    refetchInterval: ({ state: { error, data } }) =>
+      error || (data?.outcome && data.status !== 'started') ? false : POLL_MS,
+  });

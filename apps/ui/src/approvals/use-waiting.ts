@@ -1,0 +1,66 @@
+import { useSyncExternalStore } from 'react';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { UseQueryResult } from '@tanstack/react-query';
+import type { KeyInfo } from '@coffer/api-types';
+import { ApiError } from '../api/api-error.ts';
+import { askList } from '../api/ask.ts';
+import { useCapabilities } from '../api/capabilities.ts';
+import { namespace, signInNamespace } from '../api/namespace.ts';
+import { requestChanges } from '../api/own-requests.ts';
+import { useSession } from '../session/session.ts';
+
+/** A request that a control group holds, or its outcome. Its page is `/approvals?request=ACCESSOR`. */
+export type RequestSummary = KeyInfo<'LIST sys/control-group/reviews'>;
+
+const GRANTING = ['sys/control-group/request', 'sys/control-group/authorize'];
+const PENDING = 'sys/control-group/requests/';
+const REFRESH_MS = 30_000;
+
+/** Whether the token may list its requests; undefined until that is known. */
+export function useMayList(): boolean | undefined {
+  const { mayAtOnce, known, error } = useCapabilities([...GRANTING, PENDING]);
+  if (!known) return error ? false : undefined;
+  // The default policy of the token's own namespace grants it, which the capabilities here do not show.
+  if (namespace() !== signInNamespace()) return true;
+  return mayAtOnce(PENDING, 'list') || GRANTING.some((path) => mayAtOnce(path, 'update'));
+}
+
+/** The requests that the user made or can approve, the latest first. */
+export function useRequests(
+  withClosed: boolean,
+  enabled: boolean,
+  polls = true,
+): UseQueryResult<readonly RequestSummary[]> {
+  const changes = useSyncExternalStore(requestChanges.subscribe, requestChanges.get);
+  return useQuery({
+    queryKey: ['approvals', 'list', withClosed, changes],
+    queryFn: async ({ signal }) => {
+      const found = await askList('LIST sys/control-group/reviews', { include_closed: withClosed }, { signal });
+      return Object.values(found.key_info ?? {}).sort((a, b) => b.creation_time.localeCompare(a.creation_time));
+    },
+    // Each denial would be audited.
+    enabled: ({ state }) => enabled && !(state.error instanceof ApiError && state.error.status === 403),
+    placeholderData: keepPreviousData,
+    staleTime: !polls ? Infinity : withClosed ? 0 : REFRESH_MS,
+    refetchInterval: polls && REFRESH_MS,
+  });
+}
+
+/** The open requests that wait for the user's review, and the user's own. Each is undefined if it is not known. */
+export function useWaiting(): Readonly<Record<'toReview' | 'own', readonly RequestSummary[] | undefined>> {
+  // A token without an entity can neither request nor approve.
+  const hasNoEntity = useSession().data?.entity_id === '';
+  const { data, error } = useRequests(false, useMayList() === true && !hasNoEntity);
+  const open = hasNoEntity ? [] : error ? undefined : data;
+  return {
+    toReview: open?.filter((one) => one.can_approve),
+    own: open?.filter((one) => one.caller_role === 'requester'),
+  };
+}
+
+/** Whether the user has a request or an outcome to look at. */
+export function useHasRequests(): boolean {
+  const hasEntity = Boolean(useSession().data?.entity_id);
+  const { data } = useRequests(true, useMayList() === true && hasEntity, false);
+  return Boolean(useWaiting().own?.length) || Boolean(data?.length);
+}

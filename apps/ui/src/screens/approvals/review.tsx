@@ -1,0 +1,152 @@
+import { useCallback, useState } from 'react';
+import type { ReactElement } from 'react';
+import { Link } from '@tanstack/react-router';
+import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { encodePath, runApproved } from '../../api/call.ts';
+import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
+import { Reason } from '../../approvals/reason.tsx';
+import { progressOf, statusOf, titleOf } from '../../approvals/request-text.ts';
+import { useReview } from '../../approvals/use-review.ts';
+import type { Review } from '../../approvals/use-review.ts';
+import { nowMs } from '../../clock.ts';
+import { Breadcrumb } from '../../parts/breadcrumb.tsx';
+import { PageHead } from '../../parts/page-head.tsx';
+import { Question } from '../../parts/question.tsx';
+import { Wait } from '../../parts/wait.tsx';
+import { ago, lasts } from '../../words/time.ts';
+import { useDialog } from '../admin/actions.tsx';
+import type { Open } from '../admin/actions.tsx';
+import { useDone } from '../admin/use-done.ts';
+import { Changes } from './changes.tsx';
+import { Approve, Reject } from './dialogs.tsx';
+import { RunResult, resultOf } from './run-result.tsx';
+import type { Result } from './run-result.tsx';
+
+const FAILURES: Readonly<Record<number, string>> = {
+  400: 'There is no such open request in this namespace, and no outcome is kept for it.',
+  403: 'Only its requester and its approvers can see this request.',
+};
+
+/** One request: who asks and why, what it changes, and what became of it. */
+export function ReviewPage({ accessor }: { readonly accessor: string }): ReactElement {
+  const { data, error, isPending } = useReview(accessor, namespace());
+  const review = error ? undefined : data;
+  const [dialog, open] = useDialog();
+  const [result, setResult] = useState<Result>();
+  const clear = useCallback(() => setResult(undefined), []);
+  return (
+    <>
+      <Breadcrumb>
+        <Link to="/approvals" activeOptions={{ exact: true }}>
+          Approvals
+        </Link>
+      </Breadcrumb>
+      <PageHead title={data ? titleOf(data) : 'Request'}>
+        {data && (
+          <p>
+            Requested by <bdi>{data.caller_role === 'requester' ? 'you' : data.client_name}</bdi>{' '}
+            {ago(data.creation_time)}.
+          </p>
+        )}
+      </PageHead>
+      {isPending && <Wait />}
+      {error && (
+        <p className="trouble" role="alert">
+          {(error instanceof ApiError && FAILURES[error.status]) || sentenceOf(error)}
+        </p>
+      )}
+      {review && <Details review={review} />}
+      {result && <RunResult result={result} isSecretWrite={Boolean(data?.secret)} close={clear} />}
+      {review && !review.outcome && <Actions review={review} open={open} show={setResult} />}
+      {review?.status === 'run' && <SecretLink review={review} />}
+      {dialog}
+    </>
+  );
+}
+
+const Details = ({ review }: { readonly review: Review }): ReactElement => (
+  <>
+    <Reason text={review.reason} />
+    {review.outdated && (
+      <p className="trouble" role="alert">
+        Out of date. {review.secret ? 'The secret' : 'Its target'} has changed since this request was made, so it cannot
+        run. It has to be requested again.
+      </p>
+    )}
+    {!review.outcome && <Changes key={String(review.outdated)} review={review} />}
+    <section>
+      <h2>Status</h2>
+      <p role="status">{statusOf(review)}</p>
+      <Reason text={review.outcome?.reason} />
+      <p className="hint">
+        {review.outcome
+          ? `Closed ${ago(review.outcome.time)}.`
+          : `${progressOf(review)}. Expires in ${lasts((Date.parse(review.expire_time) - nowMs()) / 1000)}.`}
+      </p>
+    </section>
+  </>
+);
+
+function SecretLink({
+  review: { secret, namespace_path, caller_role },
+}: {
+  readonly review: Review;
+}): ReactElement | undefined {
+  if (!secret || secret.action === 'remove' || caller_role !== 'requester') return undefined;
+  const href = pageUrl(trimNamespace(namespace_path), `secret/${encodePath(secret.mount + secret.name)}`);
+  return (
+    <p className="row review-actions">
+      <a className="button" href={href}>
+        Open the secret
+      </a>
+    </p>
+  );
+}
+
+interface ActionsProps {
+  readonly review: Review;
+  readonly open: Open;
+  readonly show: (result: Result | undefined) => void;
+}
+
+function Actions({ review, open, show }: ActionsProps): ReactElement {
+  const { accessor, outdated, can_collect: isOwn } = review;
+  const done = useDone('approvals');
+  if (review.caller_role === 'requester' && !isOwn)
+    return <p className="review-actions">Once it is approved, collect it with the client that sent it.</p>;
+  const verb = ['read', 'list', 'scan'].includes(review.request_operation) ? 'Open' : 'Run';
+  const run = async (): Promise<void> => {
+    show(await resultOf(review.request_path, await runApproved({ accessor, subject: titleOf(review) })));
+    done('The request has run.');
+  };
+  const confirmRun = (close: () => void): ReactElement => (
+    <Question title={`${verb} this request?`} action={verb} act={run} close={close}>
+      <p>It runs once, as you sent it. That uses up its approvals.</p>
+    </Question>
+  );
+  return (
+    <p className="row review-actions">
+      {review.can_approve && !outdated && (
+        <button
+          type="button"
+          className="button primary"
+          onClick={() => open((close) => <Approve request={review} close={close} />)}
+        >
+          Approve…
+        </button>
+      )}
+      {isOwn && review.approved && !outdated && (
+        <button type="button" className="button primary" onClick={() => open(confirmRun)}>
+          {verb}…
+        </button>
+      )}
+      <button
+        type="button"
+        className="button"
+        onClick={() => open((close) => <Reject request={review} close={close} />)}
+      >
+        {isOwn ? 'Withdraw' : 'Reject'}…
+      </button>
+    </p>
+  );
+}
