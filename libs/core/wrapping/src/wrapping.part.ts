@@ -19,6 +19,7 @@ export const wrapping = definePart({
     barrier,
     transactor,
     events,
+    mounts,
     log,
   }) =>
     new WrappingService({
