@@ -71,7 +71,7 @@ const boundaries = [
     ],
   },
   { sourceTag: 'scope:client', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound'] },
-  { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:plugin-lib'] },
+  { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:browser-safe', 'scope:plugin-lib'] },
   {
     sourceTag: 'scope:agent',
     onlyDependOnLibsWithTags: [
@@ -252,7 +252,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['libs/formats/secret-files/src/**/*.ts'],
+    files: ['libs/formats/{hcl,secret-files}/src/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'It also runs in browsers.' }] }],

@@ -1,6 +1,5 @@
-import { plainValue } from './ast.ts';
+import { plainValue, parseHclOrJson } from '@coffer/hcl';
 import { decodeHcl } from './decode-hcl.ts';
-import { parseHclOrJson } from './parser.ts';
 
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 const read = (bytes: Buffer): unknown => plainValue(parseHclOrJson(decodeHcl(bytes, 'f.hcl')));

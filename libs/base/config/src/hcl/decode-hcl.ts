@@ -1,6 +1,5 @@
+import { ConfigError, Lexer } from '@coffer/hcl';
 import { NotTextError, decodeText } from '@coffer/kernel';
-import { ConfigError } from './ast.ts';
-import { Lexer } from './lexer.ts';
 
 const REPLACEMENT = '\uFFFD';
 /** In bytes read as Latin-1: a multi-byte character of UTF-8, or else one byte that is not ASCII. */

@@ -1,10 +1,9 @@
 import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { ConfigError, parseHclOrJson } from '@coffer/hcl';
+import type { HclObject } from '@coffer/hcl';
 import { codeOf } from '../error-code.ts';
-import { ConfigError } from '../hcl/ast.ts';
-import type { HclObject } from '../hcl/ast.ts';
 import { decodeHcl } from '../hcl/decode-hcl.ts';
-import { parseHclOrJson } from '../hcl/parser.ts';
 
 /** A file and what it says. */
 export interface ParsedFile {

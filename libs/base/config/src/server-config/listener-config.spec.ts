@@ -1,4 +1,4 @@
-import { ConfigError } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
 import { parseServerConfig } from './load-server-config.ts';
 import type { ListenerConfig, ServerConfig } from './server-config.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConfigError } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
 import { loadMigrateConfig } from './load-migrate-config.ts';
 
 const SOURCE = 'storage_source "raft" { path = "/data" }\n';

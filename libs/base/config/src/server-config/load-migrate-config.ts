@@ -1,5 +1,5 @@
-import { ConfigError } from '../hcl/ast.ts';
-import type { Position } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
+import type { Position } from '@coffer/hcl';
 import { filesOf, parseFile } from './config-files.ts';
 import { optional } from './read-listener.ts';
 import { readStorage } from './read-storage.ts';

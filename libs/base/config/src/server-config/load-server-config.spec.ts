@@ -1,8 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConfigError, plainValue } from '../hcl/ast.ts';
-import { parseHcl } from '../hcl/parser.ts';
+import { ConfigError, plainValue, parseHcl } from '@coffer/hcl';
 import { loadServerConfig, parseServerConfig } from './load-server-config.ts';
 import type { ServerConfig } from './server-config.ts';
 

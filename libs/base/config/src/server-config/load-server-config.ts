@@ -1,6 +1,5 @@
 import { isAbsolute, parse, resolve } from 'node:path';
-import { ConfigError } from '../hcl/ast.ts';
-import { parseHclOrJson } from '../hcl/parser.ts';
+import { ConfigError, parseHclOrJson } from '@coffer/hcl';
 import { filesOf, parseFile } from './config-files.ts';
 import type { ParsedFile } from './config-files.ts';
 import { TOP_NOT_IN_EFFECT } from './known-members.ts';

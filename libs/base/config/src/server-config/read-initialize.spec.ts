@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ConfigError } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
 import { parseServerConfig } from './load-server-config.ts';
 
 const seedsOf = (text: string) =>

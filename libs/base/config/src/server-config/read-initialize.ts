@@ -1,5 +1,5 @@
-import { itemsOnce } from '../hcl/ast.ts';
-import type { HclItem, HclObject, HclValue, Position } from '../hcl/ast.ts';
+import { itemsOnce } from '@coffer/hcl';
+import type { HclItem, HclObject, HclValue, Position } from '@coffer/hcl';
 import { SEED_OPERATIONS, SEED_TYPES } from './initialize-config.ts';
 import type { SeedRequest, SeedSource, SeedValue, SourcedValue } from './initialize-config.ts';
 import { BlockReader } from './reader.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
+import type { HclItem, HclObject, HclValue, Position } from '@coffer/hcl';
 import { withoutPort } from '@coffer/kernel';
-import type { HclItem, HclObject, HclValue, Position } from '../hcl/ast.ts';
 import { renderAddress } from './address-template.ts';
 import { CIPHER_SUITES, TLS13_SUITES } from './ciphers.ts';
 import { LISTENER_NOT_IN_EFFECT } from './known-members.ts';

@@ -1,4 +1,4 @@
-import { ConfigError } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
 import { optional } from './optional.ts';
 import type { BlockReader } from './reader.ts';
 import type { ServerConfig } from './server-config.ts';

@@ -1,5 +1,5 @@
-import { ConfigError } from '../hcl/ast.ts';
-import type { HclObject, Position } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
+import type { HclObject, Position } from '@coffer/hcl';
 import { CONSUL_NOT_IN_EFFECT, DYNAMODB_NOT_IN_EFFECT, ETCD_NOT_IN_EFFECT } from './known-members.ts';
 import type { MemberKind } from './known-members.ts';
 import { readConsul } from './read-consul.ts';

@@ -1,4 +1,4 @@
-import { ConfigError } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
 import { BlockReader } from './reader.ts';
 import type { EntropyStanza, SealStanza } from './server-config.ts';
 

@@ -1,5 +1,5 @@
-import { ConfigError } from '../hcl/ast.ts';
-import type { HclObject, Position } from '../hcl/ast.ts';
+import { ConfigError } from '@coffer/hcl';
+import type { HclObject, Position } from '@coffer/hcl';
 import { renderAddress, withScheme } from './address-template.ts';
 import { RAFT_NOT_IN_EFFECT } from './known-members.ts';
 import { readAutopilot } from './read-autopilot.ts';

@@ -1,6 +1,6 @@
+import { ConfigError } from '@coffer/hcl';
+import type { HclItem, HclObject, HclValue, Position } from '@coffer/hcl';
 import { assertNever, parseDurationSeconds } from '@coffer/kernel';
-import { ConfigError } from '../hcl/ast.ts';
-import type { HclItem, HclObject, HclValue, Position } from '../hcl/ast.ts';
 import type { MemberKind } from './known-members.ts';
 
 /** Something in a file that is known but does nothing yet, or is not known at all; told in the log at the start. */

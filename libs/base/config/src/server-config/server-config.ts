@@ -1,4 +1,4 @@
-import type { Position } from '../hcl/ast.ts';
+import type { Position } from '@coffer/hcl';
 import type { SeedRequest } from './initialize-config.ts';
 import type { CertificateHeader, ListenerRules, SocketFile } from './listener-rules.ts';
 import type { ConfigNote, PlacedText } from './reader.ts';
