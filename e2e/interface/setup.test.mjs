@@ -157,7 +157,7 @@ const TASKS = {
     await fill({
       ...{ Name: 'shop', 'Database plugin': 'postgresql-database-plugin' },
       'Connection URL': `postgresql://{{username}}:{{password}}@127.0.0.1:${postgresql.port}/postgres?sslmode=disable`,
-      ...{ Username: 'keeper', Password: 'first' },
+      ...{ Username: 'keeper', Password: 'first', 'Allowed roles': 'app' },
     });
     await save();
     await see(/CREATE ROLE/);

@@ -49,7 +49,7 @@ export function GuidePage({ guide }: { readonly guide: Guide }): ReactElement {
             <ObjectEditor
               key={kind.path}
               mount={progress.mount}
-              kind={kind}
+              kind={step.required ? { ...kind, required: step.required } : kind}
               suggested={step.suggested?.(progress)}
               saved={(name, found) => next({ names: { ...progress.names, [kind.path]: name } }, found)}
             >

@@ -14,6 +14,8 @@ export interface GuideStep {
   /** The path of an `ObjectKind`. */
   readonly kind: string;
   readonly intro: (progress: Progress) => string;
+  /** Replaces the required fields of the kind, where a later step needs more. */
+  readonly required?: readonly string[];
   readonly suggested?: (progress: Progress) => Readonly<Record<string, string>>;
 }
 
@@ -113,14 +115,14 @@ const GUIDES: readonly Guide[] = [
         title: 'Connection',
         kind: 'config/',
         intro: () =>
-          'Use a dedicated account that may create users. A URL for PostgreSQL: postgresql://{{username}}:{{password}}@db.example.com:5432/shop',
-        suggested: () => ({ allowed_roles: '*' }),
+          'Use a dedicated account that may create users, and allow the role that you will create next. A URL for PostgreSQL: postgresql://{{username}}:{{password}}@db.example.com:5432/shop',
+        required: ['plugin_name', 'allowed_roles'],
       },
       {
         title: 'Role',
         kind: 'roles/',
         intro: () =>
-          'The creation statements create each user. Add the privileges that it needs, for example with GRANT.',
+          'Use a name that the connection allows. The creation statements create each user. Add the privileges that it needs, for example with GRANT.',
         suggested: ({ names }) => ({ db_name: names['config/'] ?? '', default_ttl: '1h', max_ttl: '24h' }),
       },
     ],

@@ -10,10 +10,10 @@ const TEMPLATES: ReadonlyMap<string, string> = new Map([
   ['postgresql', `CREATE ROLE "{{name}}" WITH LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}';`],
   ['mysql', `CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}';`],
   ['mssql', `CREATE LOGIN [{{name}}] WITH PASSWORD = '{{password}}';\nCREATE USER [{{name}}] FOR LOGIN [{{name}}];`],
-  ['mongodb', '{ "db": "admin", "roles": [{ "role": "read", "db": "example" }] }'],
+  ['mongodb', '{ "db": "admin", "roles": [{ "role": "read", "db": "<DATABASE>" }] }'],
   ['influxdb', `CREATE USER "{{username}}" WITH PASSWORD '{{password}}';`],
-  ['redis', '["~example:*", "+get"]'],
-  ['valkey', '["~example:*", "+get"]'],
+  ['redis', '["~<PREFIX>:*", "+get"]'],
+  ['valkey', '["~<PREFIX>:*", "+get"]'],
 ]);
 
 const FIELD = 'creation_statements';
@@ -43,5 +43,7 @@ export function useStatementTemplate(
   useEffect(() => {
     if (template !== undefined) prefill(template);
   }, [template]);
+  const [placeholder] = /<(?:DATABASE|PREFIX)>/.exec(text) ?? [];
+  if (isNewRole && placeholder) return `Creation statements: replace ${placeholder} with what the users may access.`;
   return template !== undefined && text.trim() === '' ? 'Creation statements: required for this database.' : undefined;
 }
