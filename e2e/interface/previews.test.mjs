@@ -144,7 +144,7 @@ describe('previews and notices of the web UI', () => {
       await api('POST', 'sys/policies/acl/prod', { policy, expiration });
     await api('POST', 'auth/token/create', { policies: ['prod'] });
     await open('policies/prod');
-    await see('Conditions: approval');
+    await see('Approval: 1 of managers');
     await press('History');
     await press('Revision 1');
     await press('Roll back to revision 1…');

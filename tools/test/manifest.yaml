@@ -55,7 +55,7 @@ subjects:
   document: [apps/cli, libs/base/config, Dockerfile]
   engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
   harness: [libs/testing]
-  interface: [apps/ui, libs/clients/api-types, libs/formats/secret-files]
+  interface: [apps/ui, libs/clients/api-types, libs/formats/hcl, libs/formats/secret-files]
   kit: [libs/sdk, tools, .github, .ci]
   kubernetes: [apps/csi-provider, apps/injector, apps/operator, libs/clients/workload-access, helm]
   lifetime: [libs/node, libs/storage/replication]
@@ -579,6 +579,7 @@ tasks:
   interface/manual: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/new-cluster: { tier: rotating, seconds: 22, needs: [chromium, netns] }
   interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
+  interface/partial-access: { tier: rotating, seconds: 50, needs: [chromium, netns] }
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }

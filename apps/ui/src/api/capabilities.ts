@@ -81,3 +81,27 @@ export function useCapabilities(paths: readonly string[]): Access & {
   const { data, error } = useQuery({ ...capabilitiesQuery(paths), enabled: paths.length > 0 });
   return data ? { ...accessOf(data), known: true } : { ...NOTHING, known: false, error };
 }
+
+const hasAll = (granted: readonly string[] | undefined, all: readonly Capability[]): boolean =>
+  all.every((needed) => granted?.some((one) => one === needed || one === 'root'));
+
+/** Whether the token is known to lack one of these capabilities: the reverse of `useMayTry`, within a query. @throws ApiError */
+export async function lacks(queries: QueryClient, path: string, ...all: readonly Capability[]): Promise<boolean> {
+  try {
+    return !hasAll((await queries.fetchQuery(capabilitiesQuery([path])))[path], all);
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return false;
+    throw error;
+  }
+}
+
+/**
+ * Whether to send a request that needs all of these capabilities; undefined until that is known. If the capabilities
+ * cannot be read, the request itself has to tell.
+ */
+export function useMayTry(path: string, ...all: readonly Capability[]): boolean | undefined {
+  const { data, errorUpdateCount } = useQuery(capabilitiesQuery([path]));
+  // `error` is cleared during each further attempt.
+  if (!data) return errorUpdateCount > 0 ? true : undefined;
+  return hasAll(data[path], all);
+}

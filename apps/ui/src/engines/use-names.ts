@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import { useCapabilities } from '../api/capabilities.ts';
+import { useMayTry } from '../api/capabilities.ts';
 import { namesDeclared } from './ask-declared.ts';
 import { useGrantedNames } from './granted-names.ts';
 import type { GrantedNames } from './granted-names.ts';
@@ -15,14 +15,14 @@ const NONE: readonly string[] = [];
 
 /** The listed objects of a kind, or else those that the token's policies name. @param folder with a slash at its end */
 export function useNames(folder: string): Names {
-  const { may, known } = useCapabilities([folder]);
-  const mayList = may(folder, 'list');
+  const mayTry = useMayTry(folder, 'list');
+  const mayList = mayTry === true;
   const { data, isPending, error } = useQuery({
     queryKey: ['names-in', folder],
     enabled: mayList,
     queryFn: ({ signal }) => namesDeclared(folder, signal),
   });
   const granted = useGrantedNames(folder);
-  if (known && !mayList) return { ...granted, mayList, error: null };
-  return { names: data ?? NONE, mayHaveOthers: false, mayList, isPending: !known || isPending, error };
+  if (mayTry === false) return { ...granted, mayList, error: null };
+  return { names: data ?? NONE, mayHaveOthers: false, mayList, isPending: !mayList || isPending, error };
 }

@@ -7,8 +7,8 @@ interface ChoiceBarProps<T extends string> {
   readonly choices: readonly T[];
   readonly chosen: T;
   readonly choose: (choice: T) => void;
-  /** How many there are of each. */
-  readonly countOf?: (choice: T) => number;
+  /** How many there are of each; undefined if that is unknown. */
+  readonly countOf?: (choice: T) => number | undefined;
 }
 
 /** One of a few, side by side; arrows go from one to the next. */
@@ -33,7 +33,7 @@ export function ChoiceBar<T extends string>({
       {choices.map((choice) => (
         <ToggleGroup.Item key={choice} value={choice}>
           {choice}
-          {countOf && <span>{countOf(choice).toLocaleString('en-GB')}</span>}
+          {countOf && <span>{countOf(choice)?.toLocaleString('en-GB')}</span>}
         </ToggleGroup.Item>
       ))}
     </ToggleGroup.Root>

@@ -1,10 +1,14 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData, askNames } from '../api/ask.ts';
+import { useMayTry } from '../api/capabilities.ts';
 import { useSettled } from '../parts/use-settled.ts';
 import type { Data } from '@coffer/api-types';
 
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
+
+/** The path of the preview, which a policy grants separately. */
+export const trialPath = (name: string): string => `sys/policies/trial/acl/${name}`;
 
 type Stored = Data<'GET sys/policies/acl/{name}'>;
 
@@ -42,9 +46,10 @@ export const usePolicy = (name: string, isThere: boolean): UseQueryResult<Policy
 /** Tries a text, once its writer pauses: the server looks at all sessions for it. Nothing is written. */
 export function useTrial(name: string, text: string, isOn: boolean): UseQueryResult<Trial> {
   const asked = { name: useSettled(name), policy: useSettled(text) };
+  const mayTry = useMayTry(trialPath(asked.name), 'update');
   return useQuery({
     queryKey: ['trial', asked],
-    enabled: isOn && name !== '' && asked.name === name && asked.policy === text,
+    enabled: isOn && mayTry === true && name !== '' && asked.name === name && asked.policy === text,
     retry: false,
     // An earlier result may compare with a text that has been replaced since.
     gcTime: 0,

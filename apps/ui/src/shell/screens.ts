@@ -42,12 +42,15 @@ const PATHS = {
   policies: 'sys/policies/acl/',
   accessors: 'auth/token/accessors/',
   snapshot: 'sys/storage/raft/snapshot',
+  schedules: 'sys/storage/raft/snapshot-auto/config/',
   auditSearch: AUDIT_SEARCH,
   importJob: IMPORT_JOB,
   incidentReport: 'sys/incidents/report',
   replicationPrimary: 'sys/replication/dr/primary/enable',
   replicationToken: 'sys/replication/dr/primary/secondary-token',
 };
+
+const mayListWithSudo = (may: May, path: string): boolean => may(path, 'list') && may(path, 'sudo');
 
 const SCREENS: readonly Screen[] = [
   { to: '/', icon: 'overview', name: 'Overview' },
@@ -150,7 +153,9 @@ const SCREENS: readonly Screen[] = [
     to: '/plugins',
     icon: 'plugins',
     name: 'Plugins',
-    isShown: ({ may }) => may(PATHS.catalog, 'read'),
+    isShown: ({ may }) =>
+      may(PATHS.catalog, 'read') ||
+      [PATHS.secretPlugins, PATHS.authPlugins, PATHS.databasePlugins].some((path) => mayListWithSudo(may, path)),
   },
   {
     group: 'Administration',
@@ -167,7 +172,8 @@ const SCREENS: readonly Screen[] = [
     to: '/snapshots',
     icon: 'snapshots',
     name: 'Snapshots',
-    isShown: ({ may, hasRaft, isRootNamespace }) => isRootNamespace && hasRaft && may(PATHS.snapshot, 'read', 'update'),
+    isShown: ({ may, hasRaft, isRootNamespace }) =>
+      isRootNamespace && hasRaft && (may(PATHS.snapshot, 'read', 'update') || mayListWithSudo(may, PATHS.schedules)),
   },
   // For root tokens only.
   {

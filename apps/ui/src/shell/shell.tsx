@@ -9,6 +9,7 @@ import { Wait } from '../parts/wait.tsx';
 import { useAutoLock } from '../session/auto-lock.ts';
 import { LockContext } from '../session/lock-context.ts';
 import type { Session } from '../session/session.ts';
+import { FailedReads } from './failed-reads.tsx';
 import { Palette } from './palette.tsx';
 import { SiteWarning } from './site-warning.tsx';
 import { BlockedReads, Prompts } from './prompts.tsx';
@@ -73,6 +74,7 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
         )}
         <BlockedReads />
         <SiteWarning />
+        {!isAway && <FailedReads />}
         {namespace() !== '' && <Breadcrumb />}
         <Suspense fallback={<Wait />}>
           <LockContext value={lock}>

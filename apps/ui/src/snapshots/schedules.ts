@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
-import { useQuery } from '@tanstack/react-query';
+import { queryOptions, useQuery } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
-import { isGranted } from '../api/capabilities.ts';
+import { lacks } from '../api/capabilities.ts';
 import { ask, askData, askNames } from '../api/ask.ts';
 import { ago } from '../words/time.ts';
 import type { Data } from '@coffer/api-types';
@@ -21,6 +21,13 @@ export interface SnapshotStatus extends Status, Configuration {
   readonly name: string;
 }
 
+/** A listed schedule. What the token may not read is undefined. */
+export interface Schedule {
+  readonly name: string;
+  readonly configuration: Configuration | undefined;
+  readonly status: Status | undefined;
+}
+
 /** A new schedule takes its first one at once. */
 const isUnderWay = ({ snapshot_start: start, last_snapshot_end: end, last_snapshot_error: error }: Status): boolean =>
   start !== null || (end === null && error === '');
@@ -28,27 +35,44 @@ const isUnderWay = ({ snapshot_start: start, last_snapshot_end: end, last_snapsh
 /** How long between looks: shorter while a snapshot is being taken, in milliseconds. */
 const [LOOK_MS, LOOK_SOON_MS] = [60_000, 3000];
 
-/** How the automatic snapshots went; each was read back. Null for who may not ask, and where there is no Raft. */
+const schedulesQuery = queryOptions({
+  queryKey: ['snapshots'],
+  queryFn: async ({ signal, client }) => {
+    if (await lacks(client, `${CONFIGURATIONS}/`, 'list', 'sudo')) return null;
+    try {
+      const names = await askNames('LIST sys/storage/raft/snapshot-auto/config', {}, { signal });
+      const read = async (name: string): Promise<Schedule> => ({
+        name,
+        configuration: (await lacks(client, `${CONFIGURATIONS}/${name}`, 'read', 'sudo'))
+          ? undefined
+          : await askData('GET sys/storage/raft/snapshot-auto/config/{name}', { name }, { signal }),
+        status: (await lacks(client, `sys/storage/raft/snapshot-auto/status/${name}`, 'read', 'sudo'))
+          ? undefined
+          : await askData('GET sys/storage/raft/snapshot-auto/status/{name}', { name }, { signal }),
+      });
+      return await Promise.all(names.map(read));
+    } catch (error) {
+      if (error instanceof ApiError && [400, 403, 404].includes(error.status)) return null;
+      throw error;
+    }
+  },
+  refetchInterval: ({ state: { data } }) =>
+    data === null ? false : data?.some(({ status }) => status && isUnderWay(status)) ? LOOK_SOON_MS : LOOK_MS,
+});
+
+/** Null for who may not list them, and where there is no Raft. */
+export const useSchedules = (): UseQueryResult<readonly Schedule[] | null> => useQuery(schedulesQuery);
+
+function ifComplete(schedules: readonly Schedule[] | null): readonly SnapshotStatus[] | null {
+  const read = schedules?.flatMap(({ name, configuration, status }) =>
+    configuration && status ? { ...configuration, ...status, name } : [],
+  );
+  return read && read.length === schedules?.length ? read : null;
+}
+
+/** How the automatic snapshots went; each was read back. Null unless that is known of all schedules. */
 export const useSnapshots = (): UseQueryResult<readonly SnapshotStatus[] | null> =>
-  useQuery({
-    queryKey: ['snapshots'],
-    queryFn: async ({ signal, client }) => {
-      if (!(await isGranted(client, 'list', `${CONFIGURATIONS}/`))) return null;
-      try {
-        const names = await askNames('LIST sys/storage/raft/snapshot-auto/config', {}, { signal });
-        const read = async (name: string): Promise<SnapshotStatus> => ({
-          ...(await askData('GET sys/storage/raft/snapshot-auto/config/{name}', { name }, { signal })),
-          ...(await askData('GET sys/storage/raft/snapshot-auto/status/{name}', { name }, { signal })),
-          name,
-        });
-        return await Promise.all(names.map(read));
-      } catch (error) {
-        if (error instanceof ApiError && [400, 403, 404].includes(error.status)) return null;
-        throw error;
-      }
-    },
-    refetchInterval: ({ state: { data } }) => (data === null ? false : data?.some(isUnderWay) ? LOOK_SOON_MS : LOOK_MS),
-  });
+  useQuery({ ...schedulesQuery, select: ifComplete });
 
 /** @throws ApiError */
 export async function removeSchedule(name: string): Promise<void> {

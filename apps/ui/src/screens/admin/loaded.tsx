@@ -1,7 +1,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { useMayTry } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -32,10 +32,10 @@ interface PermittedProps {
 
 /** Renders its children, and so sends their requests, only if the token may read a path. */
 export function Permitted({ path, needsSudo = false, children }: PermittedProps): ReactNode {
-  const { may, known } = useCapabilities([path]);
   const operation = path.endsWith('/') ? 'list' : 'read';
-  if (!known) return <Wait />;
-  if (may(path, operation) && (!needsSudo || may(path, 'sudo'))) return children;
+  const mayTry = useMayTry(path, operation, needsSudo ? 'sudo' : operation);
+  if (mayTry === undefined) return <Wait />;
+  if (mayTry) return children;
   return <Failure error={new ApiError(403, 'permission denied')} path={path} operation={operation} />;
 }
 

@@ -9,5 +9,8 @@ export const ADMIN_PATHS = {
   authorize: 'sys/control-group/authorize',
   webhooks: 'sys/events/webhooks/',
   catalog: 'sys/plugins/catalog',
+  secretPlugins: 'sys/plugins/catalog/secret/',
+  authPlugins: 'sys/plugins/catalog/auth/',
+  databasePlugins: 'sys/plugins/catalog/database/',
   auditDevices: 'sys/audit',
 } as const;

@@ -1,21 +1,24 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { useCapabilities, useMayTry } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
+import { Wait } from '../../parts/wait.tsx';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
-import { Loaded, Permitted } from './loaded.tsx';
+import { Loaded } from './loaded.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { PINS, PLUGIN_TYPES, labelOf, pinnedVersion, readCatalog, readPins } from './plugin-api.ts';
 import type { Plugin } from './plugin-api.ts';
 import { DeregisterPlugin, PinPlugin, RegisterPlugin, ReloadPlugin } from './plugin-dialogs.tsx';
+import { PluginNames } from './plugin-names.tsx';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 
@@ -30,6 +33,7 @@ type Origin = (typeof ORIGINS)[number];
 
 export function Plugins(): ReactElement {
   const { may } = useCapabilities(ANY_PLUGIN);
+  const mayRead = useMayTry(CATALOG, 'read');
   const [dialog, open] = useDialog();
   const mayRegister = namespace() === '' && ANY_PLUGIN.some((path) => may(path, 'update') && may(path, 'sudo'));
   const register = (): void => open((close) => <RegisterPlugin close={close} />);
@@ -42,9 +46,7 @@ export function Plugins(): ReactElement {
       >
         <p>The secrets engines, auth methods and database plugins that can be used.</p>
       </PageHead>
-      <Permitted path={CATALOG}>
-        <Catalog open={open} />
-      </Permitted>
+      {mayRead === undefined ? <Wait /> : mayRead ? <Catalog open={open} /> : <PluginNames />}
       {dialog}
     </>
   );
@@ -87,8 +89,12 @@ const pathOf = (kind: 'catalog' | 'pins' | 'reload', { type, name }: Plugin): st
   `sys/plugins/${kind}/${type}/${name}`;
 
 function PluginTable({ plugins, open }: { readonly plugins: readonly Plugin[]; readonly open: Open }): ReactElement {
-  const mayReadPins = useCapabilities([PINS]).may(PINS, 'read');
-  const { data: pins, error } = useQuery({ queryKey: ['plugins', 'pins'], queryFn: readPins, enabled: mayReadPins });
+  const mayReadPins = useMayTry(PINS, 'read');
+  const { data: pins, error } = useQuery({
+    queryKey: ['plugins', 'pins'],
+    queryFn: readPins,
+    enabled: mayReadPins === true,
+  });
   const { may } = useCapabilities([
     ...new Set(
       plugins.flatMap((plugin) => [pathOf('catalog', plugin), pathOf('pins', plugin), pathOf('reload', plugin)]),
@@ -148,6 +154,7 @@ function PluginTable({ plugins, open }: { readonly plugins: readonly Plugin[]; r
   return (
     <>
       {error && <Failure error={error} path={PINS} />}
+      {mayReadPins === false && <Needs what="Seeing pinned versions" capability="read" path={PINS} />}
       <Table
         rows={plugins}
         keyOf={({ type, name, version }) => [type, name, version].join()}

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { ask, askData, askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { Needs } from '../../parts/needs.tsx';
 import { Question } from '../../parts/question.tsx';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
 import { FormDialog } from './form-dialog.tsx';
@@ -145,7 +146,12 @@ export function TenantQuotas(): ReactElement {
   const { may } = useCapabilities([FOLDER]);
   return (
     <>
-      {may(FOLDER, 'list') && may(FOLDER, 'sudo') && <TenantQuotaList />}
+      {may(FOLDER, 'list') &&
+        (may(FOLDER, 'sudo') ? (
+          <TenantQuotaList />
+        ) : (
+          <Needs what="Listing tenant quotas" capability="sudo" path={FOLDER} />
+        ))}
       <Settings<LimitValues>
         title="Limits of new namespaces"
         path="sys/quotas/tenant-defaults"

@@ -51,7 +51,7 @@ export function Audit(): ReactElement {
         <p role="status">
           {log.isPending
             ? 'Searching the logs of all nodes.'
-            : log.data && `${summaryOf(entries, pages.at(-1), silent)}${isLooking ? ' Still searching.' : ''}`}
+            : log.data && `${summaryOf(entries, pages, silent)}${isLooking ? ' Still searching.' : ''}`}
         </p>
       </PageHead>
       <AuditForm question={question} found={found.text} ask={ask} />
@@ -91,8 +91,10 @@ export function Audit(): ReactElement {
   );
 }
 
-function summaryOf(entries: readonly AuditEntry[], last: AuditPage | undefined, silent: readonly string[]): string {
-  const number = entries.length === 0 ? 'Nothing found' : `${count(entries.length, 'request')} found`;
+function summaryOf(entries: readonly AuditEntry[], pages: readonly AuditPage[], silent: readonly string[]): string {
+  const last = pages.at(-1);
+  const none = pages.some((page) => page.entries.length > 0) ? 'Only status checks found' : 'Nothing found';
+  const number = entries.length === 0 ? none : `${count(entries.length, 'request')} found`;
   if (last?.searched_back_to) return `${number} back to ${moment(last.searched_back_to)}.`;
   if (last?.unsearched_sites)
     return `${number} on the primary. Not searched: the sites ${listed(last.unsearched_sites)}.`;

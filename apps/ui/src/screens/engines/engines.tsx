@@ -52,6 +52,8 @@ export function Engines(): ReactElement {
 /** Engines that say whether the service that they speak to lets them in. */
 const SERVICES: ReadonlySet<string> = new Set(['aws', 'consul', 'kubernetes', 'ldap', 'rabbitmq']);
 
+const CATALOG = 'sys/plugins/catalog';
+
 interface MountsProps {
   readonly title: string;
   readonly kind: MountKind;
@@ -62,13 +64,18 @@ function Mounts({ title, kind, mounts }: MountsProps): ReactElement {
   const [isEnabling, setEnabling] = useState(false);
   const [leaving, setLeaving] = useState<AnyMount>();
   const anywhere = `${MOUNTING[kind]}*`;
-  const { may } = useCapabilities([anywhere, ...mounts.flatMap(({ path }) => [mountingPath(path), `${path}check`])]);
+  const { may } = useCapabilities([
+    anywhere,
+    CATALOG,
+    ...mounts.flatMap(({ path }) => [mountingPath(path), `${path}check`]),
+  ]);
   // The server wants `sudo` for logins, too.
   const mayAlso = (path: string): boolean => kind === 'secret' || may(path, 'sudo');
   const mayDisable = ({ path, type }: AnyMount): boolean =>
     !isBuiltIn(type) && may(mountingPath(path), 'delete') && mayAlso(mountingPath(path));
   const mayEnable = may(anywhere, 'create', 'update') && mayAlso(anywhere);
-  const offered = useMountable(kind, mayEnable);
+  const mayReadCatalog = may(CATALOG, 'read');
+  const offered = useMountable(kind, mayEnable && mayReadCatalog);
   return (
     <>
       <h2>{title}</h2>
@@ -106,7 +113,7 @@ function Mounts({ title, kind, mounts }: MountsProps): ReactElement {
           </button>
         </p>
       )}
-      {isEnabling && !offered.isPending && (
+      {isEnabling && !offered.isLoading && (
         <EnableMount kind={kind} types={offered.data} close={() => setEnabling(false)} />
       )}
       {leaving && <DisableMount mount={leaving} close={() => setLeaving(undefined)} />}

@@ -7,6 +7,9 @@ import { filledPath } from '../../engines/api-document.ts';
 import type { Resource } from '../../engines/api-document.ts';
 import { useNames } from '../../engines/use-names.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
+import { Failure } from '../../parts/failure.tsx';
+import { Needs } from '../../parts/needs.tsx';
+import { Wait } from '../../parts/wait.tsx';
 import { Names } from './names.tsx';
 import { ResourceActions } from './resource-actions.tsx';
 
@@ -59,13 +62,14 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
       {path !== undefined && one !== undefined && (
         <There
           folder={`${path}/`}
+          isList={resource.canList}
           choose={(next) =>
             void navigate({ to: '/engine/$', params: { _splat: mount }, search: { at: one, name: next } })
           }
         />
       )}
-      {path !== undefined && one === undefined && resource.canList && !resource.canRead && (
-        <There folder={`${path}/`} />
+      {path !== undefined && one === undefined && resource.canList && (!resource.canRead || !last) && (
+        <There folder={`${path}/`} isList />
       )}
       {path !== undefined && known && (
         <>
@@ -90,17 +94,23 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
 interface ThereProps {
   /** With a slash at its end. */
   readonly folder: string;
+  /** The API declares this list. Other folders only suggest names, and may have no list at all. */
+  readonly isList?: boolean;
   /** Undefined: the entries have no page below this path. */
   readonly choose?: (name: string) => void;
 }
 
 /** What there is of a kind, to choose from. */
-function There({ folder, choose }: ThereProps): ReactElement | null {
-  const { names } = useNames(folder);
-  if (names.length === 0) return null;
+function There({ folder, isList = false, choose }: ThereProps): ReactElement | null {
+  const { names, mayList, isPending, error } = useNames(folder);
+  if (!isList && names.length === 0) return null;
+  if (error) return <Failure error={error} path={folder} operation="list" />;
+  if (isPending) return <Wait />;
   return (
     <>
-      <h2>Existing entries</h2>
+      <h2>{mayList ? 'Existing entries' : 'Entries that your policies name'}</h2>
+      {!mayList && <Needs what="The full list" capability="list" path={folder} />}
+      {mayList && names.length === 0 && <p className="read">None yet.</p>}
       <Names
         names={names}
         row={(name) =>

@@ -7,6 +7,7 @@ import { useNames } from '../../engines/use-names.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { Icon } from '../../parts/icon.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { Named } from './named.tsx';
 import { Names } from './names.tsx';
@@ -68,7 +69,10 @@ export function Things({ mount, folder, kind, name, make, children }: ThingsProp
       {isMaking ? (
         <section>{make((next) => void go(next))}</section>
       ) : chosen === undefined ? (
-        <p className="read">{isEmpty ? `There is no ${kind} yet.` : `Enter the name of the ${kind} to use.`}</p>
+        <div>
+          <p className="read">{isEmpty ? `There is no ${kind} yet.` : `Enter the name of the ${kind} to use.`}</p>
+          {!mayList && <Needs what="The list" capability="list" path={mount + folder} />}
+        </div>
       ) : (
         <section key={chosen}>
           {children(chosen)}

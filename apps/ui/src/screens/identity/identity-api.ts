@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { useMayTry } from '../../api/capabilities.ts';
 import type { Data, KeyInfo } from '@coffer/api-types';
 
 export type Kind = 'entity' | 'group';
@@ -60,11 +60,11 @@ export interface Permitted<T> {
 
 /** A query that is sent only if the token has the capability. Saves in this area refresh all of them. */
 export function usePermitted<T>(path: string, operation: 'read' | 'list', read: () => Promise<T>): Permitted<T> {
-  const { may, known } = useCapabilities([path]);
-  const enabled = may(path, operation);
+  const mayTry = useMayTry(path, operation);
+  const enabled = mayTry === true;
   // No cache: a form that starts from an old copy would report a conflict.
   const query = useQuery({ queryKey: ['identity', operation, path], queryFn: read, enabled, gcTime: 0 });
-  return { path, operation, isDenied: known && !enabled, query };
+  return { path, operation, isDenied: mayTry === false, query };
 }
 
 /** `null` once the entity or group is deleted. */

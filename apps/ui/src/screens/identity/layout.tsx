@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router';
 import { ApiError } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { Failure } from '../../parts/failure.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { recordPath } from './identity-api.ts';
 import type { Kind, Named, Permitted } from './identity-api.ts';
@@ -51,12 +52,7 @@ export const Table = ({ columns, empty, children }: TableProps): ReactElement =>
 /** Why a query has no data to show; nothing if it has. */
 export function Status({ of }: { readonly of: Permitted<unknown> }): ReactElement | null {
   const { path, operation, isDenied, query } = of;
-  if (isDenied)
-    return (
-      <p className="read">
-        This needs the <code>{operation}</code> capability on <code>{path}</code>.
-      </p>
-    );
+  if (isDenied) return <Needs capability={operation} path={path} />;
   if (query.error) return <Failure error={query.error} path={path} operation={operation} retry={query.refetch} />;
   return query.isPending ? <Wait /> : null;
 }

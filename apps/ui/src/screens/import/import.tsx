@@ -71,7 +71,13 @@ function Step({ job, begun }: { readonly job: ImportJob; readonly begun: () => v
       {state === 'ready' && <Start parts={parts} />}
       {state === 'locked' && <KeysForm key={job.error} needed={job.keys_needed} failure={job.error} />}
       {results.length > 0 && <Results results={results} isDryRun={isDryRun} />}
-      {parts.length > 0 && <Report parts={parts} isOld={results.length > 0 && !isDryRun} />}
+      {parts.length > 0 && (
+        <Report
+          parts={parts}
+          isComplete={state !== 'surveying' && state !== 'failed'}
+          isOld={results.length > 0 && !isDryRun}
+        />
+      )}
       {begunAt !== null && (
         <p className="foot">
           From {SOURCES.get(source) ?? source}, started by {begunBy} on {moment(begunAt)}.

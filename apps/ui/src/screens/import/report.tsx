@@ -12,6 +12,8 @@ interface ReportProps {
   readonly parts: readonly ImportPart[];
   /** Data was imported since: only what is left out still matters. */
   readonly isOld: boolean;
+  /** Whether the parts are known to be all of the source. */
+  readonly isComplete: boolean;
 }
 
 function noteOf({ came_at: cameAt, skipped, changes }: ImportPart): string {
@@ -20,7 +22,7 @@ function noteOf({ came_at: cameAt, skipped, changes }: ImportPart): string {
 }
 
 /** What is imported, and what is not. */
-export function Report({ parts, isOld }: ReportProps): ReactElement {
+export function Report({ parts, isOld, isComplete }: ReportProps): ReactElement {
   const comes = parts.flatMap((part) =>
     Object.entries(part.comes).map(([what, count]) => [part.name, what, count, noteOf(part)]),
   );
@@ -43,7 +45,7 @@ export function Report({ parts, isOld }: ReportProps): ReactElement {
         />
       )}
       <Table title="Will not be imported" columns={[...columns, 'Consequence and remedy']} rows={stays} />
-      {stays.length === 0 && <p className="read">Nothing is left out.</p>}
+      {isComplete && stays.length === 0 && <p className="read">Nothing is left out.</p>}
       {!isOld && <Table title="Will be imported" columns={[...columns, 'Note']} rows={comes} />}
       {unneeded.length > 0 && (
         <details>

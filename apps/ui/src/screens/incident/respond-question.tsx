@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { askData } from '../../api/ask.ts';
+import { Incomplete } from '../../parts/incomplete.tsx';
 import { Question } from '../../parts/question.tsx';
 import { count } from '../../words/time.ts';
 import type { IncidentQuery, IncidentReport, Result } from './incident-api.ts';
@@ -38,6 +39,7 @@ export function RespondQuestion({ query, preview, done, close }: RespondQuestion
       act={async () => done(await askData('POST sys/incidents/respond', { ...query, ...actions }))}
       close={close}
     >
+      {!preview.complete && <Incomplete noun="report" gaps={['More may be exposed than is counted here.']} />}
       {option(
         'revoke',
         `Revoke ${open(preview.tokens, 'token')}, ${open(preview.leases, 'lease')} and ${open(preview.credentials ?? [], 'credential')}`,

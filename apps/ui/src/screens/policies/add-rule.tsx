@@ -23,7 +23,7 @@ export function AddRule({ text, change }: AddRuleProps): ReactElement {
     queryFn: ({ client }) => knownPaths(client, begun),
     enabled: begun !== '',
   });
-  const exists = rulesOf(text).some((rule) => rule.path === path);
+  const exists = rulesOf(text)?.some((rule) => rule.path === path);
   return (
     <form
       className="bar"

@@ -1,14 +1,20 @@
 import type { ReactElement } from 'react';
 import { sentenceOf } from '../../api/api-error.ts';
+import { useMayTry } from '../../api/capabilities.ts';
+import { Incomplete } from '../../parts/incomplete.tsx';
+import { useSettled } from '../../parts/use-settled.ts';
 import { effectsOf, summaryOf, unknownsOf } from '../../policies/impact-text.ts';
 import type { Effect } from '../../policies/impact-text.ts';
-import { useTrial } from '../../policies/policy-api.ts';
+import { useTrial, trialPath } from '../../policies/policy-api.ts';
 import type { Trial } from '../../policies/policy-api.ts';
+import { droppedConditions, rulesOf } from '../../policies/rules.ts';
 import { count } from '../../words/time.ts';
 
 interface ImpactProps {
   readonly name: string;
   readonly text: string;
+  /** The text that it would replace. */
+  readonly saved: string;
   readonly isChanged: boolean;
   /** An effect of the change that its text does not show. */
   readonly caveat?: string | undefined;
@@ -17,12 +23,19 @@ interface ImpactProps {
 const CHANGES_MAX = 8;
 
 /** Shows before a text is saved who gains and who loses by it. */
-export function Impact({ name, text, isChanged, caveat }: ImpactProps): ReactElement {
+export function Impact({ name, text, saved, isChanged, caveat }: ImpactProps): ReactElement {
   const { data, error } = useTrial(name, text, isChanged);
+  const path = trialPath(useSettled(name));
+  const isDenied = useMayTry(path, 'update') === false && name !== '';
   return (
     <aside className="impact" aria-live="polite" aria-label="Impact of this change">
       {!isChanged ? (
         <p className="hint">Edit the policy to see who would gain or lose access. Nothing is written until you save.</p>
+      ) : isDenied ? (
+        <Incomplete
+          noun="preview"
+          gaps={[`Seeing who gains or loses access needs the update capability on ${path}.`]}
+        />
       ) : error ? (
         <p className="refused">{sentenceOf(error)}</p>
       ) : data ? (
@@ -30,7 +43,26 @@ export function Impact({ name, text, isChanged, caveat }: ImpactProps): ReactEle
       ) : (
         <p className="hint">{name === '' ? 'Name the policy to see its effect.' : 'Checking who is affected…'}</p>
       )}
+      {isChanged && !data && (isDenied || error) && <Dropped saved={saved} text={text} />}
     </aside>
+  );
+}
+
+/** Without the server's preview, the two texts still show which conditions go. */
+function Dropped({ saved, text }: Pick<ImpactProps, 'saved' | 'text'>): ReactElement | null {
+  const [before, after] = [rulesOf(saved), rulesOf(text)];
+  const dropped = before && after ? droppedConditions(before, after) : [];
+  if (dropped.length === 0) return null;
+  return (
+    <section>
+      <h2>Conditions removed or changed</h2>
+      <p className="warn">This can widen access.</p>
+      <ul>
+        {dropped.map((one) => (
+          <li key={one}>{one}</li>
+        ))}
+      </ul>
+    </section>
   );
 }
 
@@ -62,7 +94,7 @@ function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
           Line {line}: {text}
         </p>
       ))}
-      {summary !== undefined && <p className={unknowns.length > 0 ? 'warn' : ''}>{[summary, ...unknowns].join(' ')}</p>}
+      {unknowns.length > 0 ? <Incomplete noun="preview" gaps={unknowns} /> : summary && <p>{summary}</p>}
       {HEADINGS.map(([kind, heading]) => {
         const found = all
           .map((holder) => ({ ...holder, effects: effectsOf(holder.changes).filter((one) => one.kind === kind) }))

@@ -1,9 +1,10 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { Link, useParams } from '@tanstack/react-router';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { useCapabilities, useMayTry } from '../../api/capabilities.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { Icon } from '../../parts/icon.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -17,7 +18,8 @@ const SEARCHED_FROM = 10;
 /** `/policies` begins a new one, for whom may write it; `/policies/NAME`. */
 export function Policies(): ReactElement {
   const { _splat: chosen = '' } = useParams({ strict: false });
-  const { data, error, isPending } = usePolicyNames();
+  const mayList = useMayTry(policyPath(''), 'list');
+  const { data, error, isPending } = usePolicyNames(mayList === true);
   const names = data ?? [];
   const [query, setQuery] = useState('');
   const found = names.filter((each) => each.includes(query.trim().toLowerCase()));
@@ -40,7 +42,7 @@ export function Policies(): ReactElement {
         }
       />
       {error && <Failure error={error} path="sys/policies/acl" operation="list" />}
-      {isPending && <Wait />}
+      {mayList === false ? <Needs what="The list" capability="list" path={policyPath('')} /> : isPending && <Wait />}
       {names.length > SEARCHED_FROM && (
         <div className="bar">
           <Search label="Search policies" text={query} type={setQuery} />

@@ -3,9 +3,10 @@ import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { ApiError } from '../../api/api-error.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { useCapabilities, useMayTry } from '../../api/capabilities.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { notDone } from '../../parts/not-done.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
@@ -28,11 +29,19 @@ interface PolicyEditorProps {
 }
 
 export function PolicyEditor({ name, isNew }: PolicyEditorProps): ReactElement {
-  const { data, error, isPending } = usePolicy(name, !isNew);
+  const mayRead = useMayTry(policyPath(name), 'read');
+  const { data, error, isPending } = usePolicy(name, !isNew && mayRead === true);
   // An answer that fails later takes away nothing that somebody types.
   if (data) return <Writing policy={data} />;
   if (isNew || (error instanceof ApiError && error.status === 404))
     return <Writing policy={{ name, policy: '', version: -1 }} />;
+  if (mayRead === false)
+    return (
+      <div>
+        <h2>{name}</h2>
+        <Needs what="Seeing its rules" capability="read" path={policyPath(name)} />
+      </div>
+    );
   return isPending ? <Wait /> : <Failure error={error} path={policyPath(name)} />;
 }
 
@@ -108,7 +117,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
           {failure}
         </p>
       </div>
-      <Impact name={name} text={text} isChanged={isChanged && mayWrite} />
+      <Impact name={name} text={text} saved={saved.policy} isChanged={isChanged && mayWrite} />
       {saved.version !== -1 && <CopyAs forms={copiesOfPolicy(saved)} />}
       {isLeaving && (
         <Question
@@ -118,7 +127,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
           act={remove}
           close={() => setLeaving(false)}
         >
-          <Impact name={name} text="" isChanged />
+          <Impact name={name} text="" saved={saved.policy} isChanged />
         </Question>
       )}
     </>

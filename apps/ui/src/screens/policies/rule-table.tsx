@@ -1,5 +1,7 @@
+import { useMemo, useState } from 'react';
 import type { ReactElement } from 'react';
-import { CAPABILITIES, rulesOf, toggled, withoutRule } from '../../policies/rules.ts';
+import { CAPABILITIES, isJson, rulesOf, toggled, withoutRule } from '../../policies/rules.ts';
+import type { WrittenRule } from '../../policies/rules.ts';
 import { AddRule } from './add-rule.tsx';
 
 interface RuleTableProps {
@@ -8,59 +10,71 @@ interface RuleTableProps {
   readonly change: ((text: string) => void) | undefined;
 }
 
-/** Edits a policy without HCL. A policy in JSON has only its text. */
-export const RuleTable = ({ text, change }: RuleTableProps): ReactElement => (
-  <>
-    <RuleGrid text={text} change={change} />
-    {change && !text.trimStart().startsWith('{') && <AddRule text={text} change={change} />}
-  </>
-);
-
 /** The rules of a policy with boxes: a click changes the text, and leaves the rest of it as it was written. */
-function RuleGrid({ text, change }: RuleTableProps): ReactElement | null {
-  const rules = rulesOf(text);
-  if (rules.length === 0) return null;
+export function RuleTable({ text, change }: RuleTableProps): ReactElement {
+  const parsed = useMemo(() => rulesOf(text), [text]);
+  // The last rules stay during a syntax error, so that the editor below does not jump as somebody types.
+  const [rules, setRules] = useState(parsed ?? []);
+  if (parsed && parsed !== rules) setRules(parsed);
   return (
-    <table className="may">
-      <thead>
-        <tr>
-          <th>Path</th>
-          {CAPABILITIES.map((capability) => (
-            <th key={capability}>{capability}</th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {rules.map((rule) => (
-          <tr key={rule.from}>
-            <th scope="row">
-              <code>{rule.path}</code>{' '}
-              {change && (
-                <button
-                  type="button"
-                  className="link"
-                  aria-label={`Remove the rule for ${rule.path}`}
-                  onClick={() => change(withoutRule(text, rule))}
-                >
-                  Remove
-                </button>
-              )}
-              {rule.conditions.length > 0 && <small>Conditions: {rule.conditions.join(', ')}</small>}
-            </th>
-            {CAPABILITIES.map((capability) => (
-              <td key={capability}>
-                <input
-                  type="checkbox"
-                  aria-label={`${capability} at ${rule.path}`}
-                  checked={rule.capabilities.includes(capability)}
-                  disabled={!change}
-                  onChange={() => change?.(toggled(text, rule, capability))}
-                />
-              </td>
+    <>
+      {rules.length > 0 && (
+        <table className="may" inert={!parsed}>
+          <thead>
+            <tr>
+              <th>Path</th>
+              {CAPABILITIES.map((capability) => (
+                <th key={capability}>{capability}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rules.map((rule, index) => (
+              <RuleRow key={`${String(index)} ${rule.path}`} rule={rule} text={text} change={change} />
             ))}
-          </tr>
+          </tbody>
+        </table>
+      )}
+      {change && !isJson(text) && <AddRule text={text} change={change} />}
+    </>
+  );
+}
+
+function RuleRow({ rule, text, change }: RuleTableProps & { readonly rule: WrittenRule }): ReactElement {
+  const others = rule.capabilities.filter((capability) => !CAPABILITIES.includes(capability));
+  return (
+    <tr>
+      <th scope="row">
+        <code>{rule.path}</code>{' '}
+        {change && rule.block && (
+          <button
+            type="button"
+            className="link"
+            aria-label={`Remove the rule for ${rule.path}`}
+            onClick={() => change(withoutRule(text, rule))}
+          >
+            Remove
+          </button>
+        )}
+        {rule.conditions.map((condition, index) => (
+          <small key={index} className="warn">
+            {condition}
+          </small>
         ))}
-      </tbody>
-    </table>
+        {others.length > 0 && <small>Other capabilities: {others.join(', ')}</small>}
+        {change && !rule.list && <small>Edit this rule in the text below.</small>}
+      </th>
+      {CAPABILITIES.map((capability) => (
+        <td key={capability}>
+          <input
+            type="checkbox"
+            aria-label={`${capability} at ${rule.path}`}
+            checked={rule.capabilities.includes(capability)}
+            disabled={!change || !rule.list}
+            onChange={() => change?.(toggled(text, rule, capability))}
+          />
+        </td>
+      ))}
+    </tr>
   );
 }

@@ -1,9 +1,12 @@
-import type { UseQueryResult } from '@tanstack/react-query';
+import type { QueryClient, QueryFunctionContext, UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { ask, askData, askNames } from '../../api/ask.ts';
+import { lacks } from '../../api/capabilities.ts';
+import { mountsQuery } from '../../api/mounts.ts';
 import { namesBelow } from '../../api/names-below.ts';
 import { required } from '../../api/required.ts';
+import { count } from '../../words/time.ts';
 
 /** A session or a lease. */
 export interface Held {
@@ -13,16 +16,21 @@ export interface Held {
   readonly holder: string;
   /** Path that it was got from. */
   readonly givenBy: string;
-  readonly begun: string;
+  /** This and the rest are missing if it could not be looked up. */
+  readonly begun?: string;
   /** Null: it does not end. */
-  readonly ends: string | null;
-  readonly isRenewed: boolean;
+  readonly ends?: string | null;
+  readonly isRenewed?: boolean;
 }
 
 export interface HeldList {
   readonly held: readonly Held[];
   /** How many there are, of which some were not looked at. */
   readonly all: number;
+  /** What is missing, and why. */
+  readonly gaps: readonly string[];
+  /** The kinds of which `held` lacks entries. */
+  readonly partial: readonly Held['kind'][];
 }
 
 /** They have no display name, and one policy. */
@@ -36,9 +44,11 @@ const ASKED_MAX = 500;
 /** How many questions are under way at once. */
 const AT_ONCE = 8;
 
-/** Does something with each item, a few at a time; what is gone meanwhile is left out. */
-async function each<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {
-  const results: R[] = [];
+const LOOKUPS = { session: 'auth/token/lookup-accessor', lease: 'sys/leases/lookup' } as const;
+
+/** Looks each one up, a few at a time. What is gone meanwhile is left out, and what is denied stays as it was listed. */
+async function each(items: readonly Held[], work: (item: Held) => Promise<Held>): Promise<readonly Held[]> {
+  const results: Held[] = [];
   const queue = items.values();
   const worker = async (): Promise<void> => {
     for (const item of queue) {
@@ -46,6 +56,7 @@ async function each<T, R>(items: readonly T[], work: (item: T) => Promise<R>): P
         results.push(await work(item));
       } catch (error) {
         if (!(error instanceof ApiError) || ![400, 403, 404].includes(error.status)) throw error;
+        if (error.status === 403) results.push(item);
       }
     }
   };
@@ -53,9 +64,48 @@ async function each<T, R>(items: readonly T[], work: (item: T) => Promise<R>): P
   return results;
 }
 
-async function sessions(signal: AbortSignal): Promise<HeldList> {
+const unlisted = (kind: Held['kind'], path: string): HeldList => ({
+  held: [],
+  all: 0,
+  gaps: [`Listing all ${kind}s needs the list and sudo capabilities on ${path}.`],
+  partial: [kind],
+});
+
+const joined = (lists: readonly HeldList[]): HeldList => ({
+  held: lists.flatMap(({ held }) => held),
+  all: lists.reduce((sum, { all }) => sum + all, 0),
+  gaps: lists.flatMap(({ gaps }) => gaps),
+  partial: lists.flatMap(({ partial }) => partial),
+});
+
+/** Adds the details to what is listed, as far as the token may look them up. */
+async function detailed(
+  client: QueryClient,
+  kind: Held['kind'],
+  listed: readonly Held[],
+  lookUp: (item: Held) => Promise<Held>,
+): Promise<HeldList> {
+  const first = listed.slice(0, ASKED_MAX);
+  const isDenied = await lacks(client, LOOKUPS[kind], 'update');
+  const held = isDenied ? first : await each(first, lookUp);
+  const unknown = held.filter(({ begun }) => begun === undefined).length;
+  const isCut = first.length < listed.length;
+  const gaps = [
+    isCut && `Only ${String(ASKED_MAX)} of ${count(listed.length, kind)} are searched and sorted.`,
+    unknown > 0 &&
+      (isDenied
+        ? `The details of ${kind}s need the update capability on ${LOOKUPS[kind]}.`
+        : `${count(unknown, kind)} could not be looked up.`),
+  ].filter((gap) => gap !== false);
+  return { held, all: listed.length, gaps, partial: isCut ? [kind] : [] };
+}
+
+async function sessions({ client, signal }: QueryFunctionContext): Promise<HeldList> {
+  const path = 'auth/token/accessors/';
+  if (await lacks(client, path, 'list', 'sudo')) return unlisted('session', path);
   const accessors = await askNames('LIST auth/token/accessors', {}, { signal });
-  const held = await each(accessors.slice(0, ASKED_MAX), async (accessor): Promise<Held> => {
+  const listed = accessors.map((id): Held => ({ kind: 'session', id, holder: id, givenBy: 'unknown' }));
+  return detailed(client, 'session', listed, async ({ id: accessor }) => {
     const data = await askData('POST auth/token/lookup-accessor', { accessor }, { signal });
     return {
       kind: 'session',
@@ -67,44 +117,52 @@ async function sessions(signal: AbortSignal): Promise<HeldList> {
       isRenewed: (data.last_renewal_time ?? 0) > 0,
     };
   });
-  return { held, all: accessors.length };
 }
 
-async function leases(signal: AbortSignal): Promise<HeldList> {
-  const list = (prefix: string): Promise<readonly string[]> =>
-    askNames('LIST sys/leases/lookup/{prefix}', { prefix }, { signal });
-  // Those of sessions are shown as such.
-  const all = (await namesBelow(list, '')).filter((id) => !id.startsWith('auth/'));
-  const held = await each(all.slice(0, ASKED_MAX), async (id): Promise<Held> => {
-    const told = await askData('POST sys/leases/lookup', { lease_id: id }, { signal });
-    const path = id.slice(0, id.lastIndexOf('/'));
-    const begun = required(told, 'issue_time');
-    const { expire_time: ends, last_renewal: renewed } = told;
+async function listableMounts(client: QueryClient, root: string): Promise<readonly string[]> {
+  const paths = (await client.fetchQuery(mountsQuery)).map(({ path }) => path);
+  const denied = await Promise.all(paths.map((path) => lacks(client, root + path, 'list', 'sudo')));
+  return paths.filter((_, at) => !denied[at]);
+}
+
+async function leases({ client, signal }: QueryFunctionContext): Promise<HeldList> {
+  const root = `${LOOKUPS.lease}/`;
+  // The default policy's exact rule for the root outranks even an administrator's wildcard, which still covers each mount.
+  const isByMount = await lacks(client, root, 'list', 'sudo');
+  const list = async (prefix: string): Promise<readonly string[]> => {
+    if (prefix === '' && isByMount) return listableMounts(client, root);
+    // Those of sessions are shown as such.
+    return prefix === 'auth/' ? [] : askNames('LIST sys/leases/lookup/{prefix}', { prefix }, { signal });
+  };
+  const { names, denied } = await namesBelow(list, '');
+  const listed = names.map((id): Held => ({
+    kind: 'lease',
+    id,
+    holder: id.slice(0, id.lastIndexOf('/')),
+    givenBy: id.split('/')[0] ?? '',
+  }));
+  const found = await detailed(client, 'lease', listed, async (lease) => {
+    const told = await askData('POST sys/leases/lookup', { lease_id: lease.id }, { signal });
     return {
-      kind: 'lease',
-      id,
-      holder: path,
-      givenBy: path.split('/')[0] ?? '',
-      begun,
-      ends,
-      isRenewed: renewed !== null,
+      ...lease,
+      begun: required(told, 'issue_time'),
+      ends: told.expire_time,
+      isRenewed: told.last_renewal !== null,
     };
   });
-  return { held, all: all.length };
+  return joined([found, ...(isByMount ? ['', ...denied] : denied).map((folder) => unlisted('lease', root + folder))]);
 }
 
-const endOf = ({ ends }: Held): number => (ends === null ? Number.POSITIVE_INFINITY : new Date(ends).getTime());
+const endOf = ({ ends }: Held): number => (ends ? new Date(ends).getTime() : Number.POSITIVE_INFINITY);
 
-/** All that is held, what ends first at the top. Leases are left out for who may not list them. */
+/** All that is held, what ends first at the top. */
 export const useHeld = (): UseQueryResult<HeldList> =>
   useQuery({
     queryKey: ['held'],
-    queryFn: async ({ signal }) => {
-      const [people, leased] = await Promise.all([sessions(signal), leases(signal)]);
-      const held = [...people.held, ...leased.held].sort((a, b) =>
-        endOf(a) < endOf(b) ? -1 : endOf(a) > endOf(b) ? 1 : 0,
-      );
-      return { held, all: people.all + leased.all };
+    queryFn: async (context) => {
+      const list = joined(await Promise.all([sessions(context), leases(context)]));
+      const held = list.held.toSorted((a, b) => (endOf(a) < endOf(b) ? -1 : endOf(a) > endOf(b) ? 1 : 0));
+      return { ...list, held };
     },
     staleTime: 10_000,
   });

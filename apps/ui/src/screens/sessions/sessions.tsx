@@ -7,6 +7,7 @@ import { copiesOf } from '../../api/copies.ts';
 import { nowMs } from '../../clock.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { Incomplete } from '../../parts/incomplete.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
@@ -20,7 +21,8 @@ import type { Held } from './sessions-api.ts';
 const KINDS = { All: undefined, Sessions: 'session', Leases: 'lease' } as const;
 type KindName = keyof typeof KINDS;
 const KIND_NAMES = Object.keys(KINDS) as readonly KindName[];
-const isOf = (held: Held, name: KindName): boolean => KINDS[name] === undefined || held.kind === KINDS[name];
+const isOf = (held: Pick<Held, 'kind'>, name: KindName): boolean =>
+  KINDS[name] === undefined || held.kind === KINDS[name];
 const REVOKE = { session: 'auth/token/revoke-accessor', lease: 'sys/leases/revoke' } as const;
 const SHOWN_MAX = 150;
 
@@ -67,7 +69,11 @@ export function Sessions(): ReactElement {
           choices={KIND_NAMES}
           chosen={kind}
           choose={setKind}
-          countOf={(name) => found.filter((held) => isOf(held, name)).length}
+          countOf={(name) =>
+            !data || data.partial.some((kind) => isOf({ kind }, name))
+              ? undefined
+              : found.filter((held) => isOf(held, name)).length
+          }
         />
         {word !== '' && all.length > 1 && (
           <button type="button" className="button" onClick={() => setLeaving(all)}>
@@ -77,6 +83,7 @@ export function Sessions(): ReactElement {
       </div>
       {error && <Failure error={error} path="auth/token/accessors" operation="list" />}
       {isPending && <Wait />}
+      {data && <Incomplete noun="list" gaps={data.gaps} />}
       {shown.length > 0 && (
         <HeldTable
           held={shown.slice(0, SHOWN_MAX)}
@@ -88,7 +95,9 @@ export function Sessions(): ReactElement {
       {data && (
         <p className="foot" role="status">
           {shown.length === 0
-            ? 'No session or lease matches.'
+            ? data.gaps.length === 0
+              ? 'No session or lease matches.'
+              : data.held.length > 0 && 'No match in the part that could be read.'
             : `${Math.min(SHOWN_MAX, shown.length).toLocaleString('en-GB')} of ${data.all.toLocaleString('en-GB')}, sorted by expiration.`}
         </p>
       )}
@@ -109,6 +118,7 @@ export function Sessions(): ReactElement {
             {leaving.length === 1 ? 'loses' : 'lose'} access immediately. {count(leaving.length, 'entry', 'entries')}{' '}
             will be revoked, with any child tokens and leases.
           </p>
+          {data && leaving.length > 1 && <Incomplete noun="list" gaps={data.gaps} />}
         </Question>
       )}
     </>
@@ -146,9 +156,13 @@ const HeldTable = ({ held, own, mayEnd, end }: HeldTableProps): ReactElement => 
             {each.id === own ? ', this one' : each.isRenewed ? ', renewed' : ''}
           </td>
           <td className="wide">{each.givenBy}</td>
-          <td className="wide">{moment(each.begun)}</td>
+          <td className="wide">{each.begun === undefined ? 'unknown' : moment(each.begun)}</td>
           <td className="n">
-            {each.ends === null ? 'never' : lasts((new Date(each.ends).getTime() - nowMs()) / 1000)}
+            {each.ends === undefined
+              ? 'unknown'
+              : each.ends === null
+                ? 'never'
+                : lasts((new Date(each.ends).getTime() - nowMs()) / 1000)}
           </td>
           <td className="n">
             {mayEnd(each) && (

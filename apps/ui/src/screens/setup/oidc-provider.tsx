@@ -15,7 +15,7 @@ export const OidcProvider = (): ReactElement => (
     <PageHead title="OIDC provider" copies={copiesOf({ path: 'identity/oidc/provider', does: 'list' })}>
       <p>Applications sign their users in through Coffer. Each needs a client, and the issuer URL of a provider.</p>
     </PageHead>
-    <MountSettings mount="identity/" type="identity" />
+    <MountSettings mount="identity/" type="identity" isOptional={false} />
   </>
 );
 

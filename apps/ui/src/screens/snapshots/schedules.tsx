@@ -6,14 +6,14 @@ import { Icon } from '../../parts/icon.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { CONFIGURATIONS, removeSchedule, resultOf } from '../../snapshots/schedules.ts';
-import type { SnapshotStatus } from '../../snapshots/schedules.ts';
+import type { Schedule } from '../../snapshots/schedules.ts';
 import { lasts, moment } from '../../words/time.ts';
 import { MakeForm } from '../engines/make-form.tsx';
 
 const ASKED_FIRST = ['interval', 'retain', 'storage_type', 'path_prefix', 'aws_s3_bucket', 'aws_s3_region'];
 
 interface SchedulesProps {
-  readonly schedules: readonly SnapshotStatus[];
+  readonly schedules: readonly Schedule[];
 }
 
 /** Snapshots that the cluster takes by itself, and how the last ones went. */
@@ -50,13 +50,7 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
             {schedules.map((schedule) => (
               <tr key={schedule.name}>
                 <th scope="row">{schedule.name}</th>
-                <td className={schedule.last_snapshot_error === '' ? '' : 'warn'}>{resultOf(schedule)}</td>
-                <td className="wide">
-                  {schedule.next_snapshot_start === null ? 'paused' : moment(schedule.next_snapshot_start)}
-                </td>
-                <td className="wide">
-                  {schedule.retain} in {schedule.path_prefix}, one every {lasts(schedule.interval)}
-                </td>
+                <Cells {...schedule} />
                 <td className="n">
                   {may(anyone, 'delete') && (
                     <button
@@ -108,3 +102,17 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
     </section>
   );
 }
+
+const Cells = ({ status, configuration }: Schedule): ReactElement => (
+  <>
+    <td className={status?.last_snapshot_error ? 'warn' : ''}>{status ? resultOf(status) : 'No permission to read'}</td>
+    <td className="wide">
+      {!status ? 'unknown' : status.next_snapshot_start === null ? 'paused' : moment(status.next_snapshot_start)}
+    </td>
+    <td className="wide">
+      {configuration
+        ? `${String(configuration.retain)} in ${configuration.path_prefix}, one every ${lasts(configuration.interval)}`
+        : 'unknown'}
+    </td>
+  </>
+);

@@ -3,8 +3,10 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { commandOf, copiesOf, curlOf } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
 import { PageHead } from '../../parts/page-head.tsx';
-import { useSnapshots } from '../../snapshots/schedules.ts';
+import { CONFIGURATIONS, useSchedules } from '../../snapshots/schedules.ts';
+import type { Schedule } from '../../snapshots/schedules.ts';
 import { ago } from '../../words/time.ts';
+import { Loaded } from '../admin/loaded.tsx';
 import { RestoreSnapshot } from './restore-snapshot.tsx';
 import { SaveSnapshot } from './save-snapshot.tsx';
 import { Schedules } from './schedules.tsx';
@@ -19,26 +21,44 @@ const copiesOfTaking = (): Copies => ({
   curl: `${curlOf(SNAPSHOT)} \\\n  -o ${FILE}`,
 });
 
+/** A status has only the last attempt, so a failure says nothing about earlier snapshots. */
+function summaryOf(schedules: readonly Schedule[]): string {
+  if (schedules.some(({ status }) => !status)) return 'The time of the last automatic snapshot is unknown.';
+  const last = schedules
+    .flatMap(({ status }) => (status?.last_snapshot_error === '' && status.last_snapshot_end) || [])
+    .sort()
+    .at(-1);
+  if (last !== undefined) return `The last one was taken ${ago(last)} and verified.`;
+  return schedules.some(({ status }) => status?.last_snapshot_error)
+    ? 'The last automatic snapshot failed.'
+    : 'No automatic snapshot has been taken yet.';
+}
+
 /** The state of the whole cluster as a file: taken now, taken by themselves, and put back. */
 export function Snapshots(): ReactElement {
   const { may } = useCapabilities([SNAPSHOT]);
-  const { data: schedules } = useSnapshots();
-  const ends = (schedules ?? []).flatMap(({ last_snapshot_end: end, last_snapshot_error: error }) =>
-    end !== null && error === '' ? [end] : [],
-  );
-  const last = ends.sort().at(-1);
+  const query = useSchedules();
   return (
     <>
       <PageHead title="Snapshots" copies={may(SNAPSHOT, 'read') ? copiesOfTaking() : undefined}>
         <p>
-          {last === undefined
-            ? 'No automatic snapshot has been taken yet.'
-            : `The last one was taken ${ago(last)} and verified.`}{' '}
-          Snapshots are encrypted. Restoring one requires the keys that were in use when it was taken.
+          {query.data && summaryOf(query.data)} Snapshots are encrypted. Restoring one requires the keys that were in
+          use when it was taken.
         </p>
       </PageHead>
       {may(SNAPSHOT, 'read') && <SaveSnapshot path={SNAPSHOT} />}
-      {schedules && <Schedules schedules={schedules} />}
+      <Loaded query={query} path={`${CONFIGURATIONS}/`}>
+        {(schedules) =>
+          schedules ? (
+            <Schedules schedules={schedules} />
+          ) : (
+            <p className="read">
+              Automatic snapshots are not shown. That needs the <code>list</code> and <code>sudo</code> capabilities on{' '}
+              <code>{CONFIGURATIONS}/</code>, and Raft storage.
+            </p>
+          )
+        }
+      </Loaded>
       {may(SNAPSHOT, 'update') && may(SNAPSHOT, 'sudo') && <RestoreSnapshot path={SNAPSHOT} />}
     </>
   );

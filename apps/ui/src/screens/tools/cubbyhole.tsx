@@ -4,6 +4,7 @@ import { Link } from '@tanstack/react-router';
 import type { Mount } from '../../api/mounts.ts';
 import { namesBelow } from '../../api/names-below.ts';
 import { namesDeclared } from '../../engines/ask-declared.ts';
+import { Incomplete } from '../../parts/incomplete.tsx';
 import { NewButton, useDialog } from '../admin/actions.tsx';
 import { Loaded } from '../admin/loaded.tsx';
 import { Table } from '../admin/table.tsx';
@@ -31,13 +32,16 @@ export function Cubbyhole(): ReactElement {
         token, and an empty cubbyhole.
       </p>
       <Loaded query={query} path={CUBBYHOLE.path}>
-        {(paths) => (
-          <Table
-            rows={paths}
-            keyOf={(path) => path}
-            columns={[{ title: 'Secret', cell: link }]}
-            empty="No secrets yet."
-          />
+        {({ names, denied }) => (
+          <>
+            <Incomplete noun="list" gaps={denied.map((folder) => `You may not list ${CUBBYHOLE.path}${folder}.`)} />
+            <Table
+              rows={names}
+              keyOf={(path) => path}
+              columns={[{ title: 'Secret', cell: link }]}
+              empty={denied.length > 0 ? '' : 'No secrets yet.'}
+            />
+          </>
         )}
       </Loaded>
       <p>

@@ -21,12 +21,14 @@ interface PolicyHistoryProps {
   readonly name: string;
   /** Of the policy in the editor; -1 if it does not exist. */
   readonly version: number;
+  /** Its stored text. */
+  readonly saved: string;
   /** Called after a rollback; undefined if the session may not write the policy. */
   readonly reload: (() => Promise<void>) | undefined;
 }
 
 /** The revisions of a policy, their diffs, and the rollback. */
-export function PolicyHistory({ name, version, reload }: PolicyHistoryProps): ReactElement | null {
+export function PolicyHistory({ name, version, saved, reload }: PolicyHistoryProps): ReactElement | null {
   const [history, rollback] = [`sys/policies/history/acl/${name}`, `sys/policies/rollback/acl/${name}`];
   const { may } = useCapabilities([history, rollback]);
   const [chosen, setChosen] = useState<History>();
@@ -61,6 +63,7 @@ export function PolicyHistory({ name, version, reload }: PolicyHistoryProps): Re
           </p>
           <Impact
             name={name}
+            saved={saved}
             text={chosen.policy ?? ''}
             isChanged
             caveat={

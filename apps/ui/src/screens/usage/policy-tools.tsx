@@ -26,7 +26,7 @@ export function PolicyTools({ saved, text, edit, setSaved }: PolicyToolsProps): 
   };
   return (
     <div className="row policy-tools">
-      <PolicyHistory name={name} version={version} reload={edit && reload} />
+      <PolicyHistory name={name} version={version} saved={saved.policy} reload={edit && reload} />
       {version !== -1 && <PolicyUsage name={name} edit={edit} />}
       {version !== -1 && text !== saved.policy && <PolicyReplay name={name} policy={text} />}
     </div>

@@ -11,9 +11,12 @@ type Replay = Data<'POST sys/internal/audit/policy-replay/{name}'>;
 
 const Affected = ({ report }: { readonly report: Replay }): ReactElement => (
   <>
-    <p className={report.affected.length > 0 ? 'warn' : ''}>
+    <p className={report.affected.length > 0 || !report.complete ? 'warn' : ''}>
       The new text would deny {report.denied_requests} of {count(report.requests, 'recorded request')}.
       {report.unknown_requests > 0 && ` The result is unknown for ${String(report.unknown_requests)}.`}
+      {!report.complete && ' It may deny others that this report lacks.'}
+      {report.affected.reduce((sum, row) => sum + row.requests, 0) < report.denied_requests + report.unknown_requests &&
+        ' The table has only some of them.'}
     </p>
     <Section
       title="Affected requests"

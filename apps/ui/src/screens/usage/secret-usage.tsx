@@ -14,11 +14,12 @@ export function SecretReaders({ path }: { readonly path: string }): ReactElement
       <DialogButton label="Readers" title={`Readers of ${path}`}>
         {() => (
           <UsageReport load={(period) => askData('POST sys/internal/audit/secret-readers', { path, ...period })}>
-            {({ readers, changed_time: changed }) => (
+            {({ readers, changed_time: changed, complete }) => (
               <>
                 <p>
                   {count(readers.length, 'reader')}, {readers.filter(({ stale }) => stale).length} without the current
                   value.
+                  {!complete && ' There may be more.'}
                   {changed !== null && ` Last change: ${timeText(changed)}.`}
                 </p>
                 <Section
@@ -62,7 +63,7 @@ export function UnreadSecrets({ path }: { readonly path: string }): ReactElement
           {({ secrets, next }) => (
             <>
               <p>
-                {count(secrets.length, 'secret')} without a recorded read.
+                {count(secrets.length, 'secret')} without a recorded read, among those that you may see.
                 {next !== null && ' There are more: open a folder, or run "coffer kv unread".'}
               </p>
               <Section

@@ -5,6 +5,7 @@ import { sentenceOf } from '../../api/api-error.ts';
 import type { Data } from '@coffer/api-types';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { nowMs } from '../../clock.ts';
+import { Incomplete } from '../../parts/incomplete.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { count, momentExactly } from '../../words/time.ts';
 
@@ -67,15 +68,11 @@ export function UsageReport<Report extends Coverage>({
       )}
       {data && (
         <>
+          <Incomplete noun="report" gaps={data.gaps} />
           <p role="status">
             Covers {timeText(data.start_time)} to {timeText(data.end_time)}, from the audit device{' '}
             <code>{data.device}</code>. Rare jobs and emergency access may lie outside this period.
           </p>
-          {data.gaps.map((gap) => (
-            <p key={gap} className="warn">
-              Incomplete: {gap}
-            </p>
-          ))}
           {children(data)}
         </>
       )}

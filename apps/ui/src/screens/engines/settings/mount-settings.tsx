@@ -6,6 +6,7 @@ import { layoutOf } from '../../../engines/layouts/index.ts';
 import { isList } from '../../../engines/layouts/object-kind.ts';
 import type { ObjectKind } from '../../../engines/layouts/object-kind.ts';
 import { CopyAs } from '../../../parts/copy-as.tsx';
+import { Needs } from '../../../parts/needs.tsx';
 import type { OwnPageProps } from '../own-pages.ts';
 import { ConnectionTest } from './connection-test.tsx';
 import { ObjectTable } from './object-table.tsx';
@@ -16,18 +17,20 @@ interface MountSettingsProps {
   readonly type: string;
   /** The path of the one kind to show; by default all. */
   readonly only?: string;
+  /** Leaves out what the token has no access to, on a page that has other tasks. */
+  readonly isOptional?: boolean;
 }
 
 /** The present configuration of a mount, and its lists. */
-export const MountSettings = ({ mount, type, only }: MountSettingsProps): ReactElement => (
+export const MountSettings = ({ mount, type, only, isOptional = true }: MountSettingsProps): ReactElement => (
   <>
     {layoutOf(mount, type)
       .filter(({ path }) => only === undefined || path === only)
       .map((kind) =>
         isList(kind) ? (
-          <ObjectTable key={kind.path} mount={mount} kind={kind} />
+          <ObjectTable key={kind.path} isOptional={isOptional} mount={mount} kind={kind} />
         ) : (
-          <Configuration key={kind.path} mount={mount} kind={kind} />
+          <Configuration key={kind.path} isOptional={isOptional} mount={mount} kind={kind} />
         ),
       )}
   </>
@@ -38,7 +41,7 @@ export function SettingsPage({ mount, type }: OwnPageProps): ReactElement {
   const [first] = layoutOf(mount, type);
   return (
     <>
-      <MountSettings mount={mount} type={type} />
+      <MountSettings mount={mount} type={type} isOptional={false} />
       {first && (
         <CopyAs
           forms={copiesOf({ path: mount + first.path.replace(/\/$/, ''), does: isList(first) ? 'list' : 'read' })}
@@ -48,11 +51,25 @@ export function SettingsPage({ mount, type }: OwnPageProps): ReactElement {
   );
 }
 
-function Configuration({ mount, kind }: { readonly mount: string; readonly kind: ObjectKind }): ReactElement | null {
+function Configuration({
+  mount,
+  kind,
+  isOptional,
+}: {
+  readonly isOptional: boolean;
+  readonly mount: string;
+  readonly kind: ObjectKind;
+}): ReactElement | null {
   const path = mount + kind.path;
   const check = kind.check ?? kind.storedCheck;
-  const { may } = useCapabilities([path]);
-  if (!may(path, 'read')) return null;
+  const { may, known } = useCapabilities([path]);
+  if (!may(path, 'read'))
+    return isOptional || !known ? null : (
+      <section>
+        <h2>{kind.title}</h2>
+        <Needs capability="read" path={path} />
+      </section>
+    );
   return (
     <section>
       <h2>

@@ -8,6 +8,7 @@ import { namesDeclared } from '../../../engines/ask-declared.ts';
 import { useGrantedNames } from '../../../engines/granted-names.ts';
 import type { ObjectKind } from '../../../engines/layouts/object-kind.ts';
 import { Failure } from '../../../parts/failure.tsx';
+import { Needs } from '../../../parts/needs.tsx';
 import { Wait } from '../../../parts/wait.tsx';
 import { Named } from '../named.tsx';
 import { DeleteObject } from './delete-object.tsx';
@@ -19,16 +20,21 @@ interface ObjectTableProps {
   readonly kind: ObjectKind;
 }
 
+interface SectionProps extends ObjectTableProps {
+  /** Left out if the token has no access to it. */
+  readonly isOptional: boolean;
+}
+
 const PAGE_SIZE = 25;
 
 /** The objects of one kind, such as roles. */
-export function ObjectTable({ mount, kind }: ObjectTableProps): ReactElement | null {
+export function ObjectTable({ mount, kind, isOptional }: SectionProps): ReactElement | null {
   const navigate = useNavigate();
   const folder = mount + kind.path;
   const { names, mayHaveOthers } = useGrantedNames(folder, []);
   const { may, known } = useCapabilities([folder, `${folder}*`]);
   const page = { to: '/configure/$', params: { _splat: mount } } as const;
-  if (!known || (!may(folder, 'list') && !mayHaveOthers && names.length === 0)) return null;
+  if (!known || (isOptional && !may(folder, 'list') && !mayHaveOthers && names.length === 0)) return null;
   return (
     <section>
       <h2>
@@ -43,6 +49,7 @@ export function ObjectTable({ mount, kind }: ObjectTableProps): ReactElement | n
         <Pages mount={mount} kind={kind} />
       ) : (
         <>
+          <Needs what="The full list" capability="list" path={folder} />
           <p className="row settings-note">
             {names.map((name) => (
               <ObjectLink key={name} mount={mount} folder={kind.path} name={name} mayRead />
@@ -72,7 +79,7 @@ function Pages({ mount, kind }: ObjectTableProps): ReactElement {
     placeholderData: keepPreviousData,
   });
   const names = data?.slice(0, PAGE_SIZE) ?? [];
-  const { may } = useCapabilities(names.map((name) => folder + name));
+  const { may, known } = useCapabilities(names.map((name) => folder + name));
   if (error) return <Failure error={error} path={folder} operation="list" retry={refetch} />;
   if (!data) return <Wait />;
   const hasNext = data.length > PAGE_SIZE;
@@ -93,7 +100,7 @@ function Pages({ mount, kind }: ObjectTableProps): ReactElement {
           </thead>
           <tbody>
             {names.map((name) => (
-              <Row key={name} mount={mount} kind={kind} name={name} may={may} />
+              <Row key={name} mount={mount} kind={kind} name={name} may={may} known={known} />
             ))}
           </tbody>
         </table>
@@ -127,7 +134,8 @@ function Row({
   kind,
   name,
   may,
-}: ObjectTableProps & { readonly name: string; readonly may: May }): ReactElement {
+  known,
+}: ObjectTableProps & { readonly name: string; readonly may: May; readonly known: boolean }): ReactElement {
   const path = mount + kind.path + name;
   const [isOpen, setOpen] = useState(false);
   if (name.endsWith('/'))
@@ -144,6 +152,7 @@ function Row({
           <ObjectLink mount={mount} folder={kind.path} name={name} mayRead={may(path, 'read')} />
         </th>
         <td>
+          {known && !may(path, 'read') && 'No permission to read'}
           {may(path, 'read') && (
             <button
               type="button"

@@ -37,7 +37,11 @@ export function StoredValues({ mount, kind, name = '' }: StoredValuesProps): Rea
   return (
     <>
       <Warnings warnings={warnings} />
-      {main.length > 0 ? <ValueTable groups={main} values={values} /> : <p className="read">None set.</p>}
+      {main.length > 0 ? (
+        <ValueTable groups={main} values={values} />
+      ) : (
+        more.length === 0 && <p className="read">None set.</p>
+      )}
       {more.length > 0 && (
         <details className="settings-more">
           <summary>More settings</summary>

@@ -6,6 +6,7 @@ import { useCapabilities } from '../../../api/capabilities.ts';
 import { ask, askData } from '../../../api/ask.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { Failure } from '../../../parts/failure.tsx';
+import { Needs } from '../../../parts/needs.tsx';
 import { Question } from '../../../parts/question.tsx';
 import { say } from '../../../parts/said.tsx';
 import { useNow } from '../../../parts/use-now.ts';
@@ -58,6 +59,7 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       </h2>
       {may(code, 'read') && <Code mount={mount} name={name} periodSeconds={data?.period ?? USUAL_PERIOD_SECONDS} />}
       {may(code, 'update') && <CheckCode mount={mount} name={name} />}
+      {!mayRead && <Needs what="Seeing its settings" capability="read" path={path} />}
       {isLeaving && (
         <Question title={`Remove ${name}?`} action="Remove" takesAway act={remove} close={() => setLeaving(false)}>
           <p>The key is deleted permanently. Anyone who signs in with its codes needs a new key first.</p>

@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { askData } from '../../../api/ask.ts';
 import { Failure } from '../../../parts/failure.tsx';
+import { Needs } from '../../../parts/needs.tsx';
 import { Wait } from '../../../parts/wait.tsx';
 import { lasts } from '../../../words/time.ts';
 import { MakeForm } from '../make-form.tsx';
@@ -45,6 +46,7 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       </h2>
       {data && <p className="read">{summaryOf(data)}</p>}
       {data?.soft_deleted !== true && <UseKey mount={mount} name={name} transitKey={data} />}
+      {!mayRead && <Needs what="Seeing its type and versions" capability="read" path={path} />}
       {data && <KeyVersions mount={mount} name={name} transitKey={data} />}
     </>
   );
