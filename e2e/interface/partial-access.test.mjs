@@ -100,7 +100,7 @@ describe('the web UI with partial access', () => {
 
   it('says that leases are missing from the sessions', async () => {
     const tokens = await signedIn('tokens', 'path "auth/token/*" { capabilities = ["list", "update", "sudo"] }');
-    await check(tokens, 'sessions', [/token-shop/, /list and sudo capabilities on sys\/leases\/lookup\//]);
+    await check(tokens, 'sessions', [/token-shop/, /list and sudo capabilities on exactly sys\/leases\/lookup\//]);
   });
 
   for (const [at, route] of [

@@ -39,7 +39,7 @@ export function DisableMount({ mount: { path, type }, close }: DisableMountProps
 function Stored({ path }: { readonly path: string }): ReactElement {
   const { data: mounts = [] } = useMounts();
   const { listed, isPending, isPartial, error } = useListed(mounts.find((mount) => mount.path === path));
-  const isCounted = !isPending && !isPartial && error === null;
+  const isCounted = !isPending && !isPartial && error === null && listed.length > 0;
   return (
     <p>
       All secrets in it are destroyed, with all their versions

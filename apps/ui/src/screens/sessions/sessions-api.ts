@@ -67,7 +67,7 @@ async function each(items: readonly Held[], work: (item: Held) => Promise<Held>)
 const unlisted = (kind: Held['kind'], path: string): HeldList => ({
   held: [],
   all: 0,
-  gaps: [`Listing all ${kind}s needs the list and sudo capabilities on ${path}.`],
+  gaps: [`Listing all ${kind}s needs the list and sudo capabilities on exactly ${path}.`],
   partial: [kind],
 });
 

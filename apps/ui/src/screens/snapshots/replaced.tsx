@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { keepsVersions, useMounts } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
+import { Wait } from '../../parts/wait.tsx';
 import { useListed } from '../../secrets/use-listed.ts';
 import { useRaft } from '../../session/cluster.ts';
 import type { SnapshotHead } from '../../snapshots/snapshot-head.ts';
@@ -26,19 +27,27 @@ export function Replaced({ head: { index, takenMs } }: { readonly head: Snapshot
       {mounts.filter(keepsVersions).map((mount) => (
         <ChangedSince key={mount.path} mount={mount} takenMs={takenMs} />
       ))}
+      <p className="read">This preview names only writes to KV version 2 secrets that you may see.</p>
     </>
   );
 }
 
 function ChangedSince({ mount, takenMs }: { readonly mount: Mount; readonly takenMs: number }): ReactElement | null {
-  const { listed, isPartial } = useListed(mount);
+  const { listed, isPartial, isPending, error } = useListed(mount);
   const changed = listed.filter(({ updated }) => updated !== '' && new Date(updated).getTime() > takenMs);
-  if (changed.length === 0) return null;
+  const isIncomplete = isPartial || Boolean(error) || listed.some(({ updated }) => updated === '');
+  if (isPending) return <Wait />;
+  if (changed.length === 0)
+    return isIncomplete ? (
+      <p className="read warn">
+        It is unknown which secrets in <b>{mount.path}</b> have changed.
+      </p>
+    ) : null;
   const names = changed.slice(0, NAMED_MAX).map(({ path }) => path);
   const more = changed.length - names.length;
   return (
     <p className="read">
-      In <b>{mount.path}</b> {isPartial ? 'at least ' : ''}
+      In <b>{mount.path}</b> {isIncomplete ? 'at least ' : ''}
       {count(changed.length, 'secret')} changed since: {sentence(more > 0 ? [...names, `${String(more)} more`] : names)}
       .
     </p>
