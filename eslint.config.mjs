@@ -252,7 +252,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['libs/formats/{hcl,secret-files}/src/**/*.ts'],
+    files: ['libs/{base/hcl,formats/secret-files}/src/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'It also runs in browsers.' }] }],

@@ -85,7 +85,7 @@ export function useCapabilities(paths: readonly string[]): Access & {
 const hasAll = (granted: readonly string[] | undefined, all: readonly Capability[]): boolean =>
   all.every((needed) => granted?.some((one) => one === needed || one === 'root'));
 
-/** Whether the token is known to lack one of these capabilities: the reverse of `useMayTry`, within a query. @throws ApiError */
+/** Whether the token is known to lack one of these capabilities. For use within a query. @throws ApiError */
 export async function lacks(queries: QueryClient, path: string, ...all: readonly Capability[]): Promise<boolean> {
   try {
     return !hasAll((await queries.fetchQuery(capabilitiesQuery([path])))[path], all);

@@ -53,7 +53,7 @@ function approvalText(group: HclValue): string {
   return factors.map(({ value }) => factorText(value)).join(' and ') + (ttl ? `, TTL ${textOf(ttl)}` : '');
 }
 
-/** All that a rule says beside its capabilities. A key without a label appears as written; an empty or zero one has no effect. */
+/** All that a rule says beside its capabilities. An unknown key appears as written, and an empty one not at all. */
 export const conditionsOf = (rule: HclValue): readonly string[] =>
   itemsOf(rule).flatMap(({ key, value }) => {
     const text = key === 'control_group' ? approvalText(value) : textOf(value);

@@ -46,7 +46,7 @@ const AT_ONCE = 8;
 
 const LOOKUPS = { session: 'auth/token/lookup-accessor', lease: 'sys/leases/lookup' } as const;
 
-/** Looks each one up, a few at a time. What is gone meanwhile is left out, and what is denied stays as it was listed. */
+/** Looks each one up, a few at a time. What is gone meanwhile is left out, and what is denied stays as listed. */
 async function each(items: readonly Held[], work: (item: Held) => Promise<Held>): Promise<readonly Held[]> {
   const results: Held[] = [];
   const queue = items.values();
@@ -127,7 +127,7 @@ async function listableMounts(client: QueryClient, root: string): Promise<readon
 
 async function leases({ client, signal }: QueryFunctionContext): Promise<HeldList> {
   const root = `${LOOKUPS.lease}/`;
-  // The default policy's exact rule for the root outranks even an administrator's wildcard, which still covers each mount.
+  // The default policy's exact rule for the root outranks even a wildcard, which still covers each mount.
   const isByMount = await lacks(client, root, 'list', 'sudo');
   const list = async (prefix: string): Promise<readonly string[]> => {
     if (prefix === '' && isByMount) return listableMounts(client, root);
