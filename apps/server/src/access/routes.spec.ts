@@ -175,8 +175,11 @@ describe('route-table.txt', () => {
       ({ name, declared }) => TABLE.get(name) === 'indirect' && !declared.checksOtherPaths,
     );
     // These only show the caller's own rights or session.
+    // These only describe what the caller may do, and the web UI sends them by itself.
     expect(
-      undeclared.map(({ name }) => name).filter((name) => !/^sys\/internal\/(explain|specs|ui)\b/.test(name)),
+      undeclared
+        .map(({ name }) => name)
+        .filter((name) => !/^sys\/(internal\/(explain|specs|ui)|control-group\/reviews)\b/.test(name)),
     ).toEqual([]);
   });
 
