@@ -1,4 +1,4 @@
-import { compareValues } from './compare.ts';
+import { compareSecrets, compareValues } from './compare.ts';
 import { parseExact } from './exact-json.ts';
 import type { Values } from './values.ts';
 
@@ -12,4 +12,14 @@ it.each([
   ['{"a":null}', '{}', 'removed'],
 ])('compares %s with %s: %s', (before, after, change) => {
   expect(compareValues(parseExact(before) as Values, parseExact(after) as Values)).toMatchObject([{ change }]);
+});
+
+it.each([
+  [[{ values: { a: 1 } }, { values: { a: 1 } }], 'equal', [0, 0]],
+  [[{ values: { a: 1 } }, { values: { a: '1' } }, { values: { a: 1 } }], 'different', [0, 1, 0]],
+  [[{ values: { a: 1 } }, { values: { a: 1 } }, undefined], 'unknown', [0, 0, 'unknown']],
+  [[{ keys: ['a'] }, { values: { a: 1 } }], 'unknown', ['unread', 0]],
+  [[{ keys: [] }, { values: { a: null } }, undefined], 'missing', ['missing', 0, 'unknown']],
+])('compares a key of %j: %s', (secrets, status, states) => {
+  expect(compareSecrets(secrets)).toEqual([{ key: 'a', status, states }]);
 });

@@ -5,5 +5,6 @@ export * from './export-file.ts';
 export * from './github-masks.ts';
 export * from './import-error.ts';
 export * from './import-file.ts';
+export * from './promote.ts';
 export * from './reimport.ts';
 export * from './values.ts';

@@ -1,6 +1,9 @@
 /** The data of a secret. Numbers that JavaScript cannot hold are `JSON.rawJSON`. */
 export type Values = Readonly<Record<string, unknown>>;
 
+/** Whether it is a JSON object. Raw JSON has no prototype. */
+export const isObject = (value: unknown): value is Values => value instanceof Object && !Array.isArray(value);
+
 /** Control and invisible characters, and `##[`, which starts a command anywhere in a line of GitHub Actions' log. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#\[)/gu;
 

@@ -9,9 +9,14 @@ export interface KeyReport extends KeyChange {
   readonly to?: unknown;
 }
 
-/** All keys, sorted. */
-export function reportKeys({ flags }: CommandContext, from: Values, to: Values): readonly KeyReport[] {
-  return compareValues(from, to)
+/** Sorted. @param changes by default, of all keys */
+export function reportKeys(
+  { flags }: CommandContext,
+  from: Values,
+  to: Values,
+  changes = compareValues(from, to),
+): readonly KeyReport[] {
+  return changes
     .toSorted((a, b) => (a.key < b.key ? -1 : 1))
     .map(({ key, change }) => {
       const isShown = flags.bool('show-values') && change !== 'unchanged';

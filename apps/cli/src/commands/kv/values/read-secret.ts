@@ -1,7 +1,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { displayJson } from '@coffer/secret-files';
+import { displayJson, selectKeys } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, failure } from '../../../command-error.ts';
@@ -90,8 +90,7 @@ export async function readSource(
     throw new CommandError(
       `No value found at ${apiPath}${state === 'deleted' ? `: version ${String(version)} is deleted` : ''}`,
     );
-  const absent = keys.filter((key) => !Object.hasOwn(values, key));
+  const { selected, absent } = selectKeys(values, keys);
   if (absent.length > 0) throw new UsageError(`-keys: ${path} does not have ${absent.map(displayJson).join(', ')}`);
-  const chosen = keys.length === 0 ? values : Object.fromEntries(keys.map((key) => [key, values[key]]));
-  return { ...secret, values: chosen, allValues: values };
+  return { ...secret, values: keys.length === 0 ? values : selected, allValues: values };
 }

@@ -1,7 +1,7 @@
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import { jsonObjectIn } from '@coffer/kernel';
-import { differing, displayJson } from '@coffer/secret-files';
+import { differing, displayJson, mergeKeys } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, withErrorPrefix } from '../../../command-error.ts';
@@ -61,10 +61,8 @@ export async function updateSecret(context: CommandContext, argument: string, in
   const stored = await readSecret(context, argument, 'write');
   const { path } = stored;
   checkVersion(stored, flags.int('cas'));
-  const data = flags.bool('replace') ? incoming : { ...stored.values, ...incoming };
-  const keys = reportKeys(context, stored.values, data).filter(
-    ({ key, change }) => change === 'removed' || Object.hasOwn(incoming, key),
-  );
+  const { data, changes } = mergeKeys(stored.values, incoming, flags.bool('replace'));
+  const keys = reportKeys(context, stored.values, data, changes);
   const isChanged = keys.some(({ change }) => change !== 'unchanged');
   if (isChanged && stored.state === 'deleted')
     print.error(`WARNING! Version ${String(stored.version)} of ${path} is deleted, so its keys are not carried over.`);
