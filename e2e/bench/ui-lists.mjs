@@ -3,6 +3,7 @@
  * What the web UI's long lists cost in Chromium: API requests, and the time to first content.
  *
  *   ui-lists.mjs [ENTITIES] [GROUPS] [NAMESPACES]   10,000, 1,000 and 1,000 if left out; 0 namespaces skips them
+ *   ui-lists.mjs secrets                            the grid with 200 and 2,000 secrets, and a policy without `scan`
  *   BENCH_RUNS=5                                    runs of each step
  *
  * "Open" loads the page in a signed-in tab, with the UI's files in the browser's cache. "Search" starts when the text is entered, and
@@ -14,12 +15,20 @@ import { openChromium, openPage } from '../harness/chromium.mjs';
 import { Cluster, must } from '../harness/cluster.mjs';
 import { signInByToken } from '../interface/person.mjs';
 
-const [ENTITIES, GROUPS, NAMESPACES] = [10_000, 1000, 1000].map((usual, at) => Number(process.argv[2 + at] ?? usual));
+const isSecrets = process.argv[2] === 'secrets';
+const sizes = isSecrets ? [] : process.argv.slice(2);
+const [ENTITIES, GROUPS, NAMESPACES] = [10_000, 1000, 1000].map((usual, at) => Number(sizes[at] ?? usual));
 const RUNS = Number(process.env.BENCH_RUNS ?? 5);
 const AT_ONCE = 32;
 const QUIET_MS = 500;
 /** Rows on a page of entities or groups. */
 const PAGE_SIZE = 25;
+
+const ENVIRONMENTS = ['dev', 'test', 'staging', 'prod'];
+const SECRET_COUNTS = [200, 2000];
+const POLICY = `
+  path "secret/metadata/*" { capabilities = ["list", "read"] }
+  path "secret/data/*" { capabilities = ["read", "update"] }`;
 
 const isAtLeast = (count, least) => Number.isInteger(count) && count >= least;
 if (![ENTITIES, GROUPS].every((count) => isAtLeast(count, PAGE_SIZE + 2)) || !isAtLeast(RUNS, 1))
@@ -57,8 +66,27 @@ async function fill(server) {
   return { entity: entities[0], group: groups[0].id };
 }
 
-/** Runs in the page, once in each frame. @returns the time at which the page has `text`, and no longer has `without` */
+/**
+ * A folder for each size.
+ *
+ * @param {{ url: string, token: string }} server
+ * @returns {Promise<{ token: string }>} of a developer
+ */
+async function fillSecrets(server) {
+  const write = (path, body) => must(server, 'POST', path, body);
+  await write('sys/mounts/secret', { type: 'kv-v2' });
+  for (const count of SECRET_COUNTS)
+    for (const environment of ENVIRONMENTS)
+      await each(count / ENVIRONMENTS.length, (number) =>
+        write(`secret/data/${count}/${environment}/${nameOf('app', number)}`, { data: { URL: environment, PORT: 80 } }),
+      );
+  await write('sys/policies/acl/developer', { policy: POLICY });
+  return { token: (await write('auth/token/create', { policies: ['developer'] })).auth.client_token };
+}
+
+/** Runs in the page, once in each frame. @returns the time at which the page has `text`, no longer has `without`, and has no row that is loading */
 function shownAt({ text, without }) {
+  if (document.querySelector('main [aria-busy=true]')) return false;
   const shown = document.querySelector('main')?.textContent ?? '';
   return shown.includes(text) && !(without && shown.includes(without)) && performance.timeOrigin + performance.now();
 }
@@ -103,6 +131,16 @@ function stepsOf(page, url, ids) {
       [`${label}: search for the last`]: search(last, last, nameOf(kind, kind === 'tenant' ? 0 : PAGE_SIZE)),
     };
   };
+  const grid = (count) => {
+    const [first, last] = [nameOf('app', 0), nameOf('app', count / ENVIRONMENTS.length - 1)];
+    const compare = () => page.getByRole('button', { name: `Compare keys of ${first}` }).click();
+    return [
+      [`${count} secrets: open, with versions`, open(`secrets?folder=secret/${count}/`, first)],
+      [`${count} secrets: compare keys`, { act: compare, text: '1 different' }],
+      [`${count} secrets: search for the last`, search(last, `${last}, Production`, first)],
+    ];
+  };
+  if (isSecrets) return Object.fromEntries(SECRET_COUNTS.flatMap(grid));
   return {
     ...list(`${ENTITIES} entities`, 'identity', 'entity', ENTITIES),
     [`${ENTITIES} entities: search by alias`]: search(nameOf('user', 1), nameOf('entity', 1)),
@@ -131,11 +169,11 @@ const cluster = await Cluster.start({ nodes: 1, settings: 'ui = true\n' });
 let browser;
 try {
   const [{ url }] = cluster.nodes;
-  const ids = await fill({ url, token: cluster.token });
+  const ids = await (isSecrets ? fillSecrets : fill)({ url, token: cluster.token });
   browser = await openChromium();
   const { page } = await openPage(browser);
   page.setDefaultTimeout(120_000);
-  await signInByToken(page, `${url}/ui/identity`, cluster.token);
+  await signInByToken(page, `${url}/ui/${isSecrets ? 'secrets' : 'identity'}`, ids.token ?? cluster.token);
   await page.waitForLoadState('networkidle');
   const print = (label, ...cells) =>
     console.log(label.padEnd(50) + cells.map((cell) => `${cell}`.padStart(14)).join(''));

@@ -95,14 +95,15 @@ describe(`a store with ${100 * APPS} secrets`, () => {
     const row = page.getByRole('row', { name: /dog\/apps-7\/app-98/ });
     assert.match(await row.innerText(), /smtp/);
     // It is in production and development, and staging has no such team.
-    assert.deepEqual(await row.getByRole('link').count(), 2);
     await row.getByRole('button', { name: /^Add .*, Staging$/ }).waitFor();
+    assert.deepEqual(await row.getByRole('link').count(), 2);
     await search().fill('');
   });
 
   it('reads on as somebody scrolls, and keeps few rows in the page', async () => {
     const read = async () =>
       Number(/of the ([\d,]+)/.exec(await page.locator('.foot').innerText())[1].replace(',', ''));
+    await page.getByText('search to find all').waitFor();
     const before = await read();
     await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
     await page.waitForFunction(

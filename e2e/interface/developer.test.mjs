@@ -89,7 +89,6 @@ describe('a developer in a namespace', () => {
     const tab = await ann.context().newPage();
     await tab.goto(`${server.url}/ui/secret/secret/dev`);
     await tab.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: 'team' }).waitFor();
-    await press(tab, 'Show the keys');
     await reveal(tab, 'value-of-dev');
     assert.equal(tab.url(), urlOf('secret/secret/dev'));
     const links = await tab.locator('a[href^="/ui"]').evaluateAll((all) => all.map(({ href }) => href));

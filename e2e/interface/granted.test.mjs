@@ -74,8 +74,7 @@ const SCREENS = {
     Edit: (may) =>
       (may(SECRET, 'patch') || (may(SECRET, 'update') && may(SECRET, 'read'))) &&
       [SECRET, METADATA, SUBKEYS].some((path) => may(path, 'read')),
-    'Show the keys': (may) => may(SECRET, 'read') && !may(SUBKEYS, 'read'),
-    'Reveal pin': (may) => may(SECRET, 'read') && may(SUBKEYS, 'read'),
+    'Reveal pin': (may) => may(SECRET, 'read'),
     'Delete version 2': (may) => may(SECRET, 'delete') && may(METADATA, 'read'),
     'Undelete version 1': (may) => may('secret/undelete/shop/one', 'update') && may(METADATA, 'read'),
   },
@@ -204,7 +203,6 @@ describe('what the web interface offers', () => {
 
   it('is a secret that the address names, to who may read it and list nothing', async () => {
     await open('path "secret/data/shop/one" { capabilities = ["read"] }', 'secret/secret/shop/one');
-    await page.getByRole('button', { name: 'Show the keys' }).click();
     await page.getByRole('button', { name: 'Reveal pin' }).click();
     await page.getByRole('status', { name: 'Value of pin' }).getByText('y').waitFor();
     await page.getByRole('link', { name: 'Secrets', exact: true }).first().click();
@@ -220,7 +218,7 @@ describe('what the web interface offers', () => {
     await page.setViewportSize({ width: 390, height: 800 });
     await page
       .getByRole('link', { name: /^shop\/one/ })
-      .locator('svg')
+      .getByText('Listed')
       .waitFor();
     // The server did not tell when they were changed.
     assert.equal(await page.getByRole('radio', { name: /^Changed this week/ }).count(), 0);

@@ -147,7 +147,6 @@ describe('a secret at the page', () => {
     it('is made, and never over another one', async () => {
       await ask('POST', 'old/taken', { pin: 'kept' });
       await open('secret/old/app');
-      await press('Show the keys');
       await page.getByText('No secret exists at').waitFor();
       await press('Create a secret here');
       await page.getByLabel('Path in old/').fill('taken');

@@ -127,7 +127,7 @@ const TASKS = {
     await hand.press('Secrets');
     await hand.type('Search paths and owners', `${own} adyen`);
     await hand.press(`Add ${own}/adyen, Development`);
-    await hand.type('Key', 'token');
+    await page.getByText('These keys come from the other environments.').waitFor();
     await hand.type('Value', 'for-dev');
     await hand.press('Create');
     await page.getByRole('heading', { name: 'adyen' }).waitFor();

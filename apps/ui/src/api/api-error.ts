@@ -6,11 +6,14 @@ export class ApiError extends Error {
   readonly status: number;
   /** Decide by these and by the status, never by the message. */
   readonly details: readonly ErrorDetail[];
+  /** The response's `data`. The 404 of a deleted KV version has its metadata there. */
+  readonly data: unknown;
 
-  constructor(status: number, message: string, details: readonly ErrorDetail[] = []) {
+  constructor(status: number, message: string, details: readonly ErrorDetail[] = [], data?: unknown) {
     super(message);
     this.status = status;
     this.details = details;
+    this.data = data;
   }
 
   /** The node is sealed, or the cluster has no leader at the moment: the same may work soon. */
@@ -28,6 +31,13 @@ export class ApiError extends Error {
 export class Cancelled extends ApiError {
   constructor(message = 'Cancelled. The request was not run') {
     super(499, message);
+  }
+}
+
+/** The user closed the dialog of a request that is filed, and can run once it is approved. */
+export class AwaitingApproval extends Cancelled {
+  constructor() {
+    super('The request has not run yet. Find it under Approvals');
   }
 }
 

@@ -145,11 +145,12 @@ export const denials = new Observable(0);
 /** What an answer says that is a refusal; others hear of it, too. */
 export function failureOf(status: number, text: string, statusText: string): ApiError {
   if (status === 403) denials.set(denials.get() + 1);
-  const { errors, details } = errorBodyOf(text) ?? {};
-  return new ApiError(status, errors?.join('; ') || statusText, details);
+  const { errors, details, data } = errorBodyOf(text) ?? {};
+  return new ApiError(status, errors?.join('; ') || statusText, details, data);
 }
 
 interface ErrorBody {
+  readonly data?: unknown;
   readonly errors?: readonly string[];
   readonly details?: readonly ErrorDetail[];
 }

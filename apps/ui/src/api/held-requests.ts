@@ -1,5 +1,5 @@
 import { nowMs } from '../clock.ts';
-import { Cancelled, detailOf, requirementOf } from './api-error.ts';
+import { AwaitingApproval, Cancelled, detailOf, requirementOf } from './api-error.ts';
 import { Observable } from './observable.ts';
 import { findRequest, rememberRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
@@ -112,8 +112,7 @@ async function withApproval(outgoing: Outgoing, approvers: string): Promise<Resp
     }
     const choice = await promptUser({ kind: 'pending', subject, request });
     if (choice === 'run') return outgoing.runApproved(request);
-    if (choice === undefined)
-      throw new Cancelled(findRequest(key) && 'The request has not run yet. Find it under Approvals');
+    if (choice === undefined) throw findRequest(key) ? new AwaitingApproval() : new Cancelled();
   }
 }
 

@@ -1,7 +1,7 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { mountsQuery, keepsVersions, mountOf } from '../api/mounts.ts';
 import { allMountsQuery, apiDocumentQuery } from '../engines/use-api-document.ts';
-import { listFolder } from '../secrets/layout.ts';
+import { listNames } from '../secrets/folders.ts';
 
 /** While more mounts match a text, only their names are offered. */
 const DESCRIBED_MOUNTS_MAX = 8;
@@ -45,7 +45,7 @@ async function secretsIn(queries: QueryClient, begun: string): Promise<readonly 
   const folder = begun.slice(root.length, begun.lastIndexOf('/') + 1);
   const names = await queries.fetchQuery({
     queryKey: ['folder', mount.path, folder],
-    queryFn: ({ signal }) => listFolder(mount, folder, NAMES_MAX, signal),
+    queryFn: ({ signal }) => listNames(mount, folder, { limit: NAMES_MAX }, { signal }),
     staleTime: 30_000,
   });
   return names.map((name) => root + folder + name).filter((path) => path.startsWith(begun));

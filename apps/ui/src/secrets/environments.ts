@@ -21,7 +21,10 @@ export function environmentsOf(paths: Iterable<string>): readonly Environment[] 
   const folders = new Set<string>();
   for (const path of paths) if (path.includes('/')) folders.add(path.slice(0, path.indexOf('/')));
   const found = KNOWN.flatMap(([pattern, name, stake]) =>
-    [...folders].filter((folder) => pattern.test(folder)).map((folder) => ({ folder, name, stake })),
+    [...folders]
+      .filter((folder) => pattern.test(folder))
+      // `staging` and `uat` must not look the same as the target of a promotion.
+      .map((folder, _, alike) => ({ folder, name: alike.length > 1 ? folder : name, stake })),
   );
   return found.length > 1 ? found : [];
 }
@@ -38,12 +41,6 @@ export function projectOf(path: string): string | undefined {
   const at = folders.findIndex((folder) => KNOWN.some(([pattern]) => pattern.test(folder)));
   return at < 0 ? undefined : [...folders.slice(0, at), ''].join('/');
 }
-
-/** The folders below the top that have environments of their own. */
-export const projectsOf = (paths: readonly string[]): readonly string[] =>
-  [...Map.groupBy(paths, projectOf)].flatMap(([project, inside]) =>
-    project && environmentsOf(inside.map((path) => path.slice(project.length))).length > 0 ? project : [],
-  );
 
 /** The environments of a project, by their paths in the mount. */
 export const inProject = (project: string, environments: readonly Environment[] = []): readonly Environment[] =>

@@ -6,6 +6,8 @@ const may = (...capabilities: string[]): { capabilities: string[] } => ({ capabi
 it.each([
   [{ root: true }, true],
   [{}, false],
+  [{ glob_paths: { 'secret/+/shop/*': may('create') } }, true],
+  [{ exact_paths: { secret: may('create') } }, false],
   [{ exact_paths: { 'secret/data/prod/x': may('update') } }, true],
   [{ glob_paths: { sec: may('create', 'list') } }, true],
   [{ exact_paths: { 'secret/data/prod/x': may('read') }, glob_paths: { 'kv/data/': may('update') } }, false],

@@ -1,12 +1,12 @@
 import { environmentsOf } from './environments.ts';
-import { FILTERS, found, gridOf } from './grid.ts';
-import type { Listed } from './grid.ts';
+import { FILTERS, cellsOf, found, gridOf, listedOf } from './grid.ts';
+import type { Listed, SecretState } from './grid.ts';
 
 const at = (path: string, updated = '2026-01-01T00:00:00Z', owner = ''): Listed => ({
   path,
   version: 1,
   updated,
-  isDeleted: false,
+  state: 'present',
   owner,
 });
 
@@ -36,12 +36,42 @@ it('has one row for a secret of several environments, ordered by folder', () => 
     ['shop', 'stripe', 'dev,prod'],
   ]);
   expect(rows.at(-1)?.owner).toBe('Payments');
-  expect(rows.filter((row) => FILTERS['Missing in an environment'](row, environments)).map(({ name }) => name)).toEqual(
-    ['a', 'adyen'],
-  );
+  const cells = rows.map((row) => cellsOf(row, environments));
+  expect(cells.map(FILTERS['Missing in an environment'])).toEqual([undefined, false, undefined, false]);
   const nowMs = Date.parse('2026-03-05T00:00:00Z');
-  expect(rows.filter((row) => FILTERS['Changed this week'](row, environments, nowMs)).map(({ name }) => name)).toEqual([
-    'stripe',
-  ]);
+  expect(cells.map((row) => FILTERS['Changed this week'](row, nowMs))).toEqual([undefined, false, undefined, true]);
   expect(found(rows, 'PAY shop').map(({ name }) => name)).toEqual(['stripe']);
+});
+
+it.each<[object, SecretState, boolean]>([
+  [{}, 'present', false],
+  [{ deletion_time: '2999-01-01T00:00:00Z' }, 'present', false],
+  [{ deletion_time: '2020-01-02T00:00:00Z' }, 'expired', true],
+  [{ deletion_time: '2020-01-02T00:00:00.123Z' }, 'deleted', true],
+  [{ deletion_time: '2020-01-02T00:00:00Z', deleted_by: { actor: 'ann' } }, 'deleted', true],
+  [{ destroyed: true }, 'destroyed', true],
+])('shows a version with %j as %s', (fields, state, isMissing) => {
+  const version = {
+    created_time: '2020-01-01T00:00:00Z',
+    created_by: null,
+    deletion_time: '',
+    deleted_by: null,
+    destroyed: false,
+    ...fields,
+  };
+  const cell = listedOf('prod/a', { current_version: 2, versions: { 2: version } });
+  expect(cell.state).toBe(state);
+  expect(FILTERS['Missing in an environment']([cell, at('dev/a')])).toBe(isMissing);
+});
+
+it('tells metadata without a version from a name without metadata', () => {
+  expect([listedOf('a', { current_version: 0 }).state, listedOf('a').state]).toEqual(['missing', 'listed']);
+});
+
+it('names two environments of one kind by their folders', () => {
+  expect(environmentsOf(['prod/', 'staging/', 'uat/']).map(({ name }) => name)).toEqual([
+    'Production',
+    'staging',
+    'uat',
+  ]);
 });

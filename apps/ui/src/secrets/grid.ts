@@ -1,5 +1,14 @@
-import { splitPath } from './environments.ts';
+import { ago } from '../words/time.ts';
+import { projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
+import { isGone } from './store.ts';
+import type { Metadata } from './store.ts';
+
+/**
+ * Of a secret's latest version. `expired`: by `delete_version_after`. `listed`: the name exists, and the version is
+ * unknown. `unknown`: the secret may exist or not.
+ */
+export type SecretState = 'present' | 'deleted' | 'destroyed' | 'expired' | 'missing' | 'listed' | 'unknown';
 
 /** What the grid tells of a secret in one place. No value is here. */
 export interface Listed {
@@ -7,10 +16,39 @@ export interface Listed {
   readonly version: number;
   /** When it was last written, as the API writes it; '' where only the name is known. */
   readonly updated: string;
-  /** The newest version was deleted. */
-  readonly isDeleted: boolean;
+  readonly state: SecretState;
   readonly owner: string;
 }
+
+function stateOf({ current_version: version, versions }: Partial<Metadata>): SecretState {
+  if (version === undefined) return 'listed';
+  const newest = versions?.[String(version)];
+  if (!newest) return 'missing';
+  if (!isGone(newest)) return 'present';
+  if (newest.destroyed) return 'destroyed';
+  // Old deletions have no author either, but only a scheduled one comes whole seconds after the write.
+  const lifetimeMs = Date.parse(newest.deletion_time) - Date.parse(newest.created_time);
+  return !newest.deleted_by && lifetimeMs % 1000 === 0 ? 'expired' : 'deleted';
+}
+
+/** A secret that a list has named, with as much of its metadata as is known. */
+export const listedOf = (path: string, metadata: Partial<Metadata> = {}): Listed => ({
+  path,
+  version: metadata.current_version ?? 0,
+  updated: metadata.updated_time ?? '',
+  state: stateOf(metadata),
+  owner: metadata.custom_metadata?.owner ?? '',
+});
+
+/** A path that no list has named. That proves nothing: lists leave out what the token may not see. */
+export const unknownAt = (path: string): Listed => ({ ...listedOf(path), state: 'unknown' });
+
+/** Whether a read is known to find nothing there. */
+export const isLacking = ({ state }: Listed): boolean => !['present', 'listed', 'unknown'].includes(state);
+
+/** The age of a secret that can be read, or else its state. */
+export const stateText = ({ state, updated }: Listed): string =>
+  state === 'present' && updated !== '' ? ago(updated) : state.charAt(0).toUpperCase() + state.slice(1);
 
 /** One secret in all environments. */
 export interface GridRow {
@@ -53,14 +91,28 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 const WEEK_MS = 7 * 86_400_000;
 
-/** What can be chosen above the grid. */
+/** @param folder of an environment; '' for none */
+export const pathIn = (folder: string, { path }: GridRow): string => (folder === '' ? path : `${folder}/${path}`);
+
+/** A row's secrets, and the places in other environments where it should have one. */
+export function cellsOf(row: GridRow, environments: readonly Environment[]): readonly Listed[] {
+  const gaps = environments.filter(({ folder }) => !row.cells.has(folder));
+  const isOutside = gaps.length === environments.length;
+  return [...row.cells.values(), ...(isOutside ? [] : gaps.map(({ folder }) => unknownAt(pathIn(folder, row))))];
+}
+
+/** What can be chosen above the grid: whether a row's cells fit, or undefined if that is unknown. */
 export const FILTERS = {
   All: () => true,
-  'Missing in an environment': (row: GridRow, environments: readonly Environment[]) =>
-    environments.length > 0 && !row.cells.has('') && row.cells.size < environments.length,
-  'Changed this week': (row: GridRow, _: readonly Environment[], nowMs: number) =>
-    [...row.cells.values()].some(({ updated }) => updated !== '' && nowMs - new Date(updated).getTime() < WEEK_MS),
-} as const;
+  'Missing in an environment': (cells) => {
+    // A secret outside these environments may belong to others, further down.
+    if (cells.length === 1) return cells.some(({ path }) => projectOf(path)) ? undefined : false;
+    return cells.some(isLacking) || (cells.every(({ state }) => state === 'present') ? false : undefined);
+  },
+  'Changed this week': (cells, nowMs) =>
+    cells.some(({ updated }) => nowMs - Date.parse(updated) < WEEK_MS) ||
+    (cells.every(({ updated, state }) => updated !== '' || state === 'missing') ? false : undefined),
+} satisfies Record<string, (cells: readonly Listed[], nowMs: number) => boolean | undefined>;
 
 export type FilterName = keyof typeof FILTERS;
 
@@ -73,10 +125,6 @@ export function found(rows: readonly GridRow[], query: string): readonly GridRow
     return words.every((word) => text.includes(word));
   });
 }
-
-/** Rows with a secret below a folder. They keep their cells of other environments, which would else look missing. */
-export const inFolder = (rows: readonly GridRow[], folder: string): readonly GridRow[] =>
-  folder === '' ? rows : rows.filter(({ cells }) => [...cells.values()].some(({ path }) => path.startsWith(folder)));
 
 /** The server finds by one word; all others are looked for in what it found. */
 export const longestWord = (query: string): string =>

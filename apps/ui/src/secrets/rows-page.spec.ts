@@ -17,7 +17,7 @@ const serverWith =
           path: path.slice(folder.length),
           version: 1,
           updated: '',
-          isDeleted: false,
+          state: 'present',
           owner: '',
         })),
     );

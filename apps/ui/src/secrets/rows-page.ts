@@ -23,7 +23,7 @@ export interface RowsPage {
 }
 
 /** Behind everything in a folder. */
-const END = '\u{10ffff}';
+export const END = '\u{10ffff}';
 /** What is asked for where an environment may follow, which is left out. */
 const LOOK = 50;
 

@@ -58,6 +58,7 @@ export async function forgetSecret(queries: QueryClient, { mount, path }: Place)
   for (const kind of ['listed', 'layout'])
     await queries.invalidateQueries({ queryKey: [kind, mount.path], refetchType: 'none' });
   for (const kind of ['metadata', 'names']) await queries.invalidateQueries({ queryKey: [kind, mount.path, path] });
+  await queries.invalidateQueries({ queryKey: ['listed', mount.path, 'cell', path] });
   await queries.invalidateQueries({ queryKey: ['exposed'] });
 }
 
@@ -68,28 +69,31 @@ export interface Outline {
 }
 
 /** The names in a secret, without its values. @throws ApiError */
-export async function readOutline(place: Place, signal: AbortSignal): Promise<Outline> {
+export async function readOutline(place: Place): Promise<Outline> {
   const asked = { ...versioned(place), depth: 1 };
-  const { subkeys, metadata } = await askData('GET {kv}/subkeys/{path}', asked, { signal });
+  const { subkeys, metadata } = await askData('GET {kv}/subkeys/{path}', asked, { isBackground: true });
   return { names: Object.keys(subkeys ?? {}), version: metadata.version };
 }
 
 /** One approval or MFA code shows all keys of a secret. A write that is based on it needs check-and-set. */
 export const FOR_DISPLAY = { isReusable: true } as const;
 
+type ReadOptions = Partial<typeof FOR_DISPLAY> & { readonly isBackground?: true };
+
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
-export async function learnOutline(place: Place): Promise<Outline> {
-  if (!keepsVersions(place.mount)) return { names: Object.keys(await readValues(place, 0, FOR_DISPLAY)), version: 0 };
-  const { data, metadata } = await askData('GET {kv}/data/{path}', versioned(place), FOR_DISPLAY);
-  return { names: Object.keys(data ?? {}), version: metadata.version };
+export async function learnOutline(place: Place, options: ReadOptions = FOR_DISPLAY): Promise<Outline> {
+  const { values, version } = await readLatest(place, options);
+  return { names: Object.keys(values), version };
+}
+
+/** The version that a read of data or subkeys failed on because it is deleted or destroyed. */
+export function deletedVersionOf(error: unknown): number | undefined {
+  if (!(error instanceof ApiError) || error.status !== 404) return undefined;
+  return (error.data as Partial<Data<'GET {kv}/data/{path}'>> | undefined)?.metadata?.version;
 }
 
 /** @param version 0 for the newest @throws ApiError */
-export async function readValues(
-  place: Place,
-  version = 0,
-  options: Partial<typeof FOR_DISPLAY> = {},
-): Promise<Values> {
+export async function readValues(place: Place, version = 0, options: ReadOptions = {}): Promise<Values> {
   if (!keepsVersions(place.mount)) {
     const text = await askText('GET {kv1}/{path}', plain(place), options);
     return (parseExact(text) as Responses['GET {kv1}/{path}']).data;
@@ -105,7 +109,7 @@ export async function readValues(
 /** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
 export async function readLatest(
   place: Place,
-  options: Partial<typeof FOR_DISPLAY> = {},
+  options: ReadOptions = {},
 ): Promise<{ readonly values: Values; readonly version: number }> {
   if (!keepsVersions(place.mount)) return { values: await readValues(place, 0, options), version: 0 };
   const text = await askText('GET {kv}/data/{path}', versioned(place), options);
@@ -117,16 +121,15 @@ export async function readLatest(
 /** What becomes of keys: a new value each; null takes one away. */
 export type Changes = ReadonlyMap<string, unknown>;
 
+/** Sends a JSON merge patch. @param cas undefined if it is unknown @returns the new version @throws ApiError */
+export const sendPatch = async (place: Place, data: Values, cas: number | undefined): Promise<number> =>
+  written(
+    await ask('PATCH {kv}/data/{path}', { ...versioned(place), ...(cas !== undefined && { options: { cas } }), data }),
+  );
+
 /** Changes some keys, if `cas` is still the newest version. @returns the new version @throws ApiError */
 export async function patchSecret(place: Place, changes: Changes, cas: number, mayPatch: boolean): Promise<number> {
-  if (mayPatch)
-    return written(
-      await ask('PATCH {kv}/data/{path}', {
-        ...versioned(place),
-        options: { cas },
-        data: Object.fromEntries(changes),
-      }),
-    );
+  if (mayPatch) return sendPatch(place, Object.fromEntries(changes), cas);
   const { values, version } = await readLatest(place, FOR_DISPLAY);
   return writeSecret(place, await withChanges(place, changes, version === cas ? values : undefined), cas);
 }

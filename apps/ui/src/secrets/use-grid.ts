@@ -2,21 +2,23 @@ import { useEffect, useMemo } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import type { Mount } from '../api/mounts.ts';
 import { useSettled } from '../parts/use-settled.ts';
-import { inProject, projectOf, projectsOf, splitPath } from './environments.ts';
+import { inProject, projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
-import { found, gridOf, inFolder, longestWord } from './grid.ts';
+import { found, gridOf, longestWord } from './grid.ts';
 import type { GridRow } from './grid.ts';
 import { layoutQuery } from './layout.ts';
-import { useListed, useSearched } from './use-listed.ts';
+import { usePages } from './use-listed.ts';
 import type { ListedSecrets } from './use-listed.ts';
 
 /** As many rows as a large screen shows. */
-const SCREEN = 50;
+export const SCREEN = 50;
 
 export interface Grid extends Omit<ListedSecrets, 'listed'> {
   readonly environments: readonly Environment[];
-  /** Folders further down that have environments of their own. */
+  /** Folders further down that may have environments of their own. */
   readonly projects: readonly string[];
+  /** The subfolders that are no environments. */
+  readonly folders: readonly string[];
   /** Rows that fit what is searched for. */
   readonly rows: readonly GridRow[];
   /** Rows that were looked at. */
@@ -26,32 +28,44 @@ export interface Grid extends Omit<ListedSecrets, 'listed'> {
 }
 
 /**
- * The rows of a store: a usual one is searched here, where it is whole, and a large one by the server.
+ * The rows of a folder, a page at a time. For a search, a usual mount is read whole; the server searches a large one.
  *
  * @param folder within the store, with a trailing slash; '' for all
  */
 export function useGrid(store: Mount, query: string, folder: string): Grid {
   const candidate = projectOf(folder) ?? folder;
-  const project = useQuery(layoutQuery(store, candidate)).data?.environments.length ? candidate : '';
-  const { data: layout } = useQuery(layoutQuery(store, project));
+  const outer = useQuery(layoutQuery(store, candidate));
+  const split = splitPath(inProject(candidate, outer.data?.environments), folder);
+  const scope = split.folder === '' ? { project: folder } : { project: candidate, within: split.rest };
+  const { project } = scope;
+  const mount = outer.isPending ? undefined : store;
+  const { data: layout } = useQuery({ ...layoutQuery(store, project), enabled: mount !== undefined });
   const environments = useMemo(() => inProject(project, layout?.environments), [project, layout]);
-  const whole = useListed(store, true, project);
-  const { isLarge } = whole;
-  const typed = longestWord(query) || (folder === project ? '' : splitPath(environments, folder).rest);
+  const typed = longestWord(query);
   const word = useSettled(typed);
-  const searched = useSearched(store, isLarge ? word : '', project);
+  const browsed = usePages(mount, scope);
+  const whole = usePages(typed === '' ? undefined : mount, { ...scope, isWhole: true });
+  const { isLarge } = whole;
+  const searched = usePages(isLarge && word !== '' ? mount : undefined, { ...scope, text: word });
   // Until the server answers, what is here is searched.
-  const isAnswered = isLarge && word !== '' && typed !== '' && !searched.isPending;
-  const isSearching = isLarge && typed !== '' && (word !== typed || searched.isFetching);
-  const { listed, isPending, isPartial, more, error, retry } = isAnswered ? searched : whole;
-  const all = useMemo(() => gridOf(listed, environments, whole.isPartial), [listed, environments, whole.isPartial]);
-  const rows = useMemo(() => found(inFolder(all, folder), query), [all, folder, query]);
+  const isAnswered = isLarge && word !== '' && !searched.isPending;
+  const isSearching =
+    typed !== '' && (isLarge ? word !== typed || searched.isFetching : whole.isPending || whole.isPartial);
+  const { listed, isPending, isPartial, more, error, retry } = isAnswered
+    ? searched
+    : whole.isPending
+      ? browsed
+      : whole;
+  const isPaged = browsed.isPaged;
+  const all = useMemo(() => gridOf(listed, environments, isPaged), [listed, environments, isPaged]);
+  const rows = useMemo(() => found(all, query), [all, query]);
   const projects = useMemo(
-    () => projectsOf(listed.map(({ path }) => path)).filter((each) => each !== folder && each.startsWith(folder)),
+    () =>
+      [...new Set(listed.flatMap(({ path }) => projectOf(path) ?? []))].filter((each) => each.length > folder.length),
     [listed, folder],
   );
   useEffect(() => {
-    if ((isAnswered || (folder !== '' && !isSearching)) && isPartial && rows.length < SCREEN) more();
+    if (isAnswered && rows.length < SCREEN) more();
   });
   return {
     isPending,
@@ -59,9 +73,10 @@ export function useGrid(store: Mount, query: string, folder: string): Grid {
     more,
     error,
     retry,
-    isLarge,
+    isLarge: isLarge || browsed.isLarge,
     environments,
     projects,
+    folders: project === folder ? (layout?.folders.map((name) => folder + name) ?? []) : [],
     rows,
     all: all.length,
     isSearching,

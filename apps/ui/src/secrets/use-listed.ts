@@ -1,17 +1,18 @@
 import { infiniteQueryOptions, keepPreviousData, useInfiniteQuery } from '@tanstack/react-query';
+import type { QueryClient } from '@tanstack/react-query';
 import { useEffect, useMemo } from 'react';
-import { askData, askList } from '../api/ask.ts';
-import { isGranted } from '../api/capabilities.ts';
+import { askList } from '../api/ask.ts';
 import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
+import { accessTo } from './access.ts';
+import { readFolder, searched } from './folders.ts';
+import { listedOf } from './grid.ts';
 import type { Listed } from './grid.ts';
 import { layoutQuery } from './layout.ts';
 import { rowsPage } from './rows-page.ts';
-import type { Layout, ListFolder, RowsPage } from './rows-page.ts';
-import { isGone } from './store.ts';
+import type { ListFolder, RowsPage } from './rows-page.ts';
+import { walked } from './walk.ts';
 import type { Data } from '@coffer/api-types';
-
-type KeyInfo = NonNullable<Told['key_info']>[string];
 
 type Told = Data<'SCAN {kv}/detailed-metadata/{path}'>;
 
@@ -20,17 +21,8 @@ const [FIRST_PAGE, NEXT_PAGES] = [100, 1000];
 /** A store is read whole up to so many secrets. Of a larger one the page has what somebody scrolls to, or searches. */
 const WHOLE_MAX = 5000;
 
-const listedOf = (path: string, info: KeyInfo = {}): Listed => {
-  const version = info.current_version ?? 0;
-  const newest = info.versions?.[String(version)];
-  return {
-    path,
-    version,
-    updated: info.updated_time ?? '',
-    isDeleted: newest !== undefined && isGone(newest),
-    owner: info.custom_metadata?.owner ?? '',
-  };
-};
+/** Plain lists take a request for each folder. */
+const WALKED_PAGE = 50;
 
 /** With versions and their ages. */
 const scanned =
@@ -44,38 +36,65 @@ const scanned =
     return keys.map((key) => listedOf(key, info[key]));
   };
 
-/** What `scanned` asks for, as policies name it. */
-const scannedFolders = (mount: Mount, project: string, { environments, hasOthers }: Layout): readonly string[] => {
+/** Which secrets of a mount are wanted. */
+interface Scope {
+  /** Only this folder, by its own environments. */
+  readonly project?: string;
+  /** Only this folder of each environment, and nothing outside them. */
+  readonly within?: string;
+  /** Part of their paths. */
+  readonly text?: string;
+  /** All of them, which without `scan` takes a search. */
+  readonly isWhole?: boolean;
+}
+
+async function readPage(
+  client: QueryClient,
+  mount: Mount,
+  scope: Scope,
+  after: string,
+  signal: AbortSignal,
+): Promise<RowsPage> {
+  const { project = '', within, text = '', isWhole } = scope;
+  const layout = await client.fetchQuery(layoutQuery(mount, project));
+  const environments = layout.environments.map((each) => ({
+    ...each,
+    folder: `${each.folder}/${within ?? ''}`.slice(0, -1),
+  }));
+  const hasOthers = layout.hasOthers && within === undefined;
   const root = (keepsVersions(mount) ? `${mount.path}detailed-metadata/` : mount.path) + project;
-  return [...environments.map(({ folder }) => `${root}${folder}/`), ...(hasOthers ? [root] : [])];
-};
+  const scans = [...environments.map(({ folder }) => `${root}${folder}/`), ...(hasOthers ? [root] : [])];
+  // Most policies grant lists, and no scans.
+  const isScanned =
+    text === '' &&
+    (await Promise.all(scans.map((path) => accessTo(client, path)))).every(({ mayAtOnce }) => mayAtOnce('scan'));
+  const isWalked = !isScanned && text === '' && !isWhole;
+  const search = searched(mount, text, signal);
+  const walk = walked((folder, from) => {
+    signal.throwIfAborted();
+    return readFolder(client, mount, folder, from);
+  }, search);
+  const list = isScanned ? scanned(mount, signal) : isWalked ? walk : search;
+  const limit = isWalked ? WALKED_PAGE : after === '' ? FIRST_PAGE : NEXT_PAGES;
+  const page = await rowsPage(
+    (folder, ...range) => list(project + folder, ...range),
+    { environments, hasOthers },
+    after,
+    limit,
+  );
+  // Without versions, a secret that is listed can be read.
+  const known = keepsVersions(mount) ? {} : ({ state: 'present' } as const);
+  return { ...page, listed: page.listed.map((each) => ({ ...each, ...known, path: project + each.path })) };
+}
 
-/** Paths and owners alone: of what the session may list or read, whether or not it may scan. */
-const searched =
-  (mount: Mount, text: string, signal: AbortSignal): ListFolder =>
-  async (folder, after, limit) => {
-    const path = mount.path + folder;
-    const asked = { path, text, limit, ...(after === '' ? {} : { after: path + after }) };
-    const { keys, key_info: info = {} } = await askData('GET sys/secrets/search', asked, { signal });
-    return keys.map((key) => listedOf(key.slice(path.length), { custom_metadata: info[key]?.custom_metadata ?? null }));
-  };
-
-/** The secrets of a store, page after page. @param text part of their paths; '' for all */
-export const listedQuery = (mount: Mount | undefined, text = '', project = '') =>
+/** The secrets of a store, page after page. */
+export const listedQuery = (mount: Mount | undefined, scope: Scope = {}) =>
   infiniteQueryOptions({
-    queryKey: ['listed', mount?.path, text, project],
+    queryKey: ['listed', mount?.path, { project: '', text: '', isWhole: false, ...scope }],
     enabled: mount !== undefined,
     initialPageParam: '',
-    queryFn: async ({ pageParam: after, signal, client }): Promise<RowsPage> => {
-      if (!mount) return { listed: [], after: undefined };
-      const layout = await client.fetchQuery(layoutQuery(mount, project));
-      const limit = after === '' ? FIRST_PAGE : NEXT_PAGES;
-      // Most policies grant lists, and no scans.
-      const isScanned = text === '' && (await isGranted(client, 'scan', ...scannedFolders(mount, project, layout)));
-      const list = isScanned ? scanned(mount, signal) : searched(mount, text, signal);
-      const page = await rowsPage((folder, ...range) => list(project + folder, ...range), layout, after, limit);
-      return { ...page, listed: page.listed.map((each) => ({ ...each, path: project + each.path })) };
-    },
+    queryFn: async ({ pageParam: after, signal, client }): Promise<RowsPage> =>
+      mount ? readPage(client, mount, scope, after, signal) : { listed: [], after: undefined },
     getNextPageParam: ({ after }: RowsPage) => after,
     staleTime: 60_000,
     refetchOnWindowFocus: false,
@@ -98,45 +117,34 @@ const NONE: readonly Listed[] = [];
 interface Pages extends ListedSecrets {
   /** An answer is on its way. */
   readonly isFetching: boolean;
+  /** It takes more than one page. */
+  readonly isPaged: boolean;
 }
 
-function usePages(mount: Mount | undefined, text: string, project: string): Pages {
+/** @param mount undefined: nothing is requested */
+export function usePages(mount: Mount | undefined, scope: Scope): Pages {
   const query = useInfiniteQuery({
-    ...listedQuery(mount, text, project),
+    ...listedQuery(mount, scope),
     // The answer before stays until there is a new one; the question before is given up.
-    ...(text === '' ? {} : { placeholderData: keepPreviousData }),
+    ...(mount && scope.text ? { placeholderData: keepPreviousData } : {}),
   });
   const { data, error, isPending, hasNextPage, isFetching, fetchNextPage, refetch } = query;
   const listed = useMemo(() => data?.pages.flatMap((page) => page.listed) ?? NONE, [data]);
-  return {
-    listed,
-    isPending,
-    isPartial: hasNextPage,
-    isLarge: hasNextPage && listed.length >= WHOLE_MAX,
-    more: () => {
-      if (hasNextPage && !isFetching && !error) void fetchNextPage();
-    },
-    error,
-    retry: refetch,
-    isFetching,
+  const isLarge = hasNextPage && listed.length >= WHOLE_MAX;
+  const more = (): void => {
+    if (hasNextPage && !isFetching && !error) void fetchNextPage();
   };
+  useEffect(() => {
+    if (scope.isWhole && !isLarge) more();
+  });
+  const isPaged = data?.pages[0]?.after !== undefined;
+  return { listed, isPending, isPartial: hasNextPage, isLarge, isPaged, more, error, retry: refetch, isFetching };
 }
 
 /**
- * The secrets of a store that the session may know of: all of a usual one, the first of a large one.
+ * The secrets of a store that the session may know of: all of a usual one, the first of a large one. Without `scan`,
+ * `useCells` adds their versions.
  *
- * @param isWhole false: one page will do
- * @param project only this folder, by its own environments
+ * @param isWhole false: one page will do, which needs no search
  */
-export function useListed(mount: Mount | undefined, isWhole = true, project = ''): ListedSecrets {
-  const pages = usePages(mount, '', project);
-  const { isPartial, isLarge, more } = pages;
-  useEffect(() => {
-    if (isWhole && isPartial && !isLarge) more();
-  });
-  return pages;
-}
-
-/** Those whose path holds a text, as the server finds them. @param text '' for none */
-export const useSearched = (mount: Mount, text: string, project = ''): Pages =>
-  usePages(text === '' ? undefined : mount, text, project);
+export const useListed = (mount: Mount | undefined, isWhole = true): ListedSecrets => usePages(mount, { isWhole });

@@ -1,50 +1,52 @@
 import type { ReactElement } from 'react';
-import { useQueries, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { keepsVersions } from '../../api/mounts.ts';
 import { StakeMark } from '../../parts/icon.tsx';
+import { useCells } from '../../secrets/cells.ts';
 import { inProject, projectOf, splitPath } from '../../secrets/environments.ts';
 import type { Environment } from '../../secrets/environments.ts';
+import { isLacking, stateText, unknownAt } from '../../secrets/grid.ts';
 import { layoutQuery } from '../../secrets/layout.ts';
-import { metadataQuery } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
-import { ago } from '../../words/time.ts';
+import { folderSearch } from '../secrets/crumbs.tsx';
 
 /** The same secret in the other environments, as far as the session may see it there. */
 export function EnvironmentTabs({ place: { mount, path } }: { readonly place: Place }): ReactElement | null {
   const project = projectOf(path) ?? '';
-  const { data } = useQuery({ ...layoutQuery(mount, project), enabled: keepsVersions(mount) });
+  const { data } = useQuery({
+    ...layoutQuery(mount, project),
+    enabled: mount.type === 'kv' && projectOf(path) !== undefined,
+  });
   const environments = inProject(project, data?.environments);
   const { folder, rest } = splitPath(environments, path);
   const pathIn = (environment: Environment): string => `${environment.folder}/${rest}`;
-  const found = useQueries({
-    queries: (folder === '' ? [] : environments).map((environment) => ({
-      ...metadataQuery({ mount, path: pathIn(environment) }),
-      retry: false,
-    })),
-  });
-  if (folder === '' || found.every(({ data }) => data === undefined)) return null;
+  const cells = useCells(mount, folder === '' ? [] : environments.map((each) => unknownAt(pathIn(each))));
+  if (folder === '') return null;
   return (
     <nav className="envs" aria-label="Environments">
-      {environments.map((environment, at) => {
-        const metadata = found[at]?.data;
+      {environments.map((environment) => {
+        const cell = cells.get(pathIn(environment));
         return (
-          metadata && (
-            <Link
-              key={environment.folder}
-              to="/secret/$"
-              params={{ _splat: mount.path + pathIn(environment) }}
-              aria-current={environment.folder === folder ? 'page' : undefined}
-            >
-              <StakeMark stake={environment.stake} />
-              {environment.name}
+          <Link
+            key={environment.folder}
+            to="/secret/$"
+            params={{ _splat: mount.path + pathIn(environment) }}
+            aria-current={environment.folder === folder ? 'page' : undefined}
+          >
+            <StakeMark stake={environment.stake} />
+            {environment.name}
+            {cell && (cell.version > 0 || isLacking(cell)) && (
               <small>
-                version {metadata.current_version}, {ago(metadata.updated_time)}
+                {cell.version > 0 && `v${String(cell.version)}, `}
+                {stateText(cell).toLowerCase()}
               </small>
-            </Link>
-          )
+            )}
+          </Link>
         );
       })}
+      <Link className="all" to="/secrets" search={folderSearch(mount.path + project)}>
+        All environments
+      </Link>
     </nav>
   );
 }

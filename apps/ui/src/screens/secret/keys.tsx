@@ -32,9 +32,11 @@ export function Keys({ place, secret, isGone, names, learn }: KeysProps): ReactE
     return (
       <div className="frame">
         <p className="title">The latest version was deleted</p>
-        <p>Earlier versions that are still kept are listed below.</p>
+        {secret.metadata && <p>Earlier versions that are still kept are listed below.</p>}
       </div>
     );
+  if (secret.metadata?.current_version === 0)
+    return <p className="read">This secret has metadata, but no version yet.</p>;
   if (!secret.mayRead)
     return (
       <div className="frame">
@@ -48,7 +50,9 @@ export function Keys({ place, secret, isGone, names, learn }: KeysProps): ReactE
   if (!names)
     return (
       <div className="frame">
-        <p className="title">Listing the keys requires reading the secret</p>
+        <p className="title">
+          {secret.readNeeds ? `Reading this secret needs ${secret.readNeeds}` : 'The keys could not be read'}
+        </p>
         <button
           type="button"
           className="button"

@@ -23,6 +23,7 @@ import { EnvironmentTabs } from './environment-tabs.tsx';
 import { ImportButton } from './import-button.tsx';
 import { Keys } from './keys.tsx';
 import { Notes } from './notes.tsx';
+import { RunLine } from './run-line.tsx';
 import { SecretActions } from './secret-actions.tsx';
 import { useSecret } from './use-secret.ts';
 import { Versions } from './versions.tsx';
@@ -34,10 +35,10 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   const [panel, open] = useDialog();
   const { metadata, mayWrite } = secret;
   const newest = metadata?.versions[String(metadata.current_version)];
-  const isDeleted = newest !== undefined && isGone(newest);
+  const isDeleted = newest ? isGone(newest) : secret.deletedVersion !== undefined;
   const [learnt, setLearnt] = useState<Outline>();
   const outline = secret.outline ?? learnt;
-  const version = metadata?.current_version ?? outline?.version;
+  const version = metadata?.current_version ?? secret.deletedVersion ?? outline?.version;
   // A write names the newest version, or would overwrite others: it takes a right to learn that.
   const mayEdit = isDeleted
     ? secret.mayReplace
@@ -109,6 +110,9 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
               />
             ) : (
               <Keys place={place} secret={secret} isGone={isDeleted} names={outline?.names} learn={learn} />
+            )}
+            {place.mount.type === 'kv' && secret.mayRead && !secret.readNeeds && !isDeleted && !isEditing && (
+              <RunLine place={place} />
             )}
             <CopyAs forms={copiesOfSecret(place)} />
             {metadata && <Versions place={place} secret={secret} metadata={metadata} />}

@@ -1,21 +1,34 @@
 import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import type { Condition } from '../../api/capabilities.ts';
 import { keepsVersions } from '../../api/mounts.ts';
-import { dataPath, destroyPath, metadataPath, metadataQuery, readOutline, subkeysPath } from '../../secrets/store.ts';
+import {
+  dataPath,
+  deletedVersionOf,
+  destroyPath,
+  learnOutline,
+  metadataPath,
+  metadataQuery,
+  readOutline,
+  subkeysPath,
+} from '../../secrets/store.ts';
 import type { Metadata, Outline, Place } from '../../secrets/store.ts';
 
-/** What is known of a secret without reading it. */
+/** What is known of a secret without showing a value. */
 export interface Known {
   /** Undefined: the session may not see it, or there is none. */
   readonly metadata: Metadata | undefined;
-  /** Undefined: only who reads the secret learns its names. */
+  /** Undefined: the token may not learn its keys, or only with approval or MFA. */
   readonly outline: Outline | undefined;
   readonly isPending: boolean;
   /** Why neither is known, where it is not for a lack of rights. */
   readonly error: unknown;
   readonly isMissing: boolean;
+  /** The latest version, if a read has found it deleted. */
+  readonly deletedVersion: number | undefined;
   readonly mayRead: boolean;
+  readonly readNeeds: Condition | undefined;
   readonly mayWrite: boolean;
   readonly mayPatch: boolean;
   /** An import reads the secret, and writes it whole. */
@@ -41,16 +54,23 @@ export function useSecret(place: Place): Known {
   const data = dataPath(place);
   const undelete = `${place.mount.path}undelete/${place.path}`;
   const isVersioned = keepsVersions(place.mount);
-  const { may, known } = useCapabilities([data, metadataPath(place), subkeysPath(place), undelete, destroyPath(place)]);
+  const paths = [data, metadataPath(place), subkeysPath(place), undelete, destroyPath(place)];
+  const { may, mayAtOnce, requires, known } = useCapabilities(paths);
+  const usesSubkeys =
+    isVersioned && (may(data, 'read') ? mayAtOnce(subkeysPath(place), 'read') : may(subkeysPath(place), 'read'));
   const metadata = useQuery({
     ...metadataQuery(place),
     enabled: known && isVersioned && may(metadataPath(place), 'read'),
   });
   const outline = useQuery({
     queryKey: ['names', place.mount.path, place.path],
-    queryFn: ({ signal }) => readOutline(place, signal),
-    enabled: known && isVersioned && may(subkeysPath(place), 'read'),
+    queryFn: () => (usesSubkeys ? readOutline(place) : learnOutline(place, { isBackground: true })),
+    enabled: usesSubkeys || mayAtOnce(data, 'read'),
+    // Each read of the data counts in the audit log and in usage reports.
+    refetchOnWindowFocus: usesSubkeys,
+    refetchOnReconnect: usesSubkeys,
   });
+  const deletedVersion = deletedVersionOf(outline.error);
   const errors = [metadata.error, outline.error].filter((error) => error !== null);
   return {
     metadata: metadata.data,
@@ -58,7 +78,11 @@ export function useSecret(place: Place): Known {
     isPending: !known || metadata.isLoading || outline.isLoading,
     error: errors.find((error) => ![403, 404].includes(statusOf(error))),
     // A deleted version has no keys, and is still there. A query keeps its last data after an error.
-    isMissing: statusOf(metadata.error) === 404 || (metadata.data === undefined && statusOf(outline.error) === 404),
+    isMissing:
+      statusOf(metadata.error) === 404 ||
+      (statusOf(outline.error) === 404 && deletedVersion === undefined && !metadata.data),
+    deletedVersion,
+    readNeeds: requires(data, 'read')[0],
     mayRead: may(data, 'read'),
     mayWrite: (isVersioned && may(data, 'patch')) || (may(data, 'update') && may(data, 'read')),
     mayPatch: may(data, 'patch'),
@@ -70,6 +94,6 @@ export function useSecret(place: Place): Known {
     mayDestroy: isVersioned && may(destroyPath(place), 'update'),
     mayNote: isVersioned && may(metadataPath(place), 'update', 'create'),
     mayDestroyAll: may(isVersioned ? metadataPath(place) : data, 'delete'),
-    retry: () => Promise.all([metadata.refetch(), outline.refetch()]),
+    retry: () => Promise.all([metadata, outline].filter(({ isError }) => isError).map(({ refetch }) => refetch())),
   };
 }

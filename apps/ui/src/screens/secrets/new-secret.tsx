@@ -12,11 +12,16 @@ interface Entry {
 
 const EMPTY: Entry = { name: '', value: '' };
 
-/** Makes a secret where there is none yet. */
-export function NewSecret({ store, path, close }: NewSecretProps): ReactElement {
+/** Makes a secret where there is none yet. `keys` are suggested: those of the other environments. */
+export function NewSecret({
+  store,
+  path,
+  keys = [],
+  close,
+}: NewSecretProps & { readonly keys?: readonly string[] }): ReactElement {
   const { pathField, hasPath, create } = useNewSecret(store, path);
-  const [entries, setEntries] = useState<readonly Entry[]>([EMPTY]);
-  const filled = entries.filter(({ name }) => name !== '');
+  const [entries, setEntries] = useState<readonly Entry[]>([...keys.map((name) => ({ name, value: '' })), EMPTY]);
+  const filled = entries.filter(({ name, value }, at) => name !== '' && (value !== '' || name !== keys[at]));
   const set = (at: number, change: Partial<Entry>): void => {
     const next = entries.map((entry, index) => (index === at ? { ...entry, ...change } : entry));
     setEntries(next.at(-1)?.name === '' ? next : [...next, EMPTY]);
@@ -31,6 +36,9 @@ export function NewSecret({ store, path, close }: NewSecretProps): ReactElement 
     >
       <div className="new-secret">
         {pathField}
+        {keys.length > 0 && (
+          <p>These keys come from the other environments. Those that you leave empty are left out.</p>
+        )}
         {entries.map(({ name, value }, at) => (
           <fieldset key={at} className="pair">
             <legend className="hide">Key {at + 1}</legend>

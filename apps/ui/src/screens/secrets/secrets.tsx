@@ -1,26 +1,29 @@
 import { useDeferredValue, useState } from 'react';
 import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
 import { Navigate, useLocation, useNavigate } from '@tanstack/react-router';
-import { commandOf, copiesOf } from '../../api/copies.ts';
-import { keepsVersions, mountOf, useMounts } from '../../api/mounts.ts';
+import { readFailure } from '../../api/api-error.ts';
+import { copiesOf } from '../../api/copies.ts';
+import { mountOf, useMounts } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
-import { nowMs } from '../../clock.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { say } from '../../parts/said.tsx';
 import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
+import { keysOf } from '../../secrets/comparison.ts';
 import type { Environment } from '../../secrets/environments.ts';
+import { listPath } from '../../secrets/folders.ts';
 import { useMayWriteIn } from '../../secrets/granted.ts';
-import { FILTERS } from '../../secrets/grid.ts';
-import type { FilterName, GridRow } from '../../secrets/grid.ts';
+import type { FilterName } from '../../secrets/grid.ts';
+import { useFilter } from '../../secrets/use-filter.ts';
 import { useGrid } from '../../secrets/use-grid.ts';
-import type { Grid } from '../../secrets/use-grid.ts';
 import { useOpenStore } from '../../secrets/use-open-store.ts';
-import { count } from '../../words/time.ts';
 import { SettingsLink } from '../engines/settings/settings-link.tsx';
 import { UnreadSecrets } from '../usage/secret-usage.tsx';
-import { Crumbs, folderSearch } from './crumbs.tsx';
+import { Crumbs } from './crumbs.tsx';
+import { GridFoot, NoSecrets } from './grid-foot.tsx';
 import { NewSecret } from './new-secret.tsx';
 import { NoStore } from './no-store.tsx';
 import { Projects } from './projects.tsx';
@@ -28,7 +31,6 @@ import { SecretGrid } from './secret-grid.tsx';
 import { SecretsActions } from './secrets-actions.tsx';
 import './secrets.css';
 
-const FILTER_NAMES = Object.keys(FILTERS) as readonly FilterName[];
 const ELSEWHERE: Environment = { folder: '', name: 'Version', stake: 'empty' };
 
 /** The stores that the session may see, and the secrets of one of them. */
@@ -60,40 +62,41 @@ interface StoreProps {
 }
 
 function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
-  const navigate = useNavigate();
+  const client = useQueryClient();
   const [typed, setTyped] = useState('');
   const query = useDeferredValue(typed);
   const grid = useGrid(store, query, folder);
-  const { environments, rows, isPending, isLarge, more, error, retry } = grid;
+  const { environments, rows, isPending, more, error, retry } = grid;
   const [filter, setFilter] = useState<FilterName>('All');
-  const [adding, setAdding] = useState<string>();
-  const mayAdd = useMayWriteIn(store);
+  const filtered = useFilter(store, grid, filter);
+  const { names, shown, countOf } = filtered;
+  const [adding, setAdding] = useState<{ readonly path: string; readonly keys: readonly string[] }>();
+  const add = (path: string, others: readonly string[] = []): void =>
+    void keysOf(client, store, others).then(
+      (keys) => setAdding({ path, keys }),
+      (failure: unknown) => say(readFailure(failure)),
+    );
+  const mayAdd = useMayWriteIn(store, folder);
   const places =
     environments.length === 0
       ? [ELSEWHERE]
       : rows.some(({ cells }) => cells.has(''))
         ? [...environments, { ...ELSEWHERE, name: 'No environment' }]
         : environments;
-  const now = nowMs();
-  const fitting = (name: FilterName): readonly GridRow[] => rows.filter((row) => FILTERS[name](row, environments, now));
-  const shown = isLarge ? rows : fitting(filter);
-  const isDated =
-    rows.length === 0 || rows.some(({ cells }) => [...cells.values()].some(({ updated }) => updated !== ''));
   const clear = (): void => {
     setTyped('');
     setFilter('All');
-    if (folder !== '') void navigate({ to: '/secrets', search: folderSearch(store.path) });
   };
   return (
     <>
       {folder !== '' && <Crumbs mount={store.path} path={folder} />}
       <PageHead
         title={folder === '' ? 'Secrets' : `Secrets in ${folder}`}
-        copies={copiesOf({ path: `${store.path}${keepsVersions(store) ? 'metadata/' : ''}${folder}`, does: 'list' })}
+        copies={copiesOf({ path: listPath(store, folder), does: 'list' })}
         action={
           <div className="row">
             <SettingsLink mount={store.path} />
-            {mayAdd && <SecretsActions store={store} folder={folder} add={setAdding} />}
+            {mayAdd && <SecretsActions store={store} folder={folder} add={add} />}
           </div>
         }
       />
@@ -109,75 +112,29 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
             </select>
           </label>
         )}
-        {!isLarge && (
-          <ChoiceBar
-            label="Show"
-            // A policy that grants lists alone shows no dates.
-            choices={FILTER_NAMES.filter((name) => name !== 'Changed this week' || isDated)}
-            chosen={filter}
-            choose={setFilter}
-            countOf={(name) => fitting(name).length}
-          />
+        {names.length > 1 && (
+          <ChoiceBar label="Show" choices={names} chosen={filter} choose={setFilter} countOf={countOf} />
         )}
         <UnreadSecrets path={store.path + folder} />
       </div>
-      <Projects mount={store.path} projects={grid.projects} query={query} />
+      <Projects store={store} grid={grid} query={query} />
       {error !== null && <Failure error={error} path={store.path} operation="list" retry={retry} />}
       {isPending && <Wait />}
       {shown.length > 0 && (
         <SecretGrid
-          mount={store.path}
+          columns={{ store, environments, places, query, add }}
           rows={shown}
-          places={places}
-          query={query}
-          add={mayAdd ? setAdding : undefined}
-          more={isLarge ? more : undefined}
+          more={filter === 'All' ? more : undefined}
         />
       )}
-      {!isPending && error === null && (
-        <GridFoot store={store.path} mayAdd={mayAdd} grid={grid} shown={shown.length} query={query} clear={clear} />
-      )}
-      {adding !== undefined && <NewSecret store={store} path={adding} close={() => setAdding(undefined)} />}
+      {!isPending &&
+        error === null &&
+        (grid.all === 0 && query === '' ? (
+          <NoSecrets store={store} folder={folder} mayAdd={mayAdd} />
+        ) : (
+          <GridFoot grid={grid} filtered={filter === 'All' ? undefined : filtered} query={query} clear={clear} />
+        ))}
+      {adding && <NewSecret store={store} {...adding} close={() => setAdding(undefined)} />}
     </>
-  );
-}
-
-interface GridFootProps {
-  readonly store: string;
-  readonly mayAdd: boolean;
-  readonly grid: Grid;
-  readonly shown: number;
-  readonly query: string;
-  readonly clear: () => void;
-}
-
-function GridFoot({ store, mayAdd, grid, shown, query, clear }: GridFootProps): ReactElement {
-  const { all, isPartial, isLarge, isSearching } = grid;
-  if (all === 0 && query === '')
-    return (
-      <div className="frame">
-        <p className="title">
-          No secrets in <code>{store}</code> that you may list
-        </p>
-        <p>Add the first one {mayAdd ? 'here, or ' : ''}with the CLI:</p>
-        <pre className="snippet">{`${commandOf('kv put', [`-mount=${store.slice(0, -1)}`], 'shop/app')} api_key=-`}</pre>
-      </div>
-    );
-  const rest = isLarge ? 'scroll to load more, or search to find all' : 'loading more';
-  return (
-    <p className="foot" role="status">
-      {shown > 0 ? (
-        `${count(shown, 'secret')} of the ${all.toLocaleString('en-GB')} that you may list${isPartial ? ` so far; ${rest}` : ''}.`
-      ) : isSearching || (isPartial && !isLarge) ? (
-        'Searching.'
-      ) : (
-        <>
-          {query === '' ? 'No matches.' : `No path or owner contains “${query}”.`}{' '}
-          <button type="button" className="link" onClick={clear}>
-            Show all
-          </button>
-        </>
-      )}
-    </p>
   );
 }

@@ -1,0 +1,135 @@
+import { displayKey, inexactInPatch, mergeKeys, selectKeys } from '@coffer/secret-files';
+import type { KeyState, Values } from '@coffer/secret-files';
+import { ApiError, detailOf } from '../api/api-error.ts';
+import { keepsVersions } from '../api/mounts.ts';
+import { listed } from '../words/time.ts';
+import type { Comparison, Side } from './comparison.ts';
+import { FOR_DISPLAY, deletedVersionOf, overwriteSecret, readLatest, sendPatch, writeSecret } from './store.ts';
+
+/** `set`: added or replaced. `replaced`: by a value that may be the same. `skipped`: the source does not have it. */
+export type Effect = 'added' | 'changed' | 'unchanged' | 'replaced' | 'set' | 'skipped';
+
+/** What the preview shows, and what is then written. */
+export interface Promotion {
+  readonly from: Side;
+  readonly to: Side;
+  readonly keys: readonly { readonly key: string; readonly effect: Effect }[];
+}
+
+/** How the token can write keys there and keep the others; undefined if it cannot. */
+export function writeOperation({ place, access, seen, version }: Side): 'create' | 'update' | 'patch' | undefined {
+  const isVersioned = keepsVersions(place.mount);
+  if (seen === 'absent') {
+    const operation = version === 0 ? 'create' : 'update';
+    // Without check-and-set, only a read can tell that the secret is still absent.
+    const isSafe = isVersioned ? version !== undefined : access.may('read');
+    return isSafe && access.may(operation) ? operation : undefined;
+  }
+  if (seen === 'values' && access.may('update')) return 'update';
+  return isVersioned && access.may('patch') ? 'patch' : undefined;
+}
+
+function effectOf(source: KeyState | undefined, target: KeyState | undefined): Effect {
+  if (typeof source !== 'number') return 'skipped';
+  if (typeof target === 'number') return source === target ? 'unchanged' : 'changed';
+  return target === 'missing' ? 'added' : target === 'unread' ? 'replaced' : 'set';
+}
+
+const planPromotion = ({ sides, keys }: Comparison, chosen: ReadonlySet<string>, from: Side, to: Side): Promotion => ({
+  from,
+  to,
+  keys: keys
+    .filter(({ key }) => chosen.has(key))
+    .map(({ key, states }) => ({ key, effect: effectOf(states[sides.indexOf(from)], states[sides.indexOf(to)]) })),
+});
+
+export const writtenKeys = ({ keys }: Promotion): readonly string[] =>
+  keys.flatMap(({ key, effect }) => (effect === 'skipped' || effect === 'unchanged' ? [] : key));
+
+/**
+ * Every promotion that the token could make, the likeliest first: it changes something, its source has all the keys,
+ * and it goes towards production by the shortest way.
+ */
+export function promotionsOf(comparison: Comparison, chosen: ReadonlySet<string>): readonly Promotion[] {
+  const { sides } = comparison;
+  const ranks: readonly ((plan: Promotion) => number | boolean)[] = [
+    (plan) => writtenKeys(plan).length === 0,
+    ({ keys }) => keys.filter(({ effect }) => effect === 'skipped').length,
+    ({ from, to }) => sides.indexOf(from) < sides.indexOf(to),
+    ({ from, to }) => Math.abs(sides.indexOf(from) - sides.indexOf(to)),
+  ];
+  return sides
+    .filter(writeOperation)
+    .flatMap((to) =>
+      sides.flatMap((from) =>
+        from !== to && from.seen === 'values' ? planPromotion(comparison, chosen, from, to) : [],
+      ),
+    )
+    .sort((a, b) => ranks.map((rank) => Number(rank(a)) - Number(rank(b))).find((order) => order !== 0) ?? 0);
+}
+
+const outdated = (...sides: readonly Side[]): ApiError =>
+  new ApiError(
+    409,
+    `${sides.map((side) => side.environment.name).join(' or ')} has changed since the comparison. Compare again`,
+  );
+
+/** @throws ApiError 409 if the secret is not the one that was compared */
+async function readAgain(side: Side, options: Partial<typeof FOR_DISPLAY>): Promise<Values> {
+  try {
+    const { values, version } = await readLatest(side.place, options);
+    if (side.seen === 'values' && version === side.version) return values;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 404) throw error;
+    if (side.seen === 'absent' && (deletedVersionOf(error) ?? 0) === side.version) return {};
+  }
+  throw outdated(side);
+}
+
+function patchOf({ to, keys }: Promotion, incoming: Values): Values {
+  const inexact = inexactInPatch(
+    incoming,
+    keys.flatMap(({ key, effect }) => (effect === 'added' ? key : [])),
+  );
+  if (inexact.length > 0)
+    throw new ApiError(
+      400,
+      `A patch cannot copy the null or the object in ${listed(inexact.map(displayKey))} exactly. ` +
+        `That needs read and update access to ${to.environment.name}`,
+    );
+  return incoming;
+}
+
+/** Reads what is to be sent: a patch, or the whole next version. @throws ApiError unless it is what was previewed */
+export async function promotedValues(plan: Promotion): Promise<Values> {
+  const { from, to, keys } = plan;
+  const isVersioned = keepsVersions(to.place.mount);
+  const { selected, absent } = selectKeys(await readAgain(from, FOR_DISPLAY), writtenKeys(plan));
+  if (absent.length > 0) throw outdated(from);
+  if (writeOperation(to) === 'patch') return patchOf(plan, selected);
+  // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
+  const isRead = to.seen === 'values' || !isVersioned || to.access.mayAtOnce('read');
+  const { data, changes } = mergeKeys(isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : {}, selected);
+  // KV version 1 has nothing else to compare.
+  const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));
+  if (changes.some(({ key, change }) => previewed.get(key) !== change)) throw outdated(from, to);
+  return data;
+}
+
+/** @param values from `promotedValues` @returns the new version; none in KV version 1 @throws ApiError */
+export async function promote({ to }: Promotion, values: Values): Promise<number | undefined> {
+  if (!keepsVersions(to.place.mount)) {
+    await overwriteSecret(to.place, JSON.stringify(values));
+    return undefined;
+  }
+  const isPatch = writeOperation(to) === 'patch';
+  try {
+    return await (isPatch
+      ? sendPatch(to.place, values, to.version)
+      : writeSecret(to.place, JSON.stringify(values), to.version ?? 0));
+  } catch (error) {
+    if (detailOf(error, 'cas-mismatch')) throw outdated(to);
+    if (!isPatch || !(error instanceof ApiError) || error.status !== 404) throw error;
+    throw new ApiError(404, `The secret is missing or deleted in ${to.environment.name}, so it cannot be patched`);
+  }
+}
