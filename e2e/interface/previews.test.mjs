@@ -163,7 +163,7 @@ describe('previews and notices of the web UI', () => {
     await open(`identity?group=${(await api('GET', 'identity/group/name/managers')).id}`);
     await press('Add members');
     await page.getByRole('textbox', { name: 'Entities' }).fill('ann');
-    await page.getByRole('checkbox', { name: 'ann (userpass)' }).waitFor();
+    await page.getByRole('checkbox', { name: /^ann \(entity_\w+\)$/ }).waitFor();
   });
 
   it('lets an approver with only the rule to authorize approve by accessor', async () => {
