@@ -95,7 +95,7 @@ describe('the preview of a policy change', () => {
     await node.write('auth/token/create', { policies: ['home'] });
     const { changes, holders } = await preview(rule(approval(), path), rule('', path), 'home');
     expect([changes[0]?.path, ...summary(changes)]).toEqual([path, '+read without approval']);
-    expect(holders).toEqual([{ name: 'ann', tokens: 1, changes }]);
+    expect(holders).toEqual([{ name: 'ann', client_name: 'token from ann (token role person)', tokens: 1, changes }]);
   });
 
   it("includes an ancestor's restrictions on a group's grant", async () => {

@@ -98,9 +98,9 @@ describe('sys/policies/trial/acl', () => {
       warnings: [],
       changes: [change],
       holders: [
-        { name: 'ann', tokens: 1, changes: [change] },
-        { name: 'job', tokens: 2, changes: [change] },
-        { name: 'job', tokens: 1, changes: [stays] },
+        { name: 'ann', client_name: 'ann (userpass)', tokens: 1, changes: [change] },
+        { name: 'job', client_name: 'job', tokens: 2, changes: [change] },
+        { name: 'job', client_name: 'job', tokens: 1, changes: [stays] },
       ],
       tokens: 5,
       complete: true,
