@@ -95,7 +95,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       whileSealed: true,
       neverWrapped: true,
       read: healthOf(node),
-      head: healthOf(node),
+      head: { ...healthOf(node), response: undefined },
     }),
     definePath('seal-status', {
       fields: {},
