@@ -57,10 +57,10 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
   return drMode(node) === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
 }
 
-function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof codes> {
+function healthOf(node: NodeOperations, response?: typeof healthResponse): OperationDeclaration<unknown, typeof codes> {
   return {
     summary: 'Read the health of this node',
-    response: healthResponse,
+    ...(response && { response }),
     runs: 'local',
     handler: async (_, fields, { nowMs }) => {
       const expected = {
@@ -94,8 +94,8 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
-      read: healthOf(node),
-      head: { ...healthOf(node), response: undefined },
+      read: healthOf(node, healthResponse),
+      head: healthOf(node),
     }),
     definePath('seal-status', {
       fields: {},
