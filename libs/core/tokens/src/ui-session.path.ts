@@ -15,6 +15,7 @@ const sessionResponse = returns.data({
     type: schema.enum('The type of credential.', ['lease', 'token']),
     name: schema.string('The path of a lease, or the display name of a token.'),
     expire_time: schema.string('When it expires.').nullable(),
+    lease_id: schema.string('The ID of a renewable lease.').optional(),
   }),
   truncated: schema.bool('Whether there are more than the 100 listed.'),
 });
@@ -45,7 +46,12 @@ async function read(tokens: TokenService, context: RequestContext): Promise<Resp
       expire_time: timeOf(untilMs),
       dependents: found
         .slice(0, LISTED_MAX)
-        .map(({ type, name, expiresMs }) => ({ type, name, expire_time: timeOf(expiresMs) })),
+        .map(({ type, name, expiresMs, leaseId }) => ({
+          type,
+          name,
+          expire_time: timeOf(expiresMs),
+          ...(leaseId === undefined ? {} : { lease_id: leaseId }),
+        })),
       truncated: found.length > LISTED_MAX,
     },
   };

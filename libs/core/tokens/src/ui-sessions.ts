@@ -27,6 +27,8 @@ export interface Dependent {
   readonly type: 'lease' | 'token';
   /** The path of a lease, or the display name of a token. */
   readonly name: string;
+  /** Of a lease that can be renewed. */
+  readonly leaseId?: string;
   /** Its own expiry or that of an ancestor, whichever is first. Infinity: never. */
   readonly expiresMs: number;
 }
@@ -102,8 +104,13 @@ export class UiSessions {
 
   /** The leases and the child service tokens of a token and of its descendants. @param untilMs its expiry */
   async *dependents(saltedId: string, untilMs = Infinity): AsyncGenerator<Dependent> {
-    for await (const { namespace, path, expiresMs } of this.#deps.leases().ofToken(saltedId))
-      yield { type: 'lease', name: namespace.path + path, expiresMs: Math.min(expiresMs || Infinity, untilMs) };
+    for await (const { id, renewable, namespace, path, expiresMs } of this.#deps.leases().ofToken(saltedId))
+      yield {
+        type: 'lease',
+        name: namespace.path + path,
+        expiresMs: Math.min(expiresMs || Infinity, untilMs),
+        ...(renewable ? { leaseId: id } : {}),
+      };
     const prefix = childrenOf(saltedId);
     for await (const keys of keyPages(this.#deps.backend, prefix, PAGE))
       for (const key of keys) {
