@@ -5,7 +5,7 @@ import { codeOf } from '../harness/authenticator.mjs';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
-import { assertNowhere, signIn, signInByToken } from './person.mjs';
+import { assertNowhere, chooseInAccountMenu, signIn, signInByToken } from './person.mjs';
 
 const HELD = 'control_group = { factor "leads" { identity { group_names = ["managers"] } } }';
 const POLICIES = {
@@ -190,7 +190,7 @@ describe('a developer in a namespace', () => {
   });
 
   it('enrolls in MFA, and enters a code where a policy requires one', async () => {
-    await ann.getByRole('link', { name: 'ann (userpass)' }).click();
+    await chooseInAccountMenu(ann, 'Your account');
     await press(ann, 'Set up authenticator app');
     await press(ann, 'Reveal the otpauth URL');
     const url = await ann.getByLabel('Value of the otpauth URL').textContent();
@@ -206,7 +206,7 @@ describe('a developer in a namespace', () => {
 
   it('changes the password, renews the token, and sees what revoking it ends', async () => {
     await generateCredentials();
-    await ann.getByRole('link', { name: 'ann (userpass)' }).click();
+    await chooseInAccountMenu(ann, 'Your account');
     for (const label of ['New password', 'Repeat the password']) await ann.getByLabel(label).fill('changed');
     await press(ann, 'Change password');
     await see(ann, 'Password changed.');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { must, startDevServer } from '../harness/cluster.mjs';
-import { assertNowhere, signInByToken } from './person.mjs';
+import { ACCOUNT_MENU, assertNowhere, chooseInAccountMenu, signInByToken } from './person.mjs';
 
 const MINUTE_MS = 60_000;
 
@@ -58,7 +58,7 @@ describe('a page of the web interface', () => {
     const page = await open('', await newToken());
     let told = 0;
     await page.route('**/revoke-self', (route) => (++told === 1 ? route.abort() : route.continue()));
-    await page.getByRole('button', { name: 'Lock' }).click();
+    await chooseInAccountMenu(page, 'Lock');
     await page.getByRole('combobox', { name: 'Method' }).waitFor();
     await signInAgain(page, server.token);
     const before = told;
@@ -99,6 +99,7 @@ describe('a page of the web interface', () => {
 
   it('makes a secret where an address led to none', async () => {
     const page = await open('secret/secret/led/to/none', server.token);
+    await page.getByRole('button', { name: ACCOUNT_MENU }).click();
     await page.getByRole('definition').filter({ hasText: 'expires after 15 min idle' }).waitFor();
     await page.getByRole('button', { name: 'Create a secret here' }).click();
     await page.getByLabel('Key', { exact: true }).first().fill('pin');

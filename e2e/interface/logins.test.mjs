@@ -6,7 +6,7 @@ import { CLIENT, OpenIdProvider } from '@coffer/testing/issuer';
 import { codeOf } from '../harness/authenticator.mjs';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
-import { assertNowhere } from './person.mjs';
+import { ACCOUNT_MENU, assertNowhere } from './person.mjs';
 
 const inTeam = { 'x-vault-namespace': 'team' };
 
@@ -25,7 +25,7 @@ describe('a person signs in to the web interface', () => {
     return page;
   };
   const signedInAs = async (page, name) => {
-    await page.getByRole('definition').filter({ hasText: name }).waitFor();
+    await page.getByRole('button', { name: ACCOUNT_MENU }).filter({ hasText: name }).waitFor();
     await assertNowhere(page, 'hvs.');
     await page.context().close();
   };

@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { Cluster, startDevServer } from '../harness/cluster.mjs';
 import { root } from '../harness/program.mjs';
-import { signInByToken } from './person.mjs';
+import { chooseInAccountMenu, signInByToken } from './person.mjs';
 
 describe('the manual', () => {
   let server;
@@ -30,7 +30,7 @@ describe('the manual', () => {
       if (message.page() !== ui && message.type() === 'error' && !message.location().url.endsWith('favicon.ico'))
         errors.push(message.text());
     });
-    const [page] = await Promise.all([ui.waitForEvent('popup'), ui.getByRole('link', { name: 'Manual' }).click()]);
+    const [page] = await Promise.all([ui.waitForEvent('popup'), chooseInAccountMenu(ui, 'Manual')]);
     await page.getByRole('heading', { level: 1, name: 'Coffer manual' }).waitFor();
     assert.equal(
       (await page.locator('nav summary').allTextContents()).join(),

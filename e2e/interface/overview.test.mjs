@@ -237,7 +237,7 @@ describe('the overview and the secret pages', () => {
     const requested = [];
     narrow.on('request', (request) => requested.push(request.url()));
     await signInByToken(narrow, `${server.url}/ui/`, auth.client_token);
-    await narrow.getByRole('heading', { name: 'Serving. Some checks were skipped.' }).waitFor();
+    await narrow.getByRole('heading', { name: 'Your secrets' }).waitFor();
     assert.equal(await narrow.getByText('Last hour').count(), 0);
     await api('POST', 'secret/data/readable', { data: { port: 1 } });
     await narrow.goto(`${server.url}/ui/secret/secret/readable`);

@@ -24,6 +24,18 @@ export async function signInByToken(page, url, token) {
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
 }
 
+/** The name of the button that opens the account menu. */
+export const ACCOUNT_MENU = /^Account menu/;
+
+/**
+ * @param {import('playwright-core').Page} page
+ * @param {'Lock' | 'Manual' | 'Your account'} name
+ */
+export async function chooseInAccountMenu(page, name) {
+  await page.getByRole('button', { name: ACCOUNT_MENU }).click();
+  await page.getByRole(name === 'Lock' ? 'button' : 'link', { name, exact: true }).click();
+}
+
 /** What a screen reader would say of the element that has the focus; of one in a bar, the bar's name, too. */
 const focused = (page) =>
   page.evaluate(() => {

@@ -13,7 +13,7 @@ const SHOP = ['adyen', 'stripe', 'postgres', 'session-signing'];
  * @type {Record<string, { at: string, there: RegExp, open?: (page: import('playwright-core').Page) => Promise<unknown> }>}
  */
 export const SCREENS = {
-  overview: { at: '', there: /Recently changed/ },
+  overview: { at: '', there: /Your secrets/ },
   secrets: { at: 'secrets', there: /session-signing/ },
   'keys-by-environment': {
     at: 'secrets',

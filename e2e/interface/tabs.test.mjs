@@ -2,7 +2,7 @@
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { startDevServer } from '../harness/cluster.mjs';
-import { signInByToken } from './person.mjs';
+import { chooseInAccountMenu, signInByToken } from './person.mjs';
 
 describe('a person with two tabs', () => {
   let server;
@@ -48,7 +48,7 @@ describe('a person with two tabs', () => {
   });
 
   it('locks both at once, and goes on in both', async () => {
-    await page.getByRole('button', { name: 'Lock' }).click();
+    await chooseInAccountMenu(page, 'Lock');
     await gateOf(page).waitFor();
     await gateOf(other).waitFor();
     await signInByToken(page, `${server.url}/ui/`, server.token);

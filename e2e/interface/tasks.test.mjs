@@ -8,7 +8,7 @@ import { openChromium, openPage } from '../harness/chromium.mjs';
 import { Cluster } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
 import { HANDS, testedHands } from './hands.mjs';
-import { assertNowhere, beforeNextWrite, sessionHeaders } from './person.mjs';
+import { ACCOUNT_MENU, assertNowhere, beforeNextWrite, sessionHeaders } from './person.mjs';
 
 const POLICY = `
 path "secret/*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan"] }
@@ -198,8 +198,8 @@ const TASKS = {
   'sees which certificate ends first': async ({ page, hand }) => {
     await hand.press('Certificates');
     await page.getByRole('rowheader', { name: 'www.example.com' }).waitFor();
-    await hand.press(/www\.example\.com expires$/);
-    await page.getByRole('heading', { name: /^On / }).waitFor();
+    await hand.press('www.example.com');
+    await page.getByRole('button', { name: 'Save PEM' }).waitFor();
   },
   'enables an engine, and disables it': async ({ hand, own, said, ask }) => {
     await hand.press('Engines and auth');
@@ -241,6 +241,7 @@ const TASKS = {
     const headers = await sessionHeaders(page);
     const status = async () => (await fetch(`${url}/ui/v1/auth/token/lookup-self`, { headers })).status;
     assert.equal(await status(), 200);
+    await hand.press(ACCOUNT_MENU);
     await Promise.all([page.waitForResponse('**/auth/token/revoke-self'), hand.press('Lock')]);
     assert.equal(await status(), 403);
     await page.getByRole('textbox', { name: 'Password' }).waitFor();

@@ -17,12 +17,12 @@ export default {
   screens: {
     overview: {
       at: '',
-      there: /Recently changed/,
+      there: /Your secrets/,
       open: async (page) => {
         await page.route('**/sys/metrics?format=history', (route) => route.fulfill({ json: HISTORY }));
         await page.reload();
         await page.getByRole('heading', { name: /attention/ }).waitFor();
-        for (const text of ['Recently changed', 'node-1']) await page.getByText(text).waitFor();
+        for (const text of [/^v2, /, 'node-1']) await page.getByText(text).first().waitFor();
       },
     },
     'import-keys': {

@@ -30,6 +30,10 @@ type QuestionOfList = Extract<QuestionOfData, `${'LIST' | 'SCAN'} ${string}`>;
 /** Methods that proxies may not know go out as a `GET` with a flag. */
 const FLAGS: Readonly<Record<string, 'list' | 'scan'>> = { LIST: 'list', SCAN: 'scan' };
 
+/** In a URL, the server takes a map as JSON. */
+const inQuery = (value: unknown): string =>
+  typeof value === 'object' && !Array.isArray(value) ? JSON.stringify(value) : String(value);
+
 /** Asks the server, by the session of this browser. @returns the answer as it was sent @throws ApiError */
 export function askText<Q extends Question, F extends Requests[Q]>(
   question: Q,
@@ -47,7 +51,7 @@ export function askText<Q extends Question, F extends Requests[Q]>(
   if (flag) rest.set(flag, true);
   const given = rest.size === 0 ? undefined : Object.fromEntries(rest);
   if (method === 'POST' || method === 'PATCH') return callText(method, path, { body: given, template, ...options });
-  const query = given as CallOptions['query'];
+  const query = given && Object.fromEntries([...rest].map(([name, value]) => [name, inQuery(value)]));
   return callText(method === 'DELETE' ? method : 'GET', path, { ...(query ? { query } : {}), ...options });
 }
 

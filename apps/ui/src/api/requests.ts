@@ -96,6 +96,7 @@ export interface Requests {
     limit?: number;
   };
   'GET {kv}/subkeys/{path}': { kv: string; path: string; version?: number; depth?: number };
+  'GET {pki}/cert/{serial}': { pki: string; serial: string };
   'GET {pki}/issuer/{issuer_ref}/json': { pki: string; issuer_ref: string };
   'GET {ssh}/public_key': { ssh: string };
   'GET {totp}/code/{name}': { totp: string; name: string };
@@ -161,6 +162,7 @@ export interface Requests {
     after?: string;
     limit?: number;
   };
+  'LIST {pki}/certs': { pki: string; after?: string; limit?: number };
   'LIST {pki}/certs/expiring': {
     pki: string;
     after?: string;
@@ -450,6 +452,7 @@ export interface Requests {
     entity_id?: string;
   };
   'POST sys/leases/lookup': { lease_id?: string; url_lease_id?: string };
+  'POST sys/leases/renew': { lease_id?: string; url_lease_id?: string; increment?: string | number; sync?: boolean };
   'POST sys/leases/revoke': { lease_id?: string; url_lease_id?: string; increment?: string | number; sync?: boolean };
   'POST sys/mfa/validate': { mfa_request_id: string; mfa_payload: object };
   'POST sys/mounts/{path}': {

@@ -26,11 +26,7 @@ export function useMayList(): boolean | undefined {
 }
 
 /** The requests that the user made or can approve, the latest first. */
-export function useRequests(
-  withClosed: boolean,
-  enabled: boolean,
-  polls = true,
-): UseQueryResult<readonly RequestSummary[]> {
+export function useRequests(withClosed: boolean, enabled: boolean): UseQueryResult<readonly RequestSummary[]> {
   const changes = useSyncExternalStore(requestChanges.subscribe, requestChanges.get);
   return useQuery({
     queryKey: ['approvals', 'list', withClosed, changes],
@@ -41,8 +37,8 @@ export function useRequests(
     // Each denial would be audited.
     enabled: ({ state }) => enabled && !(state.error instanceof ApiError && state.error.status === 403),
     placeholderData: keepPreviousData,
-    staleTime: !polls ? Infinity : withClosed ? 0 : REFRESH_MS,
-    refetchInterval: polls && REFRESH_MS,
+    staleTime: withClosed ? 0 : REFRESH_MS,
+    refetchInterval: REFRESH_MS,
   });
 }
 
@@ -56,11 +52,4 @@ export function useWaiting(): Readonly<Record<'toReview' | 'own', readonly Reque
     toReview: open?.filter((one) => one.can_approve),
     own: open?.filter((one) => one.caller_role === 'requester'),
   };
-}
-
-/** Whether the user has a request or an outcome to look at. */
-export function useHasRequests(): boolean {
-  const hasEntity = Boolean(useSession().data?.entity_id);
-  const { data } = useRequests(true, useMayList() === true && hasEntity, false);
-  return Boolean(useWaiting().own?.length) || Boolean(data?.length);
 }

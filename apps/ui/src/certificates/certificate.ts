@@ -35,10 +35,12 @@ const commonName = (name: Name): string =>
 const extensionOf = ({ extensions }: TBSCertificate, oid: string): ArrayBuffer | undefined =>
   extensions?.find(({ extnID }) => extnID === oid)?.extnValue.buffer;
 
-function alternativeName(certificate: TBSCertificate): string {
+function alternativeNames(certificate: TBSCertificate): readonly string[] {
   const value = extensionOf(certificate, id_ce_subjectAltName);
   const names = value ? [...AsnConvert.parse(value, SubjectAlternativeName)] : [];
-  return names.flatMap((name) => name.dNSName ?? name.rfc822Name ?? name.uniformResourceIdentifier ?? [])[0] ?? '';
+  return names.flatMap(
+    (name) => name.dNSName ?? name.rfc822Name ?? name.uniformResourceIdentifier ?? name.iPAddress ?? [],
+  );
 }
 
 /** @throws Error for what is no certificate */
@@ -46,12 +48,15 @@ export function factsOf(pem: string): CertificateFacts {
   const certificate = parse(pem);
   const { subject, issuer, validity } = certificate;
   return {
-    name: commonName(subject) || alternativeName(certificate),
+    name: commonName(subject) || (alternativeNames(certificate)[0] ?? ''),
     issuer: commonName(issuer),
     fromMs: validity.notBefore.getTime().getTime(),
     toMs: validity.notAfter.getTime().getTime(),
   };
 }
+
+/** All its DNS names, email addresses, URIs and IP addresses. @throws as `factsOf` */
+export const alternativeNamesOf = (pem: string): readonly string[] => alternativeNames(parse(pem));
 
 /** What a CA may certify. */
 export interface Constraints {

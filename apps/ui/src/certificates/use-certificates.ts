@@ -1,7 +1,8 @@
 import { queryOptions, useQueries } from '@tanstack/react-query';
-import { askList } from '../api/ask.ts';
+import { askData, askList, askNames } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
+import { nowMs } from '../clock.ts';
 import type { KeyInfo } from '@coffer/api-types';
 
 /** A certificate that was given out, and is good. */
@@ -48,11 +49,31 @@ async function listCertificates(
   return Object.entries(info).map(([serial, told]) => certificateOf(mount, serial, told));
 }
 
-/** The certificates of a mount: what ends first comes first. */
-export const certificatesQuery = (mount: string) =>
+/** Without the server's index, each certificate takes a request. */
+const READ_MAX = 50;
+
+type Listing = Pick<CertificateList, 'certificates' | 'isPartial'>;
+
+/** For policies written for Vault, which grant only the list of serial numbers. Anybody may read a certificate. */
+async function readCertificates(mount: string, signal: AbortSignal): Promise<Listing> {
+  const serials = await askNames('LIST {pki}/certs', { pki: mount, limit: READ_MAX + 1 }, { signal });
+  const { factsOf } = await import('./certificate.ts');
+  const read = serials.slice(0, READ_MAX).map(async (serial) => {
+    const stored = await askData('GET {pki}/cert/{serial}', { pki: mount, serial }, { signal });
+    const facts = factsOf(stored.certificate);
+    return stored.revocation_time ? [] : [{ ...facts, name: facts.name || serial, mount, serial }];
+  });
+  return { certificates: (await Promise.all(read)).flat(), isPartial: serials.length > READ_MAX };
+}
+
+const certificatesQuery = (mount: string, isIndexed: boolean) =>
   queryOptions({
-    queryKey: ['certificates', mount],
-    queryFn: ({ signal }) => listCertificates(mount, { within: 0 }, signal),
+    queryKey: ['certificates', mount, isIndexed],
+    queryFn: async ({ signal }): Promise<Listing> => {
+      if (!isIndexed) return readCertificates(mount, signal);
+      const certificates = await listCertificates(mount, { within: 0 }, signal);
+      return { certificates, isPartial: certificates.length === LISTED_MAX };
+    },
     staleTime: 60_000,
   });
 
@@ -68,26 +89,39 @@ export const renewalsQuery = (mount: string) =>
 export interface CertificateList {
   /** What ends first comes first. */
   readonly certificates: readonly Certificate[];
-  /** Mounts whose certificates the session may list. */
-  readonly mounts: readonly string[];
-  /** There may be more, which end later. */
+  /** The paths that were listed, one for each mount. */
+  readonly sources: readonly string[];
+  /** Mounts whose certificates the session may not list. */
+  readonly unlisted: readonly string[];
+  /** There may be more. */
   readonly isPartial: boolean;
   readonly isPending: boolean;
   readonly error: Error | null;
 }
 
-/** The certificates of all mounts of type `pki`, as far as the session may list them. */
-export function useCertificates(): CertificateList {
-  const { data: all = [], isPending } = useMounts();
-  const paths = all.filter(({ type }) => type === 'pki').map(({ path }) => path);
-  const { may, known } = useCapabilities(paths.map(listPath));
-  const mounts = paths.filter((path) => may(listPath(path), 'list'));
-  const lists = useQueries({ queries: mounts.map(certificatesQuery) });
+/** The valid certificates of one PKI mount or of all, as far as the session may list them. */
+export function useCertificates(only?: string): CertificateList {
+  const { data: all = [], isPending, error } = useMounts();
+  const mounts = all.filter(({ type, path }) => type === 'pki' && path === (only ?? path)).map(({ path }) => path);
+  const listPaths = (mount: string): readonly string[] => [`${listPath(mount)}/`, `${mount}certs/`];
+  const access = useCapabilities(mounts.flatMap(listPaths));
+  const sourceOf = (mount: string): string | undefined =>
+    listPaths(mount)
+      .find((path) => access.may(path, 'list'))
+      ?.slice(0, -1);
+  const lists = useQueries({
+    queries: mounts.filter(sourceOf).map((mount) => certificatesQuery(mount, sourceOf(mount) === listPath(mount))),
+  });
   return {
-    certificates: lists.flatMap(({ data = [] }) => data).sort((a, b) => a.toMs - b.toMs),
-    mounts,
-    isPartial: lists.some(({ data }) => data?.length === LISTED_MAX),
-    isPending: isPending || (paths.length > 0 && !known) || lists.some((list) => list.isPending),
-    error: lists.find(({ error }) => error)?.error ?? null,
+    certificates: lists
+      .flatMap(({ data }) => data?.certificates ?? [])
+      .filter(({ toMs }) => toMs > nowMs())
+      .sort((a, b) => a.toMs - b.toMs),
+    sources: mounts.flatMap((mount) => sourceOf(mount) ?? []),
+    unlisted: mounts.filter((mount) => !sourceOf(mount)),
+    isPartial: lists.some(({ data }) => data?.isPartial),
+    isPending:
+      isPending || (mounts.length > 0 && !access.known && !access.error) || lists.some((list) => list.isPending),
+    error: error ?? access.error ?? lists.find((list) => list.error)?.error ?? null,
   };
 }

@@ -1,4 +1,4 @@
-import { useRules } from '../secrets/granted.ts';
+import { namedBelow, useRules } from '../secrets/granted.ts';
 import type { Rules } from '../secrets/granted.ts';
 
 /** The objects of one kind that a token's policies mention. */
@@ -16,16 +16,14 @@ const USES: ReadonlyMap<string, readonly string[]> = new Map([
   ['keys', ['encrypt', 'decrypt', 'rewrap', 'sign', 'verify', 'hmac', 'code']],
 ]);
 
-/** The name that a rule has directly below a folder: '*' for a wildcard, undefined if it does not reach there. */
-function nameIn(rule: string, folder: readonly string[]): string | undefined {
-  const parts = rule.split('/');
-  for (const [at, segment] of folder.entries()) {
-    const part = parts[at];
-    if (part?.endsWith('*')) return segment.startsWith(part.slice(0, -1)) ? '*' : undefined;
-    if (part !== '+' && part !== segment) return undefined;
-  }
-  const name = parts[folder.length];
-  return name === '+' || name?.endsWith('*') ? '*' : name || undefined;
+export const isPattern = (name: string): boolean => name.endsWith('*');
+
+/** The names and patterns that the rules have directly below some folders. @param folders full paths with a slash */
+export function namesInRules(rules: Rules, folders: readonly string[]): readonly string[] {
+  const found = folders
+    .flatMap((folder) => namedBelow(rules, folder))
+    .map(({ name }) => name.replace(/\/$/, '').replace(/^\+$/, '*'));
+  return [...new Set(found)].sort();
 }
 
 /**
@@ -35,17 +33,12 @@ function nameIn(rule: string, folder: readonly string[]): string | undefined {
 export function grantedNames(rules: Rules, folder: string, uses?: readonly string[]): GrantedNames {
   const mount = folder.split('/').slice(0, -2);
   const kind = folder.split('/').at(-2) ?? '';
-  const allowed = (grants: Rules['exact_paths']): string[] =>
-    Object.entries(grants ?? {}).flatMap(([path, { capabilities }]) => (capabilities.includes('deny') ? [] : path));
-  // The server reports a plain prefix without its asterisk.
-  const globs = allowed(rules.glob_paths).map((path) => (/(^|\/)\+(\/|$)|\*$/.test(path) ? path : `${path}*`));
-  const found = new Set(
-    [...allowed(rules.exact_paths), ...globs].flatMap((rule) =>
-      [kind, ...(uses ?? USES.get(kind) ?? [])].flatMap((use) => nameIn(rule, [...mount, use]) ?? []),
-    ),
-  );
-  const hasWildcard = found.delete('*');
-  return { names: [...found].sort(), mayHaveOthers: hasWildcard || rules.root === true };
+  const folders = [kind, ...(uses ?? USES.get(kind) ?? [])].map((use) => [...mount, use, ''].join('/'));
+  const found = namesInRules(rules, folders);
+  return {
+    names: found.filter((name) => !isPattern(name)),
+    mayHaveOthers: found.some(isPattern) || rules.root === true,
+  };
 }
 
 /** As `grantedNames`, in the current namespace. If the rules cannot be read, any name may be granted. */

@@ -21,18 +21,27 @@ function segmentBelow(rule: string, folder: string): string | undefined {
   return name && parts.length > segments.length + 1 ? `${name}/` : name;
 }
 
+/** The rules that grant anything, by their paths as they were written. */
+export function grantingRules(
+  rules: Rules,
+): readonly (readonly [string, { readonly capabilities: readonly string[] }])[] {
+  // The server reports a plain prefix without its asterisk.
+  const globs = Object.entries(rules.glob_paths ?? {}).map(
+    ([path, rule]) => [/(^|\/)\+(\/|$)|\*$/.test(path) ? path : `${path}*`, rule] as const,
+  );
+  return [...Object.entries(rules.exact_paths ?? {}), ...globs].filter(
+    ([, { capabilities }]) => !capabilities.includes('deny'),
+  );
+}
+
 /** What the granting rules name directly below a folder, with their wildcards. @param folder a full API path */
 export function namedBelow(
   rules: Rules,
   folder: string,
 ): readonly { readonly name: string; readonly capabilities: readonly string[] }[] {
-  // The server reports a plain prefix without its asterisk.
-  const globs = Object.entries(rules.glob_paths ?? {}).map(
-    ([path, rule]) => [/(^|\/)\+(\/|$)|\*$/.test(path) ? path : `${path}*`, rule] as const,
-  );
-  return [...Object.entries(rules.exact_paths ?? {}), ...globs].flatMap(([path, { capabilities }]) => {
+  return grantingRules(rules).flatMap(([path, { capabilities }]) => {
     const name = segmentBelow(path, folder);
-    return name && !capabilities.includes('deny') ? { name, capabilities } : [];
+    return name ? { name, capabilities } : [];
   });
 }
 

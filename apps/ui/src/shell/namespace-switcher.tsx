@@ -18,7 +18,7 @@ export function NamespaceSwitcher(): ReactElement {
     <>
       <button className="switcher" type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
         <Icon name="namespaces" />
-        <span>
+        <span title={namespace()}>
           <small>Namespace</small> {namespace() || 'root'}
         </span>
         <Icon name="down" />

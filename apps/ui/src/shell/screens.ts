@@ -8,8 +8,8 @@ import { AUDIT_SEARCH } from '../audit/audit-log.ts';
 import { IMPORT_JOB } from '../import/import-job.ts';
 import type { IconName } from '../parts/icon.tsx';
 import { ADMIN_PATHS } from '../screens/admin/paths.ts';
-import { useHasRequests } from '../approvals/use-waiting.ts';
 import { storageOf, useSeal } from '../session/cluster.ts';
+import { useSession } from '../session/session.ts';
 
 /** What decides whether a screen has anything for the session. */
 interface Situation {
@@ -17,7 +17,8 @@ interface Situation {
   readonly isRootNamespace: boolean;
   readonly hasPki: boolean;
   readonly hasRaft: boolean;
-  readonly hasRequests: boolean;
+  /** Only an entity can request an approval. */
+  readonly hasEntity: boolean;
 }
 
 export interface Screen {
@@ -99,8 +100,7 @@ const SCREENS: readonly Screen[] = [
     to: '/approvals',
     icon: 'approvals',
     name: 'Approvals',
-    isShown: ({ may, hasRequests }) =>
-      hasRequests || may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
+    isShown: ({ may, hasEntity }) => hasEntity || may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
   },
   {
     group: 'Monitoring',
@@ -195,7 +195,7 @@ export function useScreens(): readonly Screen[] {
     isRootNamespace: namespace() === '',
     hasPki: mounts.some(({ type }) => type === 'pki'),
     hasRaft: storageOf(seal) === 'raft',
-    hasRequests: useHasRequests(),
+    hasEntity: Boolean(useSession().data?.entity_id),
   };
   const routes = SCREENS.filter(({ isShown }) => isShown?.(situation) ?? true)
     .map(({ to }) => to)

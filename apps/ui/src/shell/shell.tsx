@@ -69,7 +69,8 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
         {!isPageWithinSignIn() && (
           <p className="trouble" role="alert">
             <b>This page is in the namespace {namespace() || 'root'}.</b> You signed in to{' '}
-            <a href={pageUrl(signInNamespace())}>{signInNamespace()}</a>. To sign in here, choose Lock.
+            <a href={pageUrl(signInNamespace())}>{signInNamespace()}</a>. To sign in here, choose Lock in the account
+            menu.
           </p>
         )}
         <BlockedReads />

@@ -1,4 +1,4 @@
-import { ago, dayOf, lasts, listed } from './time.ts';
+import { ago, lasts, listed } from './time.ts';
 
 it('says how long ago something was', () => {
   const before = (seconds: number): string => ago(new Date().getTime() - seconds * 1000 - 500);
@@ -26,10 +26,4 @@ it('says how long something lasts', () => {
 
 it('lists names as people do', () => {
   expect([[], ['a'], ['a', 'b'], ['a', 'b', 'c']].map(listed)).toEqual(['', 'a', 'a and b', 'a, b and c']);
-});
-
-it('tells days of different years apart, and no hours of one day', () => {
-  const days = [new Date(2026, 11, 14, 0, 0), new Date(2026, 11, 14, 23, 59), new Date(2027, 11, 14, 9, 0)].map(dayOf);
-  expect(new Set(days).size).toBe(2);
-  expect(days[0]).toBe(days[1]);
 });

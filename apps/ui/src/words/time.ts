@@ -41,13 +41,6 @@ export function lasts(seconds: number): string {
   return minutes < 2880 ? `${String(Math.round(minutes / 60))} h` : count(Math.round(minutes / 1440), 'day');
 }
 
-/** The day of a time where the person is: its first moment, in milliseconds since 1970. */
-export const dayOf = (time: number | Date): number => new Date(time).setHours(0, 0, 0, 0);
-
-/** `14 Dec`. */
-export const dayName = (time: number | Date): string =>
-  new Date(time).toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
-
 /** `14 Dec 2026, 09:12`. */
 export const moment = (time: string | number): string =>
   new Date(time).toLocaleString('en-GB', {

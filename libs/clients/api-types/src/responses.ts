@@ -85,6 +85,7 @@ export interface Responses {
   'GET {kv}/data/{path}': KvReadDataByPathResult;
   'GET {kv}/metadata/{path}': KvReadMetadataByPathResult;
   'GET {kv}/subkeys/{path}': KvReadSubkeysByPathResult;
+  'GET {pki}/cert/{serial}': PkiReadCertBySerialResult;
   'GET {pki}/issuer/{issuer_ref}/json': PkiReadIssuerByIssuerRefJsonResult;
   'GET {ssh}/public_key': string;
   'GET {totp}/code/{name}': TotpReadCodeByNameResult;
@@ -114,6 +115,7 @@ export interface Responses {
   'LIST sys/version-history': SysListVersionHistoryResult;
   'LIST {kv1}/{path}': ListResult;
   'LIST {kv}/metadata/{path}': ListResult;
+  'LIST {pki}/certs': ListResult;
   'LIST {pki}/certs/expiring': PkiListCertsDetailedResult;
   'LIST {pki}/issuers': PkiListIssuersResult;
   'PATCH {kv}/data/{path}': KvWriteDataByPathResult;
@@ -174,6 +176,7 @@ export interface Responses {
   'POST sys/internal/audit/verify': SysWriteInternalAuditVerifyResult;
   'POST sys/internal/explain': SysWriteInternalExplainResult;
   'POST sys/leases/lookup': SysWriteLeasesLookupResult;
+  'POST sys/leases/renew': EnvelopeResult;
   'POST sys/leases/revoke': EmptyResult | undefined;
   'POST sys/mfa/validate': AuthResult;
   'POST sys/mounts/{path}': EmptyResult | undefined;
@@ -955,6 +958,18 @@ type PkiListIssuersResult = Envelope & {
   readonly auth: null;
 };
 
+type PkiReadCertBySerialResult = Envelope & {
+  readonly data: {
+    readonly certificate: string;
+    readonly ca_chain?: string;
+    readonly authority_key_id?: string;
+    readonly issuer_id?: string;
+    readonly revocation_time: number;
+    readonly revocation_time_rfc3339: string;
+  };
+  readonly auth: null;
+};
+
 type PkiReadIssuerByIssuerRefJsonResult = Envelope & {
   readonly data: {
     readonly issuer_id: string;
@@ -1583,6 +1598,7 @@ type SysReadInternalUiSessionResult = Envelope & {
       readonly type: 'lease' | 'token';
       readonly name: string;
       readonly expire_time: string | null;
+      readonly lease_id?: string;
     }[];
     readonly truncated: boolean;
   };

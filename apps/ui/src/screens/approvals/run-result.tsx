@@ -25,13 +25,20 @@ export async function resultOf(path: string, response: Response): Promise<Result
     saveFile(path.slice(path.lastIndexOf('/') + 1), await response.blob());
     return undefined;
   }
-  const { data, auth, wrap_info, lease_id, lease_duration = 0 } = parseExact(await response.text()) as Envelope;
+  const {
+    data,
+    auth,
+    wrap_info,
+    lease_id,
+    lease_duration = 0,
+    renewable = false,
+  } = parseExact(await response.text()) as Envelope;
   const isVersionedSecret =
     Object.keys(data ?? {})
       .sort()
       .join() === 'data,metadata' && typeof data?.data === 'object';
   const fields = wrap_info ?? auth ?? (isVersionedSecret ? (data?.data as Fields | null) : data);
-  return fields ? { fields, lease: lease_id ? { lease_id, lease_duration } : undefined } : undefined;
+  return fields ? { fields, lease: lease_id ? { lease_id, lease_duration, renewable } : undefined } : undefined;
 }
 
 interface RunResultProps {

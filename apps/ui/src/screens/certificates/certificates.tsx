@@ -1,124 +1,76 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { sentenceOf } from '../../api/api-error.ts';
 import { copiesOf } from '../../api/copies.ts';
-import type { Certificate } from '../../certificates/use-certificates.ts';
-import { isEnding, listPath, useCertificates } from '../../certificates/use-certificates.ts';
-import { nowMs } from '../../clock.ts';
+import { useCertificates } from '../../certificates/use-certificates.ts';
+import type { CertificateList } from '../../certificates/use-certificates.ts';
+import { useRoles } from '../../credentials/use-roles.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
-import { count, dayName, dayOf, lasts } from '../../words/time.ts';
-import { Calendar } from './calendar.tsx';
-import './certificates.css';
+import { count, listed } from '../../words/time.ts';
+import { RoleList } from '../credentials/role-list.tsx';
+import { CertificateTable } from './certificate-table.tsx';
 
-const DAY_MS = 86_400_000;
-const SHOWN_MAX = 150;
+function summaryOf({ certificates, sources, unlisted, isPartial }: CertificateList): string {
+  const hidden = unlisted.length === 0 ? '' : `You may not list the certificates in ${listed(unlisted)}.`;
+  if (sources.length === 0) return hidden || 'You have access to no PKI mount.';
+  const found = `Found ${count(certificates.length, 'valid certificate')}.`;
+  return [found, isPartial ? 'Not all were checked.' : '', hidden].join(' ');
+}
 
-/** What ends when, first as a calendar of seven weeks, then as a list. */
+/** The certificates of all mounts by expiry, and the roles that issue new ones. */
 export function Certificates(): ReactElement {
-  const { certificates, mounts, isPartial, isPending, error } = useCertificates();
-  const [day, setDay] = useState<number>();
-  const now = nowMs();
-  const [mount] = mounts;
-  const living = certificates.filter(({ toMs }) => toMs > now);
-  const shown = living.filter(({ toMs }) => day === undefined || dayOf(toMs) === day);
+  const list = useCertificates();
+  const { certificates, sources, isPending, error } = list;
+  const roles = useRoles({ type: 'pki' });
+  const [isIssuing, setIssuing] = useState(false);
+  const [text, setText] = useState('');
+  const [source] = sources;
+  const mayIssue = Boolean(roles.data?.roles.length);
+  const shown = certificates.filter(({ name, issuer, mount, serial }) =>
+    [name, issuer, mount, serial].join(' ').toLowerCase().includes(text.trim().toLowerCase()),
+  );
   return (
     <>
       <PageHead
         title="Certificates"
-        copies={mount === undefined ? undefined : copiesOf({ path: listPath(mount), does: 'list' })}
+        copies={source === undefined ? undefined : copiesOf({ path: source, does: 'list' })}
+        action={
+          mayIssue &&
+          source !== undefined && (
+            <button type="button" className="button" aria-expanded={isIssuing} onClick={() => setIssuing(!isIssuing)}>
+              Issue a certificate
+            </button>
+          )
+        }
       >
-        {!isPending && !error && (
-          <p>
-            {mount === undefined
-              ? 'There are no certificates that you have permission to list.'
-              : living.length === 0
-                ? 'There are no valid issued certificates.'
-                : `${isPartial ? 'At least ' : ''}${count(living.length, 'certificate')} issued here ${living.length === 1 ? 'is' : 'are'} valid.`}
-          </p>
-        )}
+        {!isPending && !error && <p>{summaryOf(list)}</p>}
       </PageHead>
-      {error && <Failure error={error} path="certificates" operation="list" />}
+      {error && <Failure error={error} path={source ?? 'certificates'} operation="list" />}
+      {roles.error && <p className="warn">The roles could not be checked. {sentenceOf(roles.error)}</p>}
       {isPending && <Wait />}
-      {living.length > 0 && (
+      {roles.data && (
+        // It stays mounted, as a private key is shown only once.
+        <section className="issuing" hidden={!isIssuing && (isPending || source !== undefined)}>
+          <h2>Issue a certificate</h2>
+          {!mayIssue && <p className="read">Found no role that you may use. Ask an administrator for one.</p>}
+          <RoleList {...roles.data} />
+        </section>
+      )}
+      {certificates.length > 0 && (
         <>
-          <div className="pki">
-            <h2>The next seven weeks</h2>
-            <Calendar certificates={living} day={day} choose={setDay} />
+          <div className="bar">
+            <Search label="Search names and serial numbers" text={text} type={setText} />
           </div>
-          <h2>
-            {day === undefined ? 'Expiring first' : `On ${dayName(day)}`}
-            {day !== undefined && (
-              <button type="button" className="link" onClick={() => setDay(undefined)}>
-                Show all
-              </button>
-            )}
-          </h2>
-          <CertificateTable certificates={shown.slice(0, SHOWN_MAX)} now={now} />
-          {shown.length > SHOWN_MAX && (
-            <p className="foot">
-              The first {SHOWN_MAX} of {shown.length.toLocaleString('en-GB')}.
-            </p>
+          {shown.length > 0 ? (
+            <CertificateTable certificates={shown} />
+          ) : (
+            <p className="read">No listed certificate matches.</p>
           )}
         </>
       )}
     </>
-  );
-}
-
-const CertificateTable = ({
-  certificates,
-  now,
-}: {
-  readonly certificates: readonly Certificate[];
-  readonly now: number;
-}): ReactElement => (
-  <table className="certificates">
-    <thead>
-      <tr>
-        <th>Name</th>
-        <th className="wide">Issuer</th>
-        <th className="wide lifetime">Lifetime, from a month ago to three months from now</th>
-        <th className="n">Validity</th>
-        <th className="n">Expires in</th>
-      </tr>
-    </thead>
-    <tbody>
-      {certificates.map((certificate) => {
-        const { mount, serial, name, issuer, fromMs, toMs } = certificate;
-        const isLate = isEnding(certificate, now);
-        return (
-          <tr key={mount + serial}>
-            <th scope="row" title={`${mount} ${serial}`}>
-              {name}
-            </th>
-            <td className="wide">{issuer}</td>
-            <td className="wide">
-              <Life fromMs={fromMs} toMs={toMs} now={now} isLate={isLate} />
-            </td>
-            <td className="n">{lasts((toMs - fromMs) / 1000)}</td>
-            <td className={isLate ? 'n warn' : 'n'}>{lasts((toMs - now) / 1000)}</td>
-          </tr>
-        );
-      })}
-    </tbody>
-  </table>
-);
-
-interface LifeProps {
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly now: number;
-  readonly isLate: boolean;
-}
-
-/** A life as a bar, on an axis of 120 days of which 30 are over. */
-function Life({ fromMs, toMs, now, isLate }: LifeProps): ReactElement {
-  const at = (ms: number): number => Math.max(0, Math.min(480, ((ms - now) / DAY_MS + 30) * 4));
-  return (
-    <svg className={isLate ? 'life ending' : 'life'} viewBox="0 0 480 16" preserveAspectRatio="none" aria-hidden="true">
-      <path d="M120 0v16" />
-      <rect x={at(fromMs)} y="5" width={Math.max(2, at(toMs) - at(fromMs))} height="6" rx="1" />
-    </svg>
   );
 }

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { textOf } from '@coffer/secret-files';
 import type { FormField } from '../../engines/api-document.ts';
+import { Copyable } from '../../parts/copyable.tsx';
 import { LeaseLife } from '../../parts/lease-life.tsx';
 import type { Lease } from '../../parts/lease-life.tsx';
 import { Well } from '../../parts/well.tsx';
@@ -36,7 +37,7 @@ export function Answer({ data, fields, lease, close }: AnswerProps): ReactElemen
               <th scope="row">{name}</th>
               <td>
                 {open.has(name) ? (
-                  <code>{textOf(value)}</code>
+                  <Copyable label={name} text={textOf(value)} />
                 ) : (
                   <Well label={name} read={() => Promise.resolve(textOf(value))} />
                 )}

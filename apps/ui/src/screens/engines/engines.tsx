@@ -23,12 +23,13 @@ import type { Finding } from './try-service.tsx';
 export function Engines(): ReactElement {
   const { data: mounts = [], error, isPending, refetch } = useAllMounts();
   const { guides } = useGuides();
+  const { may } = useCapabilities(['sys/mounts']);
   const isLogin = ({ path }: AnyMount): boolean => path.startsWith('auth/');
   return (
     <>
       <PageHead
         title="Engines and auth methods"
-        copies={copiesOf({ path: 'sys/mounts', does: 'read' })}
+        copies={copiesOf({ path: may('sys/mounts', 'read') ? 'sys/mounts' : 'sys/internal/ui/mounts', does: 'read' })}
         action={
           guides.length > 0 && (
             <Link className="button" to="/setup">

@@ -6,18 +6,19 @@ import { FieldInput } from './field-input.tsx';
 interface NamedProps {
   /** Asks for the name. */
   readonly label: string;
+  readonly action?: string;
   readonly open: (name: string) => unknown;
 }
 
 /** For policies that grant the use of a thing, and not the list. */
-export function Named({ label, open }: NamedProps): ReactElement {
+export function Named({ label, action = 'Open', open }: NamedProps): ReactElement {
   const [name, setName] = useState('');
   const act = async (): Promise<void> => {
     await open(name.trim());
     setName('');
   };
   return (
-    <ActForm action="Open" isReady={name.trim() !== ''} act={act}>
+    <ActForm action={action} isReady={name.trim() !== ''} act={act}>
       <FieldInput field={{ name: label, schema: {}, isRequired: true }} value={name} type={setName} />
     </ActForm>
   );

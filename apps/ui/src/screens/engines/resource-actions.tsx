@@ -12,7 +12,6 @@ import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Answer } from './answer.tsx';
 import { MountFieldInput } from './field-input.tsx';
-import { WriteElsewhere } from './write-elsewhere.tsx';
 
 type Data = Readonly<Record<string, unknown>>;
 
@@ -109,9 +108,6 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
             Write
           </button>
         </form>
-      )}
-      {mayWrite && !resource.canRead && !resource.canList && (
-        <WriteElsewhere path={path} fields={resource.fields} typed={typed} />
       )}
       <p className="refused" role="alert">
         {failure}

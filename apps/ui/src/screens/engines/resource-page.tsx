@@ -12,6 +12,7 @@ import { Needs } from '../../parts/needs.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { Names } from './names.tsx';
 import { ResourceActions } from './resource-actions.tsx';
+import { WriteElsewhere } from './write-elsewhere.tsx';
 
 interface ResourcePageProps {
   readonly mount: string;
@@ -32,7 +33,10 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   const filled = filledPath(resource.template, names);
   const path = filled === undefined ? undefined : mount + filled;
-  const { may, known } = useCapabilities(path === undefined ? [] : [path]);
+  const { may, known } = useCapabilities(path === undefined ? [] : [path, `${path}/`]);
+  const does = resource.canRead ? 'read' : 'list';
+  const mayRead =
+    path !== undefined && (resource.canRead ? may(path, does) : resource.canList && may(`${path}/`, does));
   const folder =
     last && resource.template.endsWith(`/{${last.name}}`)
       ? filledPath(resource.template.slice(0, -last.name.length - 2), names)
@@ -82,8 +86,10 @@ export function ResourcePage({ mount, resource, one, name }: ResourcePageProps):
             typed={typed}
             setTyped={setTyped}
           />
-          {(resource.canRead || resource.canList) && (
-            <CopyAs forms={copiesOf({ path, does: resource.canRead ? 'read' : 'list' })} />
+          {resource.canWrite && may(path, 'create', 'update') && !mayRead ? (
+            <WriteElsewhere path={path} fields={resource.fields} typed={typed} />
+          ) : (
+            mayRead && <CopyAs forms={copiesOf({ path, does })} />
           )}
         </>
       )}

@@ -3,6 +3,13 @@ import { useNames } from '../../engines/use-names.ts';
 import { NamePicker } from '../../parts/name-picker.tsx';
 import { FieldInput } from './field-input.tsx';
 
+/** Of a form that uses a role. */
+export interface RoleFormProps {
+  readonly mount: string;
+  /** Without one, the form asks for it. */
+  readonly role?: string;
+}
+
 interface RoleFieldProps {
   readonly mount: string;
   readonly value: string;

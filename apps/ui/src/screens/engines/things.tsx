@@ -2,9 +2,7 @@ import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { Link, useNavigate } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { copiesOf } from '../../api/copies.ts';
 import { useNames } from '../../engines/use-names.ts';
-import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { Needs } from '../../parts/needs.tsx';
@@ -74,10 +72,7 @@ export function Things({ mount, folder, kind, name, make, children }: ThingsProp
           {!mayList && <Needs what="The list" capability="list" path={mount + folder} />}
         </div>
       ) : (
-        <section key={chosen}>
-          {children(chosen)}
-          <CopyAs forms={copiesOf({ path: mount + folder + chosen, does: 'read' })} />
-        </section>
+        <section key={chosen}>{children(chosen)}</section>
       )}
     </div>
   );

@@ -130,19 +130,23 @@ export function needsOfCertificates(certificates: readonly Certificate[], nowMs:
 const CA_NOTICE_MS = 30 * 86_400_000;
 
 /** CAs that expire within 30 days, whatever their lifetime, except former ones that have a successor. */
-export function needsOfAuthorities(all: readonly Authority[], nowMs: number): readonly Need[] {
+export function endingAuthorities(all: readonly Authority[], nowMs: number): readonly Authority[] {
   const isInUse = ({ isDefault, mount, name, toMs }: Authority): boolean =>
     isDefault ||
     (toMs > nowMs && !all.some((other) => other.mount === mount && other.name === name && other.toMs > toMs));
   const ending = all.filter((one) => one.toMs - nowMs < CA_NOTICE_MS && isInUse(one));
   // A root is also imported into the mounts of its intermediates.
-  return [...Map.groupBy(ending, ({ certificate }) => certificate).values()]
-    .flatMap((copies) => copies.find(({ isDefault }) => isDefault) ?? copies.slice(0, 1))
-    .map(({ mount, name, id, toMs }) => ({
-      subject: `CA certificate ${name || id} in ${mount}`,
-      text: toMs > nowMs ? `expires in ${lasts((toMs - nowMs) / 1000)}.` : 'has expired.',
-      link: { label: 'View CAs', to: `/engine/${mount}` },
-    }));
+  return [...Map.groupBy(ending, ({ certificate }) => certificate).values()].flatMap(
+    (copies) => copies.find(({ isDefault }) => isDefault) ?? copies.slice(0, 1),
+  );
+}
+
+export function needsOfAuthorities(all: readonly Authority[], nowMs: number): readonly Need[] {
+  return endingAuthorities(all, nowMs).map(({ mount, name, id, toMs }) => ({
+    subject: `CA certificate ${name || id} in ${mount}`,
+    text: toMs > nowMs ? `expires in ${lasts((toMs - nowMs) / 1000)}.` : 'has expired.',
+    link: { label: 'View CAs', to: `/engine/${mount}` },
+  }));
 }
 
 const HIDDEN = 'This node is responding. Your policies do not allow viewing the other nodes.';
@@ -153,10 +157,12 @@ export function verdictOf(
   needs: readonly Need[],
   storage = 'raft',
   skipped: readonly string[] = [],
+  namespace = '',
 ): { readonly title: string; readonly evidence: string } {
   const none = skipped.length === 0 ? 'Nothing needs attention.' : 'Some checks were skipped.';
   const note = skipped.length === 0 ? '' : ` Not checked with this token: ${listed(skipped)}.`;
   const title = `Serving. ${needs.length === 0 ? none : `${words(needs.length)} ${needs.length === 1 ? 'issue needs' : 'issues need'} attention.`}`;
+  if (namespace !== '') return { title, evidence: `This covers the namespace ${namespace}, not the cluster.${note}` };
   if (!raft)
     return {
       title,

@@ -1,199 +1,53 @@
 import type { ReactElement } from 'react';
-import { Link } from '@tanstack/react-router';
-import { keepsVersions, useMounts } from '../../api/mounts.ts';
-import { copiesOf } from '../../api/copies.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
-import { copy } from '../../parts/copy.ts';
-import { Icon } from '../../parts/icon.tsx';
+import { AUDIT_SEARCH } from '../../audit/audit-log.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
-import { useListed } from '../../secrets/use-listed.ts';
-import { storageOf, useRaft, useSeal } from '../../session/cluster.ts';
-import type { RaftState } from '../../session/cluster.ts';
-import { useSnapshots } from '../../snapshots/schedules.ts';
-import type { SnapshotStatus } from '../../snapshots/schedules.ts';
-import { ago, moment } from '../../words/time.ts';
-import { ExposedSecrets } from '../incident/exposed-secrets.tsx';
-import { LastHour } from './last-hour.tsx';
-import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
-import type { Need } from './needs.ts';
-import { RefusedSignIns } from './refused-sign-ins.tsx';
-import { useWarnings } from './use-warnings.ts';
+import { Credentials } from '../credentials/credentials.tsx';
+import { EXPOSED } from '../incident/incident-api.ts';
+import { AdminTasks } from './admin-tasks.tsx';
+import { ClusterState } from './cluster-state.tsx';
+import { Expiring } from './expiring.tsx';
+import { OwnSecrets } from './own-secrets.tsx';
+import { Waiting } from './waiting.tsx';
 import './overview.css';
 
-/** One sentence answers the question; the rest is evidence. */
+/** Who may use one of these sees the state of the cluster or the namespace. */
+const OPERATOR_PATHS = [
+  'sys/storage/raft/autopilot/state',
+  'sys/storage/raft/snapshot-auto/config/',
+  'sys/metrics',
+  'sys/audit',
+  'sys/tasks/failing',
+  `${EXPOSED}/`,
+  AUDIT_SEARCH,
+];
+
+/** The start page: the user's own work, below the cluster's state for an operator. */
 export function Overview(): ReactElement {
-  const { data: seal } = useSeal();
-  const { data: raft, isPending, dataUpdatedAt } = useRaft();
-  const { data: snapshots, isPending: isAsking } = useSnapshots();
-  const { warnings, skipped, isPending: isChecking } = useWarnings();
-  if (isPending || isAsking) return <Wait />;
-  const storage = storageOf(seal) ?? 'raft';
-  const needs = [
-    ...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null),
-    ...needsOfSeal(seal),
-    ...warnings,
-  ];
-  const hasCluster = storage === 'raft' && namespace() === '';
-  const { title, evidence } = verdictOf(raft ?? null, needs, storage, [
-    ...(hasCluster && !raft ? ['nodes'] : []),
-    ...(hasCluster && !snapshots ? ['snapshots'] : []),
-    ...skipped,
-  ]);
+  const { may, known, error } = useCapabilities(OPERATOR_PATHS);
+  if (!known && !error) return <Wait />;
   return (
     <>
-      <PageHead
-        title={isChecking ? 'Serving.' : title}
-        copies={raft ? copiesOf({ path: 'sys/storage/raft/autopilot/state', does: 'read' }) : undefined}
-        action={<p className="aside n">{new Date(dataUpdatedAt).toLocaleTimeString('en-GB')}, live</p>}
-      >
-        <p>{evidence}</p>
-      </PageHead>
-      {needs.length > 0 && <Needs needs={needs} />}
-      <ExposedSecrets />
-      <LastHour />
-      {raft && <Nodes raft={raft} />}
-      <div className="columns">
-        <ChangedLast />
-        <RefusedSignIns />
-        {snapshots && snapshots.length > 0 && <Snapshots snapshots={snapshots} />}
+      {OPERATOR_PATHS.some((path) => may(path, 'read', 'list', 'sudo')) ? (
+        <ClusterState />
+      ) : (
+        <PageHead title="Overview">
+          <p>What you can use{namespace() && ` in ${namespace()}`}, and what needs your attention.</p>
+        </PageHead>
+      )}
+      <Waiting />
+      <div className="own-work">
+        <div>
+          <OwnSecrets />
+          <Expiring />
+        </div>
+        <div>
+          <Credentials />
+          <AdminTasks />
+        </div>
       </div>
     </>
   );
 }
-
-const Needs = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => (
-  <ul className="needs">
-    {needs.map(({ subject, text, command, link }) => (
-      <li key={subject + text}>
-        <Icon name="warn" />
-        <p>
-          <b>{subject}</b> {text}
-        </p>
-        {link && (
-          <Link className="button" to={link.to}>
-            {link.label}
-          </Link>
-        )}
-        {command !== undefined && (
-          <button
-            type="button"
-            className="button"
-            aria-label={`Copy command for: ${subject}`}
-            onClick={() => void copy(command, 'the command')}
-          >
-            Copy command
-          </button>
-        )}
-      </li>
-    ))}
-  </ul>
-);
-
-function Nodes({ raft }: { readonly raft: RaftState }): ReactElement {
-  const { data: seal } = useSeal();
-  const newest = Math.max(...Object.values(raft.servers).map(({ last_index: index }) => index));
-  return (
-    <>
-      <h2>Nodes</h2>
-      <table className="nodes">
-        <thead>
-          <tr>
-            <th>Node</th>
-            <th>Role</th>
-            <th className="n">Last contact</th>
-            <th className="n">Entries behind</th>
-            <th className="wide">Stable since</th>
-            <th className="wide">Version</th>
-          </tr>
-        </thead>
-        <tbody>
-          {Object.values(raft.servers).map(
-            ({ id, name, status, healthy, last_contact: contact, last_index: index, stable_since: since, version }) => (
-              <tr key={id}>
-                <th scope="row">{name}</th>
-                <td className={healthy ? (status === 'leader' ? 'strong' : '') : 'warn'}>
-                  {healthy ? ROLES[status] : 'Unhealthy'}
-                </td>
-                <td className="n">{status === 'leader' ? '–' : contact}</td>
-                <td className="n">{(newest - index).toLocaleString('en-GB')}</td>
-                <td className="wide">{ago(since)}</td>
-                <td className="wide">{version || seal?.version}</td>
-              </tr>
-            ),
-          )}
-        </tbody>
-      </table>
-    </>
-  );
-}
-
-const ROLES: Readonly<Record<string, string>> = {
-  leader: 'Leader',
-  voter: 'Follower',
-  'non-voter': 'Non-voter',
-};
-
-const CHANGES_MAX = 6;
-
-/** The secrets that were changed last; the first ones for a session that may only list them, and is told no dates. */
-function ChangedLast(): ReactElement | null {
-  const { data: mounts = [] } = useMounts();
-  const store = mounts.find(keepsVersions);
-  const { listed, isPartial } = useListed(store, false);
-  const isDated = listed.some(({ updated }) => updated !== '');
-  const shown = listed.toSorted((a, b) => b.updated.localeCompare(a.updated)).slice(0, CHANGES_MAX);
-  // The newest of a long list are known only to who reads it all.
-  if (!store || (isPartial && isDated) || shown.length === 0) return null;
-  return (
-    <div>
-      <h2>
-        {isDated ? 'Recently changed' : 'Secrets'} <small>in {store.path}</small>
-      </h2>
-      <table>
-        <thead className="hide">
-          <tr>
-            <th>Secret</th>
-            <th>Version</th>
-            <th>Updated</th>
-          </tr>
-        </thead>
-        <tbody>
-          {shown.map(({ path, version, updated }) => (
-            <tr key={path}>
-              <td>
-                <Link to="/secret/$" params={{ _splat: store.path + path }}>
-                  {path}
-                </Link>
-              </td>
-              <td>{version > 0 && `version ${String(version)}`}</td>
-              <td className="n">{updated !== '' && ago(updated)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-      {!isDated && (
-        <p className="foot">
-          <Link to="/secrets">View all</Link>
-        </p>
-      )}
-    </div>
-  );
-}
-
-const Snapshots = ({ snapshots }: { readonly snapshots: readonly SnapshotStatus[] }): ReactElement => (
-  <div>
-    <h2>Snapshots</h2>
-    {snapshots.map(({ name, last_snapshot_end: last, last_snapshot_error: error, next_snapshot_start: next }) => (
-      <p key={name} className="read">
-        <b>{name}.</b>{' '}
-        {last === null
-          ? 'None yet.'
-          : error === ''
-            ? `Taken and verified ${ago(last)}.`
-            : `The last one failed ${ago(last)}.`}{' '}
-        {next !== null && `The next one starts at ${moment(next)}.`}
-      </p>
-    ))}
-  </div>
-);

@@ -1,16 +1,16 @@
-import { useQueries, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
-import { useMounts } from '../../api/mounts.ts';
 import { namespace } from '../../api/namespace.ts';
-import { authoritiesQuery } from '../../certificates/authorities.ts';
-import { listPath, renewalsQuery } from '../../certificates/use-certificates.ts';
+import { useWaiting } from '../../approvals/use-waiting.ts';
 import { nowMs } from '../../clock.ts';
+import { expiryMs } from '../../secrets/expiry-text.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
+import { foundSecretsQuery } from './find-secrets.ts';
 import { needsOfAudit, needsOfAuthorities, needsOfCertificates, needsOfTasks } from './needs.ts';
 import type { Need } from './needs.ts';
 import { readIfGranted, readInRoot } from './read-if-granted.ts';
+import { useEndingCertificates } from './use-ending-certificates.ts';
 
 const REFRESH_MS = 60_000;
 const EXPOSED_NEED: Need = {
@@ -21,9 +21,6 @@ const EXPOSED_NEED: Need = {
 /** A check that failed is a warning too: silence would say that all is well. */
 const unchecked = (subject: string, error: Error | null): readonly Need[] =>
   error ? [{ subject, text: `could not be checked. ${sentenceOf(error)}` }] : [];
-
-/** A token does not see every mount, so only a rule for any mount shows that all certificates were checked. */
-const ANY_MOUNT = '*/';
 
 interface Warnings {
   readonly warnings: readonly Need[];
@@ -56,36 +53,33 @@ export function useWarnings(): Warnings {
       ),
     staleTime: 0,
   });
-  const mounts = useMounts();
-  const pki = (mounts.data ?? []).filter(({ type }) => type === 'pki').map(({ path }) => path);
-  const { may, known, error } = useCapabilities([ANY_MOUNT, ...pki].map(listPath));
-  const lists = useQueries({ queries: pki.filter((path) => may(listPath(path), 'list')).map(renewalsQuery) });
-  // The issuers of a mount are public.
-  const issuers = useQueries({ queries: pki.map(authoritiesQuery) });
-  const authorities = issuers.flatMap(({ data = [] }) => data);
-  const certificates = lists
-    .flatMap(({ data = [] }) => data)
-    .filter(({ serial }) => !authorities.some((authority) => authority.serial === serial));
-  const seesAll = [ANY_MOUNT, ...pki].every((path) => may(listPath(path), 'list'));
+  const { toReview } = useWaiting();
+  const hasExpired = useQuery(foundSecretsQuery()).data?.secrets.some(
+    ({ expiresAt = '' }) => (expiryMs(expiresAt) ?? Infinity) <= nowMs(),
+  );
+  const pki = useEndingCertificates();
   return {
     skipped: [
       ...(exposed.data === null ? ['exposed secrets'] : []),
       ...(audit.data === null && namespace() === '' ? ['audit devices'] : []),
       ...(tasks.data === null ? ['rotations'] : []),
-      ...(seesAll || !(known || error) ? [] : [lists.length > 0 ? 'certificates of other mounts' : 'certificates']),
+      ...(pki.isComplete || pki.isPending
+        ? []
+        : [pki.checked.length > 0 ? 'certificates of other mounts' : 'certificates']),
     ],
     warnings: [
       ...(exposed.data?.keys.length ? [EXPOSED_NEED] : []),
       ...needsOfAudit(audit.data ?? null),
       ...needsOfTasks(tasks.data ?? null),
-      ...needsOfAuthorities(authorities, nowMs()),
-      ...needsOfCertificates(certificates, nowMs()),
+      ...needsOfAuthorities(pki.authorities, nowMs()),
+      ...needsOfCertificates(pki.certificates, nowMs()),
+      ...(hasExpired ? [{ subject: 'Expired secrets', text: 'are listed below.' }] : []),
+      ...(toReview?.length ? [{ subject: 'Requests to review', text: 'are listed below.' }] : []),
       ...unchecked('Exposed secrets', exposed.error),
       ...unchecked('Audit devices', audit.error),
       ...unchecked('Rotations', tasks.error),
-      ...unchecked('Certificates', [mounts, ...lists, ...issuers].find((query) => query.error)?.error ?? null),
+      ...unchecked('Certificates', pki.error),
     ],
-    isPending:
-      [audit, tasks, exposed, mounts, ...lists, ...issuers].some(({ isPending }) => isPending) || !(known || error),
+    isPending: [audit, tasks, exposed, pki].some(({ isPending }) => isPending),
   };
 }

@@ -1,6 +1,4 @@
 import type { ReactElement } from 'react';
-import { copiesOf } from '../../../api/copies.ts';
-import { CopyAs } from '../../../parts/copy-as.tsx';
 import type { OwnPageProps } from '../own-pages.ts';
 import { Section } from '../section.tsx';
 import { ConnectionRow } from './connection-row.tsx';
@@ -64,6 +62,5 @@ export const Database = ({ mount }: OwnPageProps): ReactElement => (
       }
       row={(name) => <ConnectionRow mount={mount} name={name} />}
     />
-    <CopyAs forms={copiesOf({ path: `${mount}roles`, does: 'list' })} />
   </>
 );

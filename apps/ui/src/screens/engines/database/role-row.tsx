@@ -2,7 +2,10 @@ import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { ask, askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { copiesOf } from '../../../api/copies.ts';
 import { useThing } from '../../../engines/use-thing.ts';
+import { Conditions } from '../../../parts/conditions.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { notDone } from '../../../parts/not-done.ts';
 import { say } from '../../../parts/said.tsx';
 import { lasts } from '../../../words/time.ts';
@@ -23,7 +26,7 @@ const OPEN = [{ name: 'username', schema: {}, isRequired: false }];
 /** A role, and the user that somebody had made by it. */
 export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
   const [path, creds] = [`${mount}roles/${name}`, `${mount}creds/${name}`];
-  const { may } = useCapabilities([path, creds]);
+  const { may, requires } = useCapabilities([path, creds]);
   const role = useThing(path, may(path, 'read'), (signal) =>
     askData('GET {database}/roles/{name}', { database: mount, name }, { signal }),
   );
@@ -45,10 +48,11 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
     <>
       <tr>
         <th scope="row">
-          <ObjectLink mount={mount} folder="roles/" name={name} mayRead={may(path, 'read')} />
+          <ObjectLink mount={mount} folder="roles/" name={name} mayRead={may(path, 'read')} />{' '}
+          <Conditions of={requires(creds, 'read')} />
         </th>
-        <td className="wide">{role?.db_name}</td>
-        <td className="wide">{role && (role.default_ttl > 0 ? lasts(role.default_ttl) : 'mount default')}</td>
+        <td className="wide">{role?.db_name ?? 'unknown'}</td>
+        <td className="wide">{!role ? 'unknown' : role.default_ttl > 0 ? lasts(role.default_ttl) : 'mount default'}</td>
         <td className="n">
           {may(creds, 'read') && (
             <button
@@ -67,6 +71,7 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
         <tr className="below">
           <td colSpan={4}>
             <Answer data={credential.data} fields={OPEN} lease={credential} close={close} />
+            <CopyAs forms={copiesOf({ path: creds, does: 'read' })} />
           </td>
         </tr>
       )}

@@ -16,7 +16,8 @@ const SERIAL_SHOWN = 11;
 export function Authorities({ mount }: { readonly mount: string }): ReactElement {
   const { data, error, refetch } = useQuery(authoritiesQuery(mount));
   const generate = `${mount}intermediate/generate/internal`;
-  const { may } = useCapabilities([generate]);
+  const generateRoot = `${mount}root/generate/internal`;
+  const { may } = useCapabilities([generate, generateRoot]);
   const current = data?.find(({ isDefault }) => isDefault);
   return (
     <section>
@@ -33,10 +34,12 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
       {data?.length === 0 && (
         <p className="read">
           There is no CA yet.{' '}
-          <Link to="/engine/$" params={{ _splat: mount }} search={{ at: 'root/generate/{exported}' }}>
-            {' '}
-            Generate a root CA{' '}
-          </Link>
+          {may(generateRoot, 'update') && (
+            <Link to="/engine/$" params={{ _splat: mount }} search={{ at: 'root/generate/{exported}' }}>
+              {' '}
+              Generate a root CA{' '}
+            </Link>
+          )}
         </p>
       )}
       {data && data.length > 0 && (

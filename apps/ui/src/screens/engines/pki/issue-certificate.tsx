@@ -3,13 +3,17 @@ import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { copiesOfWrite } from '../../../api/copies.ts';
+import type { Copies } from '../../../api/copies.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { saveFile } from '../../../parts/save-file.ts';
 import { Well } from '../../../parts/well.tsx';
 import { moment } from '../../../words/time.ts';
 import { FieldInput } from '../field-input.tsx';
 import { Leaves } from '../leaves.tsx';
 import { RoleField } from '../role-field.tsx';
+import type { RoleFormProps } from '../role-field.tsx';
 import type { Data } from '@coffer/api-types';
 import { required } from '../../../api/required.ts';
 
@@ -24,9 +28,10 @@ const FIELDS = [
 type Typed = Readonly<Partial<Record<(typeof FIELDS)[number]['name'], string>>>;
 
 /** Has the engine make a key and certify it. */
-export function IssueCertificate({ mount }: { readonly mount: string }): ReactElement {
+export function IssueCertificate({ mount, role: given }: RoleFormProps): ReactElement {
   const queries = useQueryClient();
-  const [role, setRole] = useState('');
+  const [role, setRole] = useState(given ?? '');
+  const [copies, setCopies] = useState<Copies>({});
   const [typed, setTyped] = useState<Typed>({});
   const [issued, setIssued] = useState<Issued & { readonly name: string }>();
   const close = useCallback(() => setIssued(undefined), []);
@@ -37,11 +42,12 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
   const issue = async (): Promise<void> => {
     const { alt_names: more = '', ttl = '' } = typed;
     const asked = {
-      ...{ pki: mount, role, common_name: name },
+      common_name: name,
       ...(more.trim() === '' ? {} : { alt_names: more.split(',') }),
       ...(ttl.trim() === '' ? {} : { ttl }),
     };
-    setIssued({ ...(await askData('POST {pki}/issue/{role}', asked)), name });
+    setIssued({ ...(await askData('POST {pki}/issue/{role}', { pki: mount, role, ...asked })), name });
+    setCopies(copiesOfWrite(path, asked, new Set()));
     setTyped({});
     await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
@@ -65,10 +71,11 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
             <Well label="the private key" read={() => Promise.resolve(required(issued, 'private_key'))} />
           </div>
           <Leaves answer={issued} close={close} />
+          <CopyAs forms={copies} />
         </>
       ) : (
         <ActForm action="Issue" isReady={mayIssue && name !== ''} act={issue}>
-          <RoleField mount={mount} value={role} type={setRole} />
+          {given === undefined && <RoleField mount={mount} value={role} type={setRole} />}
           {known && !mayIssue && (
             <p className="hint">Your policies do not allow issuing certificates with this role.</p>
           )}

@@ -1,8 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { copiesOf } from '../../../api/copies.ts';
 import { ChoiceBar } from '../../../parts/choice-bar.tsx';
-import { CopyAs } from '../../../parts/copy-as.tsx';
 import type { OwnPageProps } from '../own-pages.ts';
 import { MountSettings } from '../settings/mount-settings.tsx';
 import { Authorities } from './authorities.tsx';
@@ -37,6 +35,5 @@ export const Pki = ({ mount }: OwnPageProps): ReactElement => (
     <NewCertificate mount={mount} />
     <GivenOut mount={mount} />
     <MountSettings mount={mount} type="pki" only="config/urls" />
-    <CopyAs forms={copiesOf({ path: `${mount}issuers`, does: 'list' })} />
   </>
 );

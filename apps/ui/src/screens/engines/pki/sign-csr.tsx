@@ -4,20 +4,25 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
 import { ask } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { copiesOfWrite } from '../../../api/copies.ts';
+import type { Copies } from '../../../api/copies.ts';
 import type { Responses } from '@coffer/api-types';
 import { ActForm } from '../../../parts/act-form.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';
 import { moment } from '../../../words/time.ts';
 import { TextField } from '../../identity/fields.tsx';
 import { RoleField } from '../role-field.tsx';
+import type { RoleFormProps } from '../role-field.tsx';
 import { Warnings } from '../settings/warnings.tsx';
 import { chainOf } from './issue-certificate.tsx';
 
 /** Certifies a key that stays with its owner, within the limits of a role. */
-export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
+export function SignCsr({ mount, role: given }: RoleFormProps): ReactElement {
   const queries = useQueryClient();
-  const [role, setRole] = useState('');
+  const [role, setRole] = useState(given ?? '');
+  const [copies, setCopies] = useState<Copies>({});
   const [csr, setCsr] = useState('');
   const [name, setName] = useState('');
   const [ttl, setTtl] = useState('');
@@ -33,6 +38,7 @@ export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
       ...(ttl.trim() === '' ? {} : { ttl: ttl.trim() }),
     };
     setReply(await ask('POST {pki}/sign/{role}', { pki: mount, role, csr, ...optional }));
+    setCopies(copiesOfWrite(path, { csr, ...optional }, new Set()));
     setCsr('');
     await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
@@ -40,7 +46,7 @@ export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
   return (
     <>
       <ActForm action="Sign" isReady={may(path, 'update') && csr.trim() !== ''} act={sign}>
-        <RoleField mount={mount} value={role} type={setRole} />
+        {given === undefined && <RoleField mount={mount} value={role} type={setRole} />}
         {known && !may(path, 'update') && <p className="hint">Your policies do not allow signing with this role.</p>}
         <LongText label="CSR" hint="The certificate signing request, in PEM." value={csr} type={setCsr} />
         <TextField
@@ -58,6 +64,7 @@ export function SignCsr({ mount }: { readonly mount: string }): ReactElement {
           </p>
           <Warnings warnings={reply.warnings ?? []} />
           <Told label="Certificate chain" text={chainOf(signed)} file="certificate.pem" />
+          <CopyAs forms={copies} />
         </>
       )}
     </>

@@ -7,6 +7,7 @@ import { isList } from '../../../engines/layouts/object-kind.ts';
 import type { ObjectKind } from '../../../engines/layouts/object-kind.ts';
 import { CopyAs } from '../../../parts/copy-as.tsx';
 import { Needs } from '../../../parts/needs.tsx';
+import { Credentials } from '../../credentials/credentials.tsx';
 import type { OwnPageProps } from '../own-pages.ts';
 import { ConnectionTest } from './connection-test.tsx';
 import { ObjectTable } from './object-table.tsx';
@@ -39,14 +40,14 @@ export const MountSettings = ({ mount, type, only, isOptional = true }: MountSet
 /** The page of a mount that has nothing but its settings. */
 export function SettingsPage({ mount, type }: OwnPageProps): ReactElement {
   const [first] = layoutOf(mount, type);
+  const path = mount + (first?.path ?? '');
+  const does = first && isList(first) ? 'list' : 'read';
+  const { may } = useCapabilities([path]);
   return (
     <>
       <MountSettings mount={mount} type={type} isOptional={false} />
-      {first && (
-        <CopyAs
-          forms={copiesOf({ path: mount + first.path.replace(/\/$/, ''), does: isList(first) ? 'list' : 'read' })}
-        />
-      )}
+      {!mount.startsWith('auth/') && <Credentials mount={mount} />}
+      {may(path, does) && <CopyAs forms={copiesOf({ path: path.replace(/\/$/, ''), does })} />}
     </>
   );
 }

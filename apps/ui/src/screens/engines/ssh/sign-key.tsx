@@ -2,17 +2,22 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { copiesOfWrite } from '../../../api/copies.ts';
+import type { Copies } from '../../../api/copies.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';
 import { readSshCertificate } from '../../../ssh/ssh-certificate.ts';
 import { listed, moment } from '../../../words/time.ts';
 import { FieldInput } from '../field-input.tsx';
 import { RoleField } from '../role-field.tsx';
+import type { RoleFormProps } from '../role-field.tsx';
 
 /** Certifies a public key, and says what the certificate allows. */
-export function SignKey({ mount }: { readonly mount: string }): ReactElement {
-  const [role, setRole] = useState('');
+export function SignKey({ mount, role: given }: RoleFormProps): ReactElement {
+  const [role, setRole] = useState(given ?? '');
+  const [copies, setCopies] = useState<Copies>({});
   const [key, setKey] = useState('');
   const [users, setUsers] = useState('');
   const [ttl, setTtl] = useState('');
@@ -22,20 +27,20 @@ export function SignKey({ mount }: { readonly mount: string }): ReactElement {
   const maySign = may(path, 'update');
   const sign = async (): Promise<void> => {
     setLine('');
-    const told = await askData('POST {ssh}/sign/{role}', {
-      ssh: mount,
-      role,
+    const body = {
       public_key: key.trim(),
       ...(users.trim() === '' ? {} : { valid_principals: users.split(',').map((user) => user.trim()) }),
       ...(ttl.trim() === '' ? {} : { ttl }),
-    });
+    };
+    const told = await askData('POST {ssh}/sign/{role}', { ssh: mount, role, ...body });
+    setCopies(copiesOfWrite(path, body, new Set()));
     setLine(told.signed_key.trim());
   };
   return (
     <section>
-      <h2>Sign a key</h2>
+      {given === undefined && <h2>Sign a key</h2>}
       <ActForm action="Sign" isReady={maySign && key.trim() !== ''} act={sign}>
-        <RoleField mount={mount} value={role} type={setRole} />
+        {given === undefined && <RoleField mount={mount} value={role} type={setRole} />}
         {known && !maySign && <p className="hint">Your policies do not allow signing with this role.</p>}
         <LongText
           label="Public key"
@@ -63,6 +68,7 @@ export function SignKey({ mount }: { readonly mount: string }): ReactElement {
         />
       </ActForm>
       {line !== '' && <Signed line={line} />}
+      {line !== '' && <CopyAs forms={copies} />}
     </section>
   );
 }

@@ -3,8 +3,10 @@ import type { ReactElement } from 'react';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { copiesOf } from '../../../api/copies.ts';
 import { ask, askData } from '../../../api/ask.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { Failure } from '../../../parts/failure.tsx';
 import { Needs } from '../../../parts/needs.tsx';
 import { Question } from '../../../parts/question.tsx';
@@ -60,6 +62,7 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       {may(code, 'read') && <Code mount={mount} name={name} periodSeconds={data?.period ?? USUAL_PERIOD_SECONDS} />}
       {may(code, 'update') && <CheckCode mount={mount} name={name} />}
       {!mayRead && <Needs what="Seeing its settings" capability="read" path={path} />}
+      {may(code, 'read') && <CopyAs forms={copiesOf({ path: code, does: 'read' })} />}
       {isLeaving && (
         <Question title={`Remove ${name}?`} action="Remove" takesAway act={remove} close={() => setLeaving(false)}>
           <p>The key is deleted permanently. Anyone who signs in with its codes needs a new key first.</p>

@@ -4,11 +4,13 @@ import { askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { ChoiceBar } from '../../../parts/choice-bar.tsx';
+import { CopyAs } from '../../../parts/copy-as.tsx';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';
 import { Well } from '../../../parts/well.tsx';
 import { fromBase64, toBase64 } from '../../../words/base64.ts';
 import { FieldInput } from '../field-input.tsx';
+import { copiesOfUse } from './copies-of-use.ts';
 import { folderOf, usesHmac, usesOf } from './transit-key.ts';
 import type { KeyUse, TransitKey } from './transit-key.ts';
 import { required } from '../../../api/required.ts';
@@ -34,6 +36,7 @@ export function UseKey({ mount, name, transitKey }: UseKeyProps): ReactElement |
   const use = allowed.find((each) => each === wanted) ?? allowed[0];
   if (use === undefined) return null;
   const asked = { transit: mount, name, ...(context === '' ? {} : { context: toBase64(context) }) };
+  const signature = transitKey && usesHmac(transitKey) ? 'hmac' : 'signature';
   const [Work, label] = [WORKS[use], `Operation with ${name}`];
   return (
     <>
@@ -53,7 +56,8 @@ export function UseKey({ mount, name, transitKey }: UseKeyProps): ReactElement |
           />
         </div>
       )}
-      <Work key={use} asked={asked} signature={transitKey && usesHmac(transitKey) ? 'hmac' : 'signature'} />
+      <Work key={use} asked={asked} signature={signature} />
+      <CopyAs forms={copiesOfUse(pathOf(use), use, signature, asked.context)} />
     </>
   );
 }

@@ -1,0 +1,96 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueries } from '@tanstack/react-query';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { authoritiesQuery } from '../../certificates/authorities.ts';
+import { isEnding } from '../../certificates/use-certificates.ts';
+import type { Certificate } from '../../certificates/use-certificates.ts';
+import { nowMs } from '../../clock.ts';
+import { LongTable } from '../../parts/long-table.tsx';
+import { lasts, moment } from '../../words/time.ts';
+import { CertificateDetails } from './certificate-details.tsx';
+import { RevokeCertificate } from './revoke-certificate.tsx';
+import './certificates.css';
+
+/** Four bytes tell certificates of one name apart. */
+const SERIAL_SHOWN = 11;
+
+const HEAD = (
+  <>
+    <th>Name</th>
+    <th className="wide">Serial number</th>
+    <th className="wide">Issuer</th>
+    <th className="wide">Mount</th>
+    <th className="wide">Valid until</th>
+    <th className="n">Expires in</th>
+    <th>
+      <span className="hide">Action</span>
+    </th>
+  </>
+);
+
+/** Certificates, each with its details and the way to revoke it. */
+export function CertificateTable({ certificates }: { readonly certificates: readonly Certificate[] }): ReactElement {
+  const byKey = new Map(certificates.map((one) => [one.mount + one.serial, one]));
+  const mounts = [...new Set(certificates.map(({ mount }) => mount))].sort();
+  const { may } = useCapabilities(mounts.map((mount) => `${mount}revoke`));
+  const issuers = useQueries({ queries: mounts.map(authoritiesQuery) });
+  const authorities = new Set(issuers.flatMap(({ data = [] }) => data.map(({ mount, serial }) => mount + serial)));
+  const [open, setOpen] = useState<string>();
+  const [revoking, setRevoking] = useState<Certificate>();
+  const row = (key: string): ReactElement | null => {
+    const one = byKey.get(key);
+    if (!one) return null;
+    // The server puts no authority on its own CRL.
+    const isRevocable = !authorities.has(key) && !issuers.some(({ isPending }) => isPending);
+    return (
+      <>
+        <tr>
+          <th scope="row">
+            <button
+              type="button"
+              className="link"
+              aria-expanded={open === key}
+              onClick={() => setOpen(open === key ? undefined : key)}
+            >
+              {one.name}
+            </button>{' '}
+            {authorities.has(key) && <small>CA</small>}
+          </th>
+          <td className="wide">
+            <code>{one.serial.slice(0, SERIAL_SHOWN)}…</code>
+          </td>
+          <td className="wide">{one.issuer}</td>
+          <td className="wide">{one.mount}</td>
+          <td className="wide">{moment(one.toMs)}</td>
+          <td className={isEnding(one, nowMs()) ? 'n warn' : 'n'}>{lasts((one.toMs - nowMs()) / 1000)}</td>
+          <td className="n">
+            {isRevocable && may(`${one.mount}revoke`, 'update') && (
+              <button
+                type="button"
+                className="link danger"
+                aria-label={`Revoke ${one.name}, ${one.serial}`}
+                onClick={() => setRevoking(one)}
+              >
+                Revoke
+              </button>
+            )}
+          </td>
+        </tr>
+        {open === key && (
+          <tr className="below">
+            <td colSpan={7}>
+              <CertificateDetails {...one} />
+            </td>
+          </tr>
+        )}
+      </>
+    );
+  };
+  return (
+    <div className="certificates">
+      <LongTable names={[...byKey.keys()]} head={HEAD} row={row} />
+      {revoking && <RevokeCertificate {...revoking} close={() => setRevoking(undefined)} />}
+    </div>
+  );
+}

@@ -1,0 +1,27 @@
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ask } from '../../api/ask.ts';
+import type { Certificate } from '../../certificates/use-certificates.ts';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+
+type RevokeProps = Pick<Certificate, 'mount' | 'serial' | 'name'> & { readonly close: () => void };
+
+/** Asks before a certificate is revoked. */
+export function RevokeCertificate({ mount, serial, name, close }: RevokeProps): ReactElement {
+  const queries = useQueryClient();
+  const revoke = async (): Promise<void> => {
+    const response = await ask('POST {pki}/revoke', { pki: mount, serial_number: serial });
+    // An expired certificate is not revoked, which only a warning says.
+    say([...(response?.data ? [`Revoked the certificate of ${name}.`] : []), ...(response?.warnings ?? [])].join(' '));
+    await queries.invalidateQueries({ queryKey: ['certificates', mount] });
+  };
+  return (
+    <Question title={`Revoke the certificate of ${name}?`} action="Revoke" takesAway act={revoke} close={close}>
+      <p>
+        The certificate is added to the CRL, and OCSP reports it as revoked. Clients that check neither accept it until
+        it expires. This cannot be undone.
+      </p>
+    </Question>
+  );
+}
