@@ -137,6 +137,7 @@ describe('a developer in a namespace', () => {
     await press(ann, /^Edit/);
     await ann.getByLabel('New value of key').fill('approved-value');
     await press(ann, 'Save');
+    await ann.getByLabel('Reason').fill('Für 100% 🔑');
     await press(ann, 'Request approval');
     await press(ann, 'Close');
     await generateCredentials();
@@ -151,6 +152,7 @@ describe('a developer in a namespace', () => {
     await ann.evaluate(() => dispatchEvent(new Event('focus')));
     await ann.getByRole('link', { name: 'Approvals' }).click();
     await ann.getByRole('region', { name: 'Your requests' }).getByRole('link', { name: 'Change secret/prod' }).click();
+    await see(ann, 'Für 100% 🔑');
     await press(ann, 'Run…');
     await press(ann, 'Run');
     await see(ann, 'The request has run.');

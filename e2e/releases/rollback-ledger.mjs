@@ -67,7 +67,13 @@ export class Ledger {
   /** On this build, last. A write that this build held still notices that its object has changed. */
   async releaseHeldWrites() {
     for (const rewrite of this.#rewrites) await rewrite();
-    for (const { path, token, wasNew } of this.#held) {
+    for (const { path, token, accessor, wasNew } of this.#held) {
+      const approver = { token: this.#logins.approver.client_token };
+      const review = await this.#site.must('POST', 'sys/control-group/review', { accessor }, approver);
+      assert.deepEqual(
+        review.data.changes.map(({ key }) => key),
+        ['by'],
+      );
       await this.#site.must('PUT', path, { by: 'another' });
       const { body } = await this.#site.request('POST', 'sys/wrapping/unwrap', undefined, { token });
       if (wasNew) assert.match(String(body.errors), /changed/);
@@ -119,7 +125,7 @@ export class Ledger {
     const as = (name) => ({ token: this.#logins[name].client_token });
     await this.#site.must('PUT', path, { by: 'root' });
     const { token, accessor } = (await this.#site.must('PUT', path, { by: 'requester' }, as('requester'))).wrap_info;
-    this.#held.push({ path, token, wasNew });
+    this.#held.push({ path, token, accessor, wasNew });
     this.#rewrites.push(() => this.#site.must('POST', 'sys/control-group/authorize', { accessor }, as('approver')));
     this.#checks.push(async (send) => {
       const { data } = (await send('POST', 'sys/control-group/request', { accessor })).body;

@@ -7,9 +7,9 @@ export const CLOSED_STATUSES = ['rejected', 'withdrawn', 'revoked', 'expired', '
 /** How a held request ended. */
 export interface Outcome {
   readonly status: (typeof CLOSED_STATUSES)[number];
-  /** Who rejected or withdrew it. */
+  /** The client that rejected or withdrew it. */
   readonly by?: { readonly entityId: string; readonly clientName: string };
-  /** Why they did, or why it failed. */
+  /** Its reason, or that of a failure. */
   readonly reason?: string | undefined;
 }
 

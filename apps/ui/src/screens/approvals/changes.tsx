@@ -26,8 +26,10 @@ function versionsText({ secret, versions, current_version: current }: Review): s
         : `Compared with version ${String(current)}.`;
   if (versions.length === 0) return 'It affects no version that has data.';
   const named = `${versions.length === 1 ? 'version' : 'versions'} ${versions.join(', ')}`;
-  if (secret?.action === 'undelete') return `It restores ${named}.`;
-  return secret?.action === 'delete' ? `It deletes ${named}, which can be undone.` : `It destroys ${named} for good.`;
+  // Release 0.4.0 did not record the action.
+  if (!secret) return `It affects ${named}.`;
+  if (secret.action === 'undelete') return `It restores ${named}.`;
+  return secret.action === 'delete' ? `It deletes ${named}, which can be undone.` : `It destroys ${named} for good.`;
 }
 
 const KeyTable = ({ rows, hasValues }: { readonly rows: KeyChanges; readonly hasValues: boolean }): ReactElement => (
@@ -36,7 +38,7 @@ const KeyTable = ({ rows, hasValues }: { readonly rows: KeyChanges; readonly has
       <tr>
         <th>Key</th>
         <th>Change</th>
-        {hasValues && <th colSpan={2}>Value</th>}
+        {hasValues && <th>Value</th>}
       </tr>
     </thead>
     <tbody>
@@ -47,7 +49,7 @@ const KeyTable = ({ rows, hasValues }: { readonly rows: KeyChanges; readonly has
           </th>
           <td data-change={change}>{LABELS[change]}</td>
           {hasValues && (
-            <td colSpan={2}>
+            <td>
               {from !== undefined && <del>{displayJson(from)}</del>}
               {to !== undefined && <ins>{displayJson(to)}</ins>}
             </td>
