@@ -588,7 +588,7 @@ tasks:
   interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }
   interface/setup: { tier: rotating, seconds: 68, needs: [chromium, netns, postgresql, slapd] }
   interface/snapshots: { tier: rotating, seconds: 14, needs: [chromium, curl, netns] }
-  interface/start-page: { tier: rotating, seconds: 40, needs: [chromium, netns, postgresql] }
+  interface/start-page: { tier: rotating, seconds: 50, needs: [chromium, netns, postgresql] }
   interface/tabs: { tier: rotating, seconds: 23, needs: [chromium, netns] }
   interface/tasks: { tier: core, seconds: 106, needs: [chromium, curl, netns] }
   interface/tools: { tier: rotating, seconds: 56, needs: [chromium, netns] }

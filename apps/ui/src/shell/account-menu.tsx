@@ -21,7 +21,7 @@ function endOf(session: Session | undefined): string {
   return leftMs < SESSION_MS_MAX ? `${lasts(leftMs / 1000)} left` : `expires after ${lasts(IDLE_MS_MAX / 1000)} idle`;
 }
 
-/** Who is signed in. It opens the account, the manual, the theme and the lock. */
+/** The user's name, which opens the account, the manual, the theme and the lock. */
 export function AccountMenu({ session, lock, navigated }: AccountMenuProps): ReactElement {
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);

@@ -13,7 +13,7 @@ import { OwnSecrets } from './own-secrets.tsx';
 import { Waiting } from './waiting.tsx';
 import './overview.css';
 
-/** Who may use one of these sees the state of the cluster or the namespace. */
+/** A token with access to one of these sees the state of the cluster or the namespace. */
 const OPERATOR_PATHS = [
   'sys/storage/raft/autopilot/state',
   'sys/storage/raft/snapshot-auto/config/',
