@@ -18,7 +18,7 @@ export interface Side {
   readonly place: Place;
   /** To its data. */
   readonly access: PathAccess;
-  /** What was learnt of it. `absent`: it does not exist, or its latest version is deleted. */
+  /** The part that could be read. `absent`: it does not exist, or its latest version is deleted. */
   readonly seen: 'values' | 'keys' | 'absent' | 'nothing';
   /** The latest; 0 if there is none, and undefined if it is unknown. */
   readonly version: number | undefined;
