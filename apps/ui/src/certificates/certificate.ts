@@ -38,9 +38,10 @@ const extensionOf = ({ extensions }: TBSCertificate, oid: string): ArrayBuffer |
 function alternativeNames(certificate: TBSCertificate): readonly string[] {
   const value = extensionOf(certificate, id_ce_subjectAltName);
   const names = value ? [...AsnConvert.parse(value, SubjectAlternativeName)] : [];
-  return [...names.flatMap(
-    (name) => name.dNSName ?? name.rfc822Name ?? name.uniformResourceIdentifier ?? name.iPAddress ?? [],
-  );
+  return [
+    ...names.flatMap((name) => name.dNSName ?? name.rfc822Name ?? name.uniformResourceIdentifier ?? []),
+    ...names.flatMap((name) => name.iPAddress ?? []),
+  ];
 }
 
 /** @throws Error for what is no certificate */
