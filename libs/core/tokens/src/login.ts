@@ -65,10 +65,9 @@ export async function logIn(
     throw badRequest('batch tokens cannot have "num_uses" set, and token_num_uses limits the tokens of this login');
   const boundCidrs = boundCidrsOf(login, from);
   const nowMs = deps.clock.nowMs();
-  const { system } = live.context;
   const decided = decideTtl({
-    defaultTtlSeconds: system.defaultLeaseTtlSeconds(),
-    maxTtlSeconds: system.maxLeaseTtlSeconds(),
+    defaultTtlSeconds: live.context.system.defaultLeaseTtlSeconds(),
+    maxTtlSeconds: live.context.system.maxLeaseTtlSeconds(),
     wantedTtlSeconds: parameters.ttlSeconds,
     wantedMaxTtlSeconds: parameters.maxTtlSeconds,
     periodSeconds: parameters.periodSeconds,

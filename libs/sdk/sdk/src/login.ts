@@ -11,7 +11,7 @@ export interface AliasClaim {
 export interface LoginAuth {
   /** Appended to the mount's path for `display_name`: `ann` → `userpass-ann`. */
   readonly displayName: string;
-  /** Who logged in, where `displayName` does not say it: `worker` in `worker (AppRole)`. Never the client's choice. */
+  /** The client's verified name, where `displayName` does not say it: `worker` in `worker (AppRole)`. */
   readonly subject?: string;
   readonly policies: readonly string[];
   /** What the auth method itself knows of the login, for the token; for the alias that is `alias.metadata`. */

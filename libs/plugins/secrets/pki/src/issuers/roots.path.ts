@@ -75,13 +75,8 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
         const isNext = pattern === 'root/rotate/:exported' && !sent.issuer_name && !(await lookUpIssuer(view, 'next'));
         const name = isNext ? 'next' : sent.issuer_name;
         await checkIssuerName(view, name);
-        const validity = validityFor(
-          pki,
-          { ...TIME_RULES, not_before_duration: sent.not_before_duration },
-          sent,
-          nowMs,
-          warn,
-        );
+        const rules = { ...TIME_RULES, not_before_duration: sent.not_before_duration };
+        const validity = validityFor(pki, rules, sent, nowMs, warn);
         const { id: keyId, key } = await keyFor(pki, sent, context);
         const { parts, names } = authorityNames(sent);
         const details = pathLengthDetails(sent);
