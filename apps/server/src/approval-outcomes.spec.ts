@@ -1,6 +1,7 @@
 import type { Operation } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import { ManualClock, until } from '@coffer/testing';
+import { jest } from '@jest/globals';
 import { wholeNode } from './whole-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
@@ -61,4 +62,15 @@ it('keeps 100 outcomes for each requester, until 7 days pass or the namespace is
   await settled('control-group/requester/', 101);
   await clock.leap(7 * 24 * 3_600_000);
   await settled('control-group/', 0);
+});
+
+it('lists requests without visiting each namespace again', async () => {
+  const list = async () => (await send('sys/control-group/reviews/', {}, rootToken, 'list')).data.keys as unknown[];
+  const first = await (await requesterIn('c', 'dan')).hold();
+  expect(await list()).toEqual([first]);
+  const second = await (await requesterIn('d', 'eve')).hold();
+  await send('c/auth/token/revoke-accessor', { accessor: first });
+  const scans = jest.spyOn(store, 'keys');
+  expect(await list()).toEqual([second]);
+  expect(scans.mock.calls.filter(([{ from }]) => from.includes('wrapping/response/'))).toEqual([]);
 });

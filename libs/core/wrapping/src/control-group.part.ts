@@ -5,6 +5,7 @@ import { pendingRequestsPath } from './pending-requests.path.ts';
 import { resolveRequestPaths } from './resolve-request.path.ts';
 import { reviewPaths } from './review.path.ts';
 import type { ReviewDeps } from './review.path.ts';
+import { StoredRequests } from './stored-requests.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
 const paths: readonly PathDeclaration<ReviewDeps>[] = [
@@ -29,7 +30,8 @@ export const controlGroups = definePart({
     router,
     mounts,
     quotas,
-    backend: barrier,
+    requests: new StoredRequests({ backend: barrier, tokens, namespaces }),
   }),
+  stop: ({ requests }) => requests.stop(),
   paths,
 });

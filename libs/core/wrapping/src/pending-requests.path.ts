@@ -1,51 +1,17 @@
 import { coreContext, countsFor, hasSudo, isApproved } from '@coffer/core-authorizer';
-import { isNowhere } from '@coffer/core-router';
-import type { NamespaceTree, TokenStore } from '@coffer/core-api';
-import { RequestError, definePath, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { Infer, NamespaceRef, PathDeclaration } from '@coffer/sdk';
-import type { ParsingBackend } from '@coffer/storage';
+import { definePath, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { roleOf } from './participants.ts';
 import type { RequestRecord } from './request-record.ts';
 import { validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
-import { heldRequestsIn } from './wrapping-service.ts';
 import { pendingShape } from './responses.ts';
+import type { StoredRequests } from './stored-requests.ts';
 
 /** What the list of pending requests needs. */
 export interface PendingRequestDeps extends ApprovalDeps {
-  /** Read beside the request's transaction, which would conflict with every response that is wrapped meanwhile. */
-  readonly backend: Pick<ParsingBackend, 'keys' | 'getParsed'>;
-  readonly tokens: Pick<TokenStore, 'bySaltedId'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve' | 'refuseClosed'>;
-}
-
-/** False for a namespace that is locked or being deleted. */
-async function isOpen({ namespaces }: PendingRequestDeps, namespace: NamespaceRef): Promise<boolean> {
-  try {
-    await namespaces().refuseClosed({ namespace, path: '' });
-    return true;
-  } catch (error) {
-    if (error instanceof RequestError && ['locked', 'no-route'].includes(error.code)) return false;
-    throw error;
-  }
-}
-
-/** A namespace and its open descendants: a policy can require its own groups' approval there. */
-export async function* namespacesFrom(deps: PendingRequestDeps, namespace: NamespaceRef): AsyncGenerator<NamespaceRef> {
-  yield namespace;
-  for (const name of await deps.namespaces().childNames(namespace)) {
-    const { namespace: child } = await deps.namespaces().resolve(`${namespace.path}${name}/`, '');
-    if (!isNowhere(child) && (await isOpen(deps, child))) yield* namespacesFrom(deps, child);
-  }
-}
-
-/** The requests that wait in one namespace. */
-export async function* pendingIn(deps: PendingRequestDeps, namespace: NamespaceRef): AsyncGenerator<RequestRecord> {
-  for await (const { saltedId, wrapped } of heldRequestsIn(deps.backend, namespace)) {
-    const holder = await deps.tokens.bySaltedId(saltedId);
-    if (holder) yield { ...wrapped, held: { ...wrapped.held, data: {} }, accessor: holder.accessor };
-  }
+  readonly requests: StoredRequests;
 }
 
 /** Never the data of the request, which may hold secrets. */
@@ -86,12 +52,11 @@ export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePa
       const seesAll = hasSudo(context);
       const { after = '', limit } = pageOf(fields);
       const visible = [];
-      for await (const namespace of namespacesFrom(deps, request.namespace))
-        for await (const record of pendingIn(deps, namespace)) {
-          if (record.accessor <= after) continue;
-          const role = await roleOf(deps, record.held, caller);
-          if (seesAll || role !== 'none') visible.push({ accessor: record.accessor, record, role });
-        }
+      for await (const record of deps.requests.pending(request.namespace)) {
+        if (record.accessor <= after) continue;
+        const role = await roleOf(deps, record.held, caller);
+        if (seesAll || role !== 'none') visible.push({ accessor: record.accessor, record, role });
+      }
       const page = visible.sort((a, b) => (a.accessor < b.accessor ? -1 : 1)).slice(0, limit);
       const details: [string, Infer<typeof pendingShape>][] = [];
       for (const { accessor, record, role } of page)

@@ -1,8 +1,7 @@
 import { hash } from 'node:crypto';
 import type { EventSender, Mounts, NamespaceTree, PartContext } from '@coffer/core-api';
-import { encodeJson, keyPages, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-records';
+import { encodeJson, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-records';
 import { DueIndex, DueQueue, EMPTY } from '@coffer/core-scheduler';
-import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Outcome, RequestRecord } from './request-record.ts';
 
@@ -19,7 +18,7 @@ const KEPT_MS = 7 * 24 * 3_600_000;
 const KEPT_PER_REQUESTER = 100;
 const KEYS_PER_PAGE = 500;
 
-const OUTCOMES = 'sys/control-group/outcome/';
+export const OUTCOMES = 'sys/control-group/outcome/';
 /** Storage keys are not encrypted. */
 const keyOf = (accessor: string): string => placeOfId(accessor) + OUTCOMES + hash('sha256', accessor, 'base64url');
 /** Both indexes name the keys of outcomes, by when they are deleted. */
@@ -27,7 +26,7 @@ const DUE = new DueIndex('sys/control-group/due/');
 const byRequester = ({ held }: RequestRecord): DueIndex =>
   new DueIndex(`${placeOf(held.namespace.id)}sys/control-group/requester/${held.entityId}/`);
 
-const parseRecord = (bytes: Uint8Array): RequestRecord => parseFrozen(bytes) as RequestRecord;
+export const parseRecord = (bytes: Uint8Array): RequestRecord => parseFrozen(bytes) as RequestRecord;
 
 async function remove(tx: Transaction, key: string, dueMs: number): Promise<void> {
   tx.delete(DUE.key(dueMs, key));
@@ -128,15 +127,6 @@ export class RequestHistory {
 
   async find(tx: Transaction, accessor: string): Promise<RequestRecord | undefined> {
     return tx.getParsed(keyOf(accessor), parseRecord);
-  }
-
-  async *closedIn({ id }: NamespaceRef): AsyncGenerator<RequestRecord> {
-    const { barrier } = this.#deps;
-    for await (const keys of keyPages(barrier, placeOf(id) + OUTCOMES, KEYS_PER_PAGE))
-      for (const key of keys) {
-        const record = await barrier.getParsed(key, parseRecord);
-        if (record) yield record;
-      }
   }
 
   async #put(tx: Transaction, record: Required<RequestRecord>): Promise<void> {

@@ -1,5 +1,5 @@
 import { coreContext, mfaFor, permits } from '@coffer/core-authorizer';
-import type { Access } from '@coffer/core-api';
+import type { Access, NamespaceTree } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
 import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
@@ -7,7 +7,7 @@ import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
 import { BORROWS_RULES, callerRole, isBoundTo, principalOf, unwrapBy } from './participants.ts';
 import type { Role } from './participants.ts';
-import { describeRequest, namespacesFrom, pendingIn } from './pending-requests.path.ts';
+import { describeRequest } from './pending-requests.path.ts';
 import type { PendingRequestDeps } from './pending-requests.path.ts';
 import type { RequestRecord } from './request-record.ts';
 import { reviewResponse, summaryShape } from './responses.ts';
@@ -15,7 +15,9 @@ import { NO_CHANGES, reviewChanges } from './review-changes.ts';
 import type { ChangeDeps } from './review-changes.ts';
 import { AUTHORIZE } from './valid-approvals.ts';
 
-export type ReviewDeps = PendingRequestDeps & ControlGroups & ChangeDeps;
+export interface ReviewDeps extends PendingRequestDeps, ControlGroups, ChangeDeps {
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'refuseClosed'>;
+}
 
 const STATUS = 'sys/control-group/request';
 const PENDING = 'sys/control-group/requests/';
@@ -109,10 +111,8 @@ async function review(deps: ReviewDeps, accessor: string | undefined, withValues
 }
 
 async function* recordsFor(deps: ReviewDeps, withClosed: boolean, { request }: RequestContext) {
-  for await (const namespace of namespacesFrom(deps, request.namespace)) {
-    yield* pendingIn(deps, namespace);
-    if (withClosed) yield* deps.wrapping.history.closedIn(namespace);
-  }
+  yield* deps.requests.pending(request.namespace);
+  if (withClosed) yield* deps.requests.closed(request.namespace);
 }
 
 const fields = {

@@ -10,7 +10,7 @@ import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
 import { isApproved } from '@coffer/core-authorizer';
-import { encodeJson, keyPages, placeOf, placeOfId } from '@coffer/core-records';
+import { encodeJson, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type {
   Authorizer,
@@ -22,7 +22,7 @@ import type {
   Wrapping,
   WrappingImport,
 } from '@coffer/core-api';
-import type { ParsingBackend, Transaction } from '@coffer/storage';
+import type { Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
 import { reasonOf } from './reason.ts';
 import type { RequestHistory } from './request-history.ts';
@@ -55,7 +55,7 @@ export const NOT_PENDING = 'invalid accessor: expected the accessor of a pending
 
 const invalid = (): RequestError => badRequest('wrapping token is not valid or does not exist');
 
-const WRAPPED = 'sys/wrapping/response/';
+export const WRAPPED = 'sys/wrapping/response/';
 const wrappedKey = (saltedId: string): string => placeOfId(saltedId) + WRAPPED + saltedId;
 
 /** An answer as kept, with what `lookup` tells of it. */
@@ -81,26 +81,12 @@ export type WrappedRequest = WrappedResponse & { readonly held: HeldRequest };
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Numbers stay as they were sent. */
-const parseWrapped = (bytes: Uint8Array): WrappedResponse => parseExactJson(decoder.decode(bytes)) as WrappedResponse;
+export const parseWrapped = (bytes: Uint8Array): WrappedResponse =>
+  parseExactJson(decoder.decode(bytes)) as WrappedResponse;
 
 function deleteWrapped(tx: Transaction, saltedId: string, wrapped: WrappedResponse | undefined): void {
   tx.delete(wrappedKey(saltedId));
   if (wrapped?.charge) tx.delete(chargeKey(saltedId, wrapped.charge));
-}
-
-const KEYS_PER_PAGE = 500;
-
-/** The requests that are held in a namespace, by the salted ids of their wrapping tokens, which may have expired. */
-export async function* heldRequestsIn(
-  reader: Pick<ParsingBackend, 'keys' | 'getParsed'>,
-  namespace: NamespaceRef,
-): AsyncGenerator<{ readonly saltedId: string; readonly wrapped: WrappedRequest }> {
-  const prefix = placeOf(namespace.id) + WRAPPED;
-  for await (const keys of keyPages(reader, prefix, KEYS_PER_PAGE))
-    for (const key of keys) {
-      const wrapped = await reader.getParsed(key, parseWrapped);
-      if (wrapped?.held) yield { saltedId: key.slice(prefix.length), wrapped: { ...wrapped, held: wrapped.held } };
-    }
 }
 
 /** A folder has a slash at its end, however it was asked for. */

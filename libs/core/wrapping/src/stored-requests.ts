@@ -1,0 +1,81 @@
+import type { NamespaceTree, TokenStore } from '@coffer/core-api';
+import { namespaceIdOfKey } from '@coffer/core-records';
+import { isWithin } from '@coffer/core-router';
+import { loopShare } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { ParsingBackend } from '@coffer/storage';
+import { OUTCOMES, parseRecord } from './request-history.ts';
+import { RequestIndex } from './request-index.ts';
+import type { RequestRecord } from './request-record.ts';
+import { WRAPPED, parseWrapped } from './wrapping-service.ts';
+
+interface StoredRequestsDeps {
+  /** Read beside the request's transaction, which would conflict with every response that is wrapped meanwhile. */
+  readonly backend: Pick<ParsingBackend, 'keys' | 'getParsed' | 'subscribe'>;
+  readonly tokens: Pick<TokenStore, 'bySaltedId'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve' | 'refuseClosed'>;
+}
+
+/** Lists the requests of a namespace and its open descendants: a policy can require its own groups' approval there. */
+export class StoredRequests {
+  readonly #deps: StoredRequestsDeps;
+  readonly #pending: RequestIndex;
+  readonly #closed: RequestIndex;
+
+  constructor(deps: StoredRequestsDeps) {
+    this.#deps = deps;
+    this.#pending = new RequestIndex(deps, WRAPPED);
+    this.#closed = new RequestIndex(deps, OUTCOMES);
+  }
+
+  /** Without their data. */
+  async *pending(namespace: NamespaceRef): AsyncGenerator<RequestRecord> {
+    const keys = await this.#pending.keys();
+    for await (const key of this.#within(namespace, keys)) {
+      const wrapped = await this.#deps.backend.getParsed(key, parseWrapped);
+      if (!wrapped?.held) {
+        keys.delete(key);
+        continue;
+      }
+      const holder = await this.#deps.tokens.bySaltedId(key.slice(key.indexOf(WRAPPED) + WRAPPED.length));
+      if (holder) yield { ...wrapped, held: { ...wrapped.held, data: {} }, accessor: holder.accessor };
+    }
+  }
+
+  async *closed(namespace: NamespaceRef): AsyncGenerator<RequestRecord> {
+    const keys = await this.#closed.keys();
+    for await (const key of this.#within(namespace, keys)) {
+      const record = await this.#deps.backend.getParsed(key, parseRecord);
+      if (record) yield record;
+      else keys.delete(key);
+    }
+  }
+
+  stop(): void {
+    this.#pending.clear();
+    this.#closed.clear();
+  }
+
+  async *#within(ancestor: NamespaceRef, keys: ReadonlySet<string>): AsyncGenerator<string> {
+    for (const [id, ofNamespace] of Map.groupBy(keys, namespaceIdOfKey)) {
+      const namespace = await this.#deps.namespaces().byId(id);
+      if (!namespace || !isWithin(namespace, ancestor) || !(await this.#isOpen(namespace))) continue;
+      for (const key of ofNamespace) {
+        await loopShare();
+        yield key;
+      }
+    }
+  }
+
+  /** False for a namespace that is locked or being deleted. */
+  async #isOpen(namespace: NamespaceRef): Promise<boolean> {
+    try {
+      await this.#deps.namespaces().refuseClosed({ namespace, path: '' });
+      return true;
+    } catch (error) {
+      if (error instanceof RequestError && ['locked', 'no-route'].includes(error.code)) return false;
+      throw error;
+    }
+  }
+}
