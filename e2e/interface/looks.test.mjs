@@ -12,10 +12,12 @@ import { openChromium } from '../harness/chromium.mjs';
 import { Cluster, must, startDevServer } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
 import { eventually, root } from '../harness/program.mjs';
-import { signInByToken } from './person.mjs';
+import { signIn, signInByToken } from './person.mjs';
 import { Pictures, isRenewed, landmarksOf } from './pictures.mjs';
 import { SCREENS, fillScreens } from './screens.mjs';
 import { hasClock, openStillPage, stoppedClock, hideChance } from './still.mjs';
+import { TEAM_SCREENS, fillTeamScreens } from './team-screens.mjs';
+import { PASSWORD } from './team.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const WIDTHS = [390, 1024, 1440];
@@ -90,6 +92,17 @@ describe('the screens of the web interface', () => {
     assert.deepEqual(await pictures.compare(name, views), []);
   }
 
+  async function visit(name, { at, there, open }) {
+    await page.goto(`${server.url}/ui/${at}`);
+    await page.getByText(there).or(page.getByLabel(there)).filter({ visible: true }).first().waitFor();
+    await open?.(page);
+    await page.waitForLoadState('networkidle');
+    // On a busy machine, the network can be idle between two rounds of requests.
+    await page.locator('.wait').first().waitFor({ state: 'detached' });
+    // Buttons appear when the token's capabilities have arrived, which no indicator shows.
+    await eventually(`the screen ${name} matches its picture`, () => look(name).then(() => true), 60_000);
+  }
+
   it('are all listed', () => {
     const routes = globSync('apps/ui/src/{router.tsx,screens/*/routes.ts}', { cwd: root }).flatMap((file) => [
       ...readFileSync(join(root, file), 'utf8').matchAll(/\bpath: '(\/[^']*)'/g),
@@ -111,17 +124,23 @@ describe('the screens of the web interface', () => {
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
 
-  for (const [name, { at, there, open }] of Object.entries(SCREENS))
-    it(`look well: ${name}`, async () => {
-      await page.goto(`${server.url}/ui/${at}`);
-      await page.getByText(there).or(page.getByLabel(there)).filter({ visible: true }).first().waitFor();
-      await open?.(page);
-      await page.waitForLoadState('networkidle');
-      // On a busy machine, the network can be idle between two rounds of requests.
-      await page.locator('.wait').first().waitFor({ state: 'detached' });
-      // Buttons appear when the token's capabilities have arrived, which no indicator shows.
-      await eventually(`the screen ${name} matches its picture`, () => look(name).then(() => true), 60_000);
-    });
+  for (const [name, screen] of Object.entries(SCREENS)) it(`look well: ${name}`, () => visit(name, screen));
+
+  describe('with ordinary policies', () => {
+    const newPage = async () => {
+      await page.context().close();
+      page = await openStillPage(browser);
+    };
+    before(() => fillTeamScreens(server));
+    after(newPage);
+
+    for (const [user, screens] of Object.entries(TEAM_SCREENS))
+      it(`look well: ${user}`, async () => {
+        await newPage();
+        await signIn(page, `${server.url}/ui/?namespace=shop`, user, PASSWORD);
+        for (const [name, screen] of Object.entries(screens)) await visit(`${user}-${name}`, screen);
+      });
+  });
 
   it('look well: a new cluster', async () => {
     const press = async (name) => {

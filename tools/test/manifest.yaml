@@ -582,6 +582,7 @@ tasks:
   interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
   interface/partial-access: { tier: rotating, seconds: 50, needs: [chromium, netns] }
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/promotion: { tier: rotating, seconds: 50, needs: [chromium, netns] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
