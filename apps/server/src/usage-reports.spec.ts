@@ -151,7 +151,11 @@ describe('policies', () => {
     const token = await tokenWith('browse', rule('kv/metadata/*', 'list delete') + rule('sys/policy/*', 'list'));
     await get('sys/secrets/search', token);
     for (const exact_paths of [false, true])
-      expect((await post(`${USAGE}browse`, { exact_paths })).proposal).toBe(rule('kv/metadata/*', 'list'));
+      expect(await post(`${USAGE}browse`, { exact_paths })).toMatchObject({
+        proposal: rule('kv/metadata/*', 'list'),
+        gaps: [],
+      });
+    expect(await post(`${REPLAY}browse`, { policy: '' })).toMatchObject({ gaps: [expect.stringContaining('search')] });
   });
 
   it("replays requests with the token's other policies", async () => {

@@ -188,9 +188,13 @@ describe('a created token', () => {
   });
 
   it('is no longer as a batch token, if its creator has no conditions', async () => {
-    const { token } = await user(CREATE);
+    const { token, name } = await user(CREATE);
     const make = (by: string) => created(by, 'auth/token/create-orphan', { type: 'batch', ttl: 60 });
-    const { auth } = await server.write('auth/token/create/user', { entity_alias: 'plain', policies: ['base'] });
+    // A batch token holds its client's name.
+    const { auth } = await server.write('auth/token/create/user', {
+      entity_alias: 'x'.repeat(name.length),
+      policies: ['base'],
+    });
     expect(await make(token)).toHaveLength((await make(auth.client_token)).length);
   });
 

@@ -24,7 +24,7 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
   unauthenticated: true,
   optionalToken: true,
   rootNamespaceOnly: false,
-  checksOtherPaths: 'folders',
+  checksOtherPaths: 'search',
   read: {
     summary: 'Find secrets',
     response: searchResponse,

@@ -86,7 +86,7 @@ async function report<Edit extends { readonly text: string }>(
     const usage = await PolicyUsage.of(deps, request, policy, groups);
     const edited = await edit(usage);
     const found = await usage.regressions(edited.text);
-    const { indirect } = usage;
+    const indirect = usage.indirectFor(edited.text);
     const gaps = [
       ...coverage.gaps,
       usage.unattributed > 0 &&

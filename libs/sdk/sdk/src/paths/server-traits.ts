@@ -34,7 +34,8 @@ export interface ServerTraits {
   readonly harmless?: true | 'reads';
   /**
    * Its handlers use the caller's rights on paths that the audit log does not name, so policy usage reports are
-   * incomplete. `folders`: these include `list` on folders of secrets.
+   * incomplete. `folders`: these include `list` on folders of secrets. `search`: they only filter a list of secrets, so
+   * a report is complete if `list` stays.
    */
-  readonly checksOtherPaths?: true | 'folders';
+  readonly checksOtherPaths?: true | 'folders' | 'search';
 }
