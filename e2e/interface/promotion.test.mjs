@@ -50,7 +50,7 @@ for (const [name, hands] of Object.entries(HANDS))
   it(`imports, compares, requests, reviews and runs by ${name}`, async (context) => {
     await must(standby, 'POST', `shop/secret/data/prod/${name}`, { data: { PORT: '443' } });
     const operator = await signInAs('operator', hands, context);
-    await operator.press(new RegExp(`prod/${name}`));
+    await operator.press(`secret/prod/${name}`);
     const running = await runWatched(operator);
     await running.printed(/443 \[\]/);
 
@@ -72,7 +72,7 @@ for (const [name, hands] of Object.entries(HANDS))
     const reviewer = await signInAs('reviewer', hands, context);
     await reviewer.press(/^Approvals ?1/);
     await reviewer.page.getByRole('heading', { name: 'Approvals' }).waitFor();
-    await reviewer.press(new RegExp(`prod/${name}`));
+    await reviewer.press(`Change secret/prod/${name}`);
     for (const text of ['Keys: 1 added, 1 unchanged.', 'developer (userpass)', 'Report errors'])
       await reviewer.see(text);
     await assertNowhere(reviewer.page, DSN);
