@@ -88,7 +88,7 @@ describe(`a store with ${100 * APPS} secrets`, () => {
     const busy = await busyMs(async () => {
       await search().pressSequentially(text, { delay: 20 });
       assert.equal(await search().inputValue(), text);
-      await page.getByText('1 secret of the 1 that you may list.').waitFor();
+      await page.getByText('1 secret that you may list.').waitFor();
     });
     context.diagnostic(`20 letters: ${busy.page} ms of the page, ${busy.server} ms of the server`);
     if (isLong) assert.ok(busy.page < 1000, JSON.stringify(busy));
@@ -123,7 +123,7 @@ describe(`a store with ${100 * APPS} secrets`, () => {
   it('opens a folder from a breadcrumb, far beyond the first page', async () => {
     await page.goto(`${server.url}/ui/secret/secret/dev/dog/apps-9/${LAST}/stripe`);
     await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: LAST }).click();
-    await page.getByText('1 secret of the 1 that you may list.').waitFor();
+    await page.getByText('1 secret that you may list.').waitFor();
     await page.getByRole('row', { name: `dog/apps-9/${LAST}` }).waitFor();
   });
 });

@@ -34,6 +34,7 @@ const POLICY = [
   rule('secret/metadata/listed/*', 'list'),
   rule('secret/data/listed/*', 'create read update'),
   rule('old/kv/*', 'create read update list'),
+  rule('old/kv/prod/held', 'read update', held('update')),
 ].join('\n');
 
 const AWKWARD = '"<img src=x>":"hidden-value","__proto__":{"a":null},"big":12345678901234567890';
@@ -327,6 +328,20 @@ describe('keys by environment', () => {
     await page.getByRole('link', { name: 'web, Production: Present' }).waitFor();
   });
 
+  it('requests no write in KV version 1 if the target changed while the reason was typed', async () => {
+    await api('POST', 'old/kv/dev/held', { NEW: 'n' });
+    await api('POST', 'old/kv/prod/held', { PASSWORD: 'old' });
+    await open('old/kv/');
+    await compare('held');
+    for (const name of ['Promote NEW to Production', 'Promote']) await press(name);
+    await button('Request approval').waitFor();
+    await api('POST', 'old/kv/prod/held', { PASSWORD: 'rotated' });
+    await press('Request approval');
+    await see('Somebody else changed PASSWORD');
+    assert.doesNotMatch(await raw('GET', 'sys/control-group/requests?list=true'), /old\/kv/);
+    assert.deepEqual(denied.splice(0), ['POST']);
+  });
+
   it("shows a secret's keys, and a run line that works when it is pasted", async () => {
     const name = encodeURIComponent("it's $HOME, a=b");
     await put(`shop/dev/${name}`, { GREETING: 'hidden-value' });
@@ -366,7 +381,7 @@ describe('keys by environment', () => {
     assert.ok(counts[1] < 60);
     assert.deepEqual(await filters(), ['All', 'Missing in an environment', 'Changed this week']);
     await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
-    await see('100 secrets of the 100 that you may list so far');
+    await see('100 secrets that you may list so far');
     await api('DELETE', 'secret/data/large/prod/app-1140');
     await page.getByRole('radio', { name: /^Missing/ }).click();
     await see('1 match among the first 150 secrets.');

@@ -50,7 +50,7 @@ for (const [name, hands] of Object.entries(HANDS))
   it(`imports, compares, requests, reviews and runs by ${name}`, async (context) => {
     await must(standby, 'POST', `shop/secret/data/prod/${name}`, { data: { PORT: '443' } });
     const operator = await signInAs('operator', hands, context);
-    await operator.press(`secret/prod/${name}`);
+    await operator.press(`prod/${name}`);
     const running = await runWatched(operator);
     await running.printed(/443 \[\]/);
 

@@ -15,14 +15,6 @@ const SHOP = ['adyen', 'stripe', 'postgres', 'session-signing'];
 export const SCREENS = {
   overview: { at: '', there: /Your secrets/ },
   secrets: { at: 'secrets', there: /session-signing/ },
-  'keys-by-environment': {
-    at: 'secrets',
-    there: /session-signing/,
-    open: async (page) => {
-      await page.getByRole('button', { name: 'Compare keys of shop/stripe' }).click();
-      await page.getByText('equal values have the same letter').waitFor();
-    },
-  },
   'new-secret': {
     at: 'secrets',
     there: /session-signing/,

@@ -84,7 +84,12 @@ describe('the start page', () => {
     const creation_statements = `CREATE ROLE "{{name}}" WITH LOGIN PASSWORD '{{password}}'`;
     for (const name of ['app', 'prod', 'ci-1', 'other'])
       await write(`database/roles/${name}`, { db_name: 'shop', default_ttl: '1h', creation_statements });
-    await write('pki/root/generate/internal', { common_name: 'Team CA', key_type: 'ec', ttl: '480h' });
+    await write('pki/root/generate/internal', {
+      common_name: 'Team CA',
+      key_type: 'ec',
+      ttl: '480h',
+      not_before_duration: '96h',
+    });
     await write('pki/roles/web', { allow_any_name: true, key_type: 'ec', ttl: '72h' });
     await write('ssh/roles/bastion', { key_type: 'otp', default_user: 'deploy', cidr_list: '127.0.0.0/8' });
     await write('transit/keys/orders');
@@ -241,6 +246,13 @@ describe('the start page', () => {
       responses.filter((line) => line.startsWith('403')),
       [],
     );
+  });
+
+  it('shows expiring certificates with list on certs alone', async () => {
+    await write('pki/roles/aged', { allow_any_name: true, key_type: 'ec', ttl: '2h', not_before_duration: '72h' });
+    await write('pki/issue/aged', { common_name: 'due.example.com' });
+    await page.goto(urlOf(''));
+    await items('Expiring soon').filter({ hasText: 'due.example.com' }).waitFor();
   });
 
   it('reads the metadata of only the shown secrets for an administrator, and checks the rest on request', async () => {

@@ -7,6 +7,7 @@ import { promptUser } from './prompts.ts';
 import { withStepUp } from './step-up.ts';
 import type { Send } from './step-up.ts';
 import type { Responses } from '@coffer/api-types';
+import { isRechecking, rechecked } from './preconditions.ts';
 
 const APPROVAL = 'x-coffer-approval';
 /** How long a page may reuse a response that took an approval or an MFA code. */
@@ -41,7 +42,8 @@ export function discardHeldReads(): void {
 /** Sends a request, and takes the user through its approval and MFA. @throws ApiError */
 export async function sendAuthorized(request: Outgoing): Promise<Response> {
   const { key, isBackground, isRead, isReusable } = request;
-  if (!isRead && !isBackground) return sendWrite(request);
+  if (!isRead && !isBackground) return sendWrite({ ...request, send: rechecked(request.send) });
+  if (!isBackground && isRechecking()) return request.send({ [APPROVAL]: 'check' });
   const kept = isReusable ? reusable.get(key) : undefined;
   if (kept) return kept.clone();
   if (!isBackground) return sendWithPrompts(request);

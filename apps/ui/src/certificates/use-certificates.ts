@@ -77,11 +77,25 @@ const certificatesQuery = (mount: string, isIndexed: boolean) =>
     staleTime: 60_000,
   });
 
+const RENEWAL_SECONDS = 30 * 86_400;
+
+async function readRenewals(mount: string, isIndexed: boolean, signal: AbortSignal): Promise<Listing> {
+  if (isIndexed) {
+    const certificates = await listCertificates(mount, { within: RENEWAL_SECONDS, last: true }, signal);
+    return { certificates, isPartial: certificates.length === LISTED_MAX };
+  }
+  const { certificates: all, isPartial } = await readCertificates(mount, signal);
+  const certificates = all
+    .filter(({ toMs }) => toMs > nowMs() && toMs < nowMs() + RENEWAL_SECONDS * 1000)
+    .filter(({ name, toMs }) => !all.some((other) => other.name === name && other.toMs > toMs));
+  return { certificates, isPartial };
+}
+
 /** Those that expire within 30 days and have no successor. The server compares many for this, so it is read rarely. */
-export const renewalsQuery = (mount: string) =>
+export const renewalsQuery = (mount: string, isIndexed: boolean) =>
   queryOptions({
-    queryKey: ['certificates', mount, 'renewals'],
-    queryFn: ({ signal }) => listCertificates(mount, { within: '720h', last: true }, signal),
+    queryKey: ['certificates', mount, 'renewals', isIndexed],
+    queryFn: ({ signal }) => readRenewals(mount, isIndexed, signal),
     staleTime: 600_000,
     refetchInterval: 600_000,
   });

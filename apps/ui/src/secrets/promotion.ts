@@ -19,10 +19,11 @@ export interface Promotion {
 /** How the token can write keys there and keep the others; undefined if it cannot. */
 export function writeOperation({ place, access, seen, version }: Side): 'create' | 'update' | 'patch' | undefined {
   const isVersioned = keepsVersions(place.mount);
+  // Without check-and-set, the target must be read right before the write.
+  if (!isVersioned && !access.mayAtOnce('read')) return undefined;
   if (seen === 'absent') {
     const operation = version === 0 ? 'create' : 'update';
-    // Without check-and-set, only a read can tell that the secret is still absent.
-    const isSafe = isVersioned ? version !== undefined : access.may('read');
+    const isSafe = !isVersioned || version !== undefined;
     return isSafe && access.may(operation) ? operation : undefined;
   }
   if (seen === 'values' && access.may('update')) return 'update';
@@ -100,26 +101,33 @@ function patchOf({ to, keys }: Promotion, incoming: Values): Values {
   return incoming;
 }
 
+interface Promoted {
+  readonly values: Values;
+  /** What the target holds, if it was read. */
+  readonly replaced?: Values;
+}
+
 /** Reads what is to be sent: a patch, or the whole next version. @throws ApiError unless it is what was previewed */
-export async function promotedValues(plan: Promotion): Promise<Values> {
+export async function promotedValues(plan: Promotion): Promise<Promoted> {
   const { from, to, keys } = plan;
   const isVersioned = keepsVersions(to.place.mount);
   const { selected, absent } = selectKeys(await readAgain(from, FOR_DISPLAY), writtenKeys(plan));
   if (absent.length > 0) throw outdated(from);
-  if (writeOperation(to) === 'patch') return patchOf(plan, selected);
+  if (writeOperation(to) === 'patch') return { values: patchOf(plan, selected) };
   // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
   const isRead = to.seen === 'values' || !isVersioned || to.access.mayAtOnce('read');
-  const { data, changes } = mergeKeys(isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : {}, selected);
+  const replaced = isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : {};
+  const { data, changes } = mergeKeys(replaced, selected);
   // KV version 1 has nothing else to compare.
   const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));
   if (changes.some(({ key, change }) => previewed.get(key) !== change)) throw outdated(from, to);
-  return data;
+  return { values: data, replaced };
 }
 
-/** @param values from `promotedValues` @returns the new version; none in KV version 1 @throws ApiError */
-export async function promote({ to }: Promotion, values: Values): Promise<number | undefined> {
+/** @returns the new version; none in KV version 1 @throws ApiError */
+export async function promote({ to }: Promotion, { values, replaced }: Promoted): Promise<number | undefined> {
   if (!keepsVersions(to.place.mount)) {
-    await overwriteSecret(to.place, JSON.stringify(values));
+    await overwriteSecret(to.place, JSON.stringify(values), replaced);
     return undefined;
   }
   const isPatch = writeOperation(to) === 'patch';

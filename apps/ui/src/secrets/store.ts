@@ -8,6 +8,8 @@ import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
 import type { Data, Responses } from '@coffer/api-types';
+import { assertUnchanged } from '../api/conflict.ts';
+import { withRecheck } from '../api/preconditions.ts';
 
 /** Where a secret is. */
 export interface Place {
@@ -152,17 +154,32 @@ export const writeSecret = async (place: Place, data: string, cas: number): Prom
     }),
   );
 
-/** Writes a whole secret where no versions are kept: what was there is lost. @param data JSON @throws ApiError */
-export async function overwriteSecret(place: Place, data: string): Promise<void> {
-  await ask('POST {kv1}/{path}', plain(place), { text: data });
+/**
+ * Writes a whole secret where no versions are kept: what was there is lost.
+ *
+ * @param data JSON
+ * @param replaced what the caller has just read, which is empty for a new secret; undefined if it has not read
+ * @throws ApiError
+ */
+export async function overwriteSecret(place: Place, data: string, replaced: Values | undefined): Promise<void> {
+  const check = async (): Promise<void> => {
+    if (replaced) assertUnchanged(replaced, (await readIfPresent(place)) ?? {});
+  };
+  await withRecheck(check, () => ask('POST {kv1}/{path}', plain(place), { text: data }));
 }
+
+const readIfPresent = (place: Place): Promise<Values | undefined> =>
+  readValues(place).catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 404) return undefined;
+    throw error;
+  });
 
 /** Makes a secret where there is none yet. @param data JSON @throws ApiError */
 export async function makeSecret(place: Place, data: string): Promise<void> {
   const taken = `A secret already exists at ${place.path}`;
   if (!keepsVersions(place.mount)) {
     if (await isThere(place)) throw new ApiError(400, taken);
-    return overwriteSecret(place, data);
+    return overwriteSecret(place, data, {});
   }
   try {
     await writeSecret(place, data, 0);
@@ -178,12 +195,9 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
 /** Whether a store that keeps no versions has a secret there; only who reads it learns that. @throws ApiError */
 async function isThere(place: Place): Promise<boolean> {
   try {
-    await readValues(place);
-    return true;
+    return (await readIfPresent(place)) !== undefined;
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    if (error.status === 404) return false;
-    if (error.status !== 403) throw error;
+    if (!(error instanceof ApiError) || error.status !== 403) throw error;
     throw new ApiError(400, 'You cannot read this path, so the write could overwrite an existing secret');
   }
 }

@@ -4,6 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { isGranted } from '../../api/capabilities.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormField } from './form-field.tsx';
 import type { Field } from './form-field.tsx';
@@ -58,8 +59,10 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
     }
   };
   const act = async (): Promise<void> => {
-    if (stored) await checkConflict(stored);
-    await save(values);
+    await checkedWrite(
+      async () => stored && checkConflict(stored),
+      () => save(values),
+    );
   };
   return (
     <Question title={title} action={action} act={act} close={close}>

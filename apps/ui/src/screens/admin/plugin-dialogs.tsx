@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { callText } from '../../api/call.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
@@ -89,11 +90,15 @@ export function PinPlugin({
   const isUnpin = pinned === version;
   const [known, setKnown] = useState(pinned);
   const act = async (): Promise<void> => {
-    const current = pinnedVersion(await readPins(), plugin);
-    setKnown(current);
-    assertUnchanged({ 'the pin': known }, { 'the pin': current });
-    if (isUnpin) await ask('DELETE sys/plugins/pins/{type}/{name}', { type, name });
-    else await ask('POST sys/plugins/pins/{type}/{name}', { type, name, version });
+    const check = async (): Promise<void> => {
+      const current = pinnedVersion(await readPins(), plugin);
+      setKnown(current);
+      assertUnchanged({ 'the pin': known }, { 'the pin': current });
+    };
+    await checkedWrite(check, async () => {
+      if (isUnpin) await ask('DELETE sys/plugins/pins/{type}/{name}', { type, name });
+      else await ask('POST sys/plugins/pins/{type}/{name}', { type, name, version });
+    });
     done(isUnpin ? `Unpinned ${name}.` : `Pinned ${labelOf(plugin)}. Reload it to apply the pin.`);
   };
   const action = isUnpin ? 'Unpin' : 'Pin';

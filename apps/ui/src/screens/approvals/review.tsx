@@ -69,8 +69,8 @@ const Details = ({ review }: { readonly review: Review }): ReactElement => (
     <Reason text={review.reason} />
     {review.outdated && (
       <p className="trouble" role="alert">
-        Out of date. {review.secret ? 'The secret' : 'Its target'} has changed since this request was made, so it cannot
-        run. It has to be requested again.
+        Out of date. {review.secret ? 'The secret' : 'Its target'} is not as this request expects it, so it cannot run.
+        It has to be requested again.
       </p>
     )}
     {!review.outcome && <Changes key={String(review.outdated)} review={review} />}

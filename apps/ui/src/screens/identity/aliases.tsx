@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
@@ -83,20 +84,27 @@ function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Ali
   const save = async (): Promise<unknown> => {
     const { custom_metadata: pairs, ...names } = draft.values;
     const metadata = draft.edits.custom_metadata ? { custom_metadata: metadataOf(pairs) } : {};
-    const stored = await readAliases(kind, owner.id);
+
     if (alias) {
       const { id } = alias;
-      const current = stored.find((other) => other.id === id);
-      draft.check(current && valuesOf(current));
-      return kind === 'entity'
-        ? ask('POST identity/entity-alias/id/{id}', { id, ...names, ...metadata })
-        : ask('POST identity/group-alias/id/{id}', { id, ...names });
+      const check = async (): Promise<void> => {
+        const current = (await readAliases(kind, owner.id)).find((other) => other.id === id);
+        draft.check(current && valuesOf(current));
+      };
+      return checkedWrite<unknown>(check, () =>
+        kind === 'entity'
+          ? ask('POST identity/entity-alias/id/{id}', { id, ...names, ...metadata })
+          : ask('POST identity/group-alias/id/{id}', { id, ...names }),
+      );
     }
     const created = { ...names, canonical_id: owner.id };
     if (kind === 'entity') return ask('POST identity/entity-alias', { ...created, ...metadata, create_only: true });
     // The server would replace it.
-    if (stored.length > 0) throw new ApiError(409, 'Somebody else gave this group an alias while you were editing');
-    return ask('POST identity/group-alias', created);
+    const checkAbsent = async (): Promise<void> => {
+      if ((await readAliases(kind, owner.id)).length > 0)
+        throw new ApiError(409, 'Somebody else gave this group an alias while you were editing');
+    };
+    return checkedWrite(checkAbsent, () => ask('POST identity/group-alias', created));
   };
   return (
     <Dialog

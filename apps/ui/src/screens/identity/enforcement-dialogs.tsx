@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckList, TextField } from './fields.tsx';
@@ -36,10 +37,12 @@ export function EnforcementDialog({ enforcement }: { readonly enforcement?: Enfo
     if (methodIds.length === 0) throw new ApiError(400, 'Choose at least one MFA method');
     if (Object.values(targets).every((ids) => ids.length === 0))
       throw new ApiError(400, 'Choose at least one auth method, type, group or entity');
-    const current = (await listEnforcements()).find((other) => other.name === name);
-    if (enforcement) draft.check(current && valuesOf(current));
-    else assertUnchanged(undefined, current);
-    await ask('POST identity/mfa/login-enforcement/{name}', draft.values);
+    const check = async (): Promise<void> => {
+      const current = (await listEnforcements()).find((other) => other.name === name);
+      if (enforcement) draft.check(current && valuesOf(current));
+      else assertUnchanged(undefined, current);
+    };
+    await checkedWrite(check, () => ask('POST identity/mfa/login-enforcement/{name}', draft.values));
   };
   return (
     <Dialog

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, pairsOf } from './fields.tsx';
 import { readEntity, recordPath, usePermitted } from './identity-api.ts';
@@ -40,14 +41,18 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
   const source = ids.length > 0 ? read.query.data : undefined;
   const clashes = source ? clashesOf(target, source) : [];
   const merge = async (): Promise<void> => {
-    for (const entity of [target, ...(source ? [source] : [])])
-      assertUnchanged(previewed(entity), previewed(await readEntity(entity.id)));
-    await ask('POST identity/entity/merge', {
-      to_entity_id: target.id,
-      from_entity_ids: ids,
-      conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
-      force,
-    });
+    const check = async (): Promise<void> => {
+      for (const entity of [target, ...(source ? [source] : [])])
+        assertUnchanged(previewed(entity), previewed(await readEntity(entity.id)));
+    };
+    await checkedWrite(check, () =>
+      ask('POST identity/entity/merge', {
+        to_entity_id: target.id,
+        from_entity_ids: ids,
+        conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
+        force,
+      }),
+    );
   };
   return (
     <Dialog

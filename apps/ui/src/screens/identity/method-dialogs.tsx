@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { listed } from '../../words/time.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, TextField } from './fields.tsx';
@@ -18,12 +19,14 @@ export function MethodDialog({ type, method }: { readonly type: MethodType; read
   const draft = useDraft(valuesOf(type, method));
   const name = String(draft.values.method_name);
   const save = async (): Promise<void> => {
-    const stored = await listMethods();
-    const current = stored.find((other) => (method ? other.id === method.id : other.name === name));
-    if (method) draft.check(current && valuesOf(type, current));
-    else assertUnchanged(undefined, current);
     const body = bodyOf(type, draft.values, draft.edits);
-    await callText('POST', method ? methodPath(method) : METHODS + type, { body });
+    const check = async (): Promise<void> => {
+      const stored = await listMethods();
+      const current = stored.find((other) => (method ? other.id === method.id : other.name === name));
+      if (method) draft.check(current && valuesOf(type, current));
+      else assertUnchanged(undefined, current);
+    };
+    await checkedWrite(check, () => callText('POST', method ? methodPath(method) : METHODS + type, { body }));
   };
   const unread = method ? unreadFields(method) : [];
   return (

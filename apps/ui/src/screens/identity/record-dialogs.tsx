@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useNavigate } from '@tanstack/react-router';
 import { ask, askData } from '../../api/ask.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { POLICY_REFERENCE } from '../../engines/references.ts';
 import { NamePicker } from '../../parts/name-picker.tsx';
 import { Dialog } from './dialogs.tsx';
@@ -86,9 +87,11 @@ export function EditRecord({ kind, record }: RecordProps): ReactElement {
   const { id, name } = record;
   const draft = useDraft(valuesOf(record));
   const save = async (): Promise<void> => {
-    const current = await (kind === 'entity' ? readEntity(id) : readGroup(id));
-    draft.check(current && valuesOf(current));
-    await ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) });
+    const check = async (): Promise<void> => {
+      const current = await (kind === 'entity' ? readEntity(id) : readGroup(id));
+      draft.check(current && valuesOf(current));
+    };
+    await checkedWrite(check, () => ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) }));
   };
   return (
     <Dialog title={`Edit ${name}`} action="Save" done={`Saved ${draft.values.name}`} act={save}>

@@ -50,6 +50,9 @@ export function OwnSecrets(): ReactElement {
       <h2>Your secrets {rows.length > 0 && <Link to="/secrets">View all</Link>}</h2>
       {error ? <p className="warn">Your secrets could not be listed. {sentenceOf(error)}</p> : !chosen.data && <Wait />}
       {rows.length > 0 && <SecretTable rows={rows} />}
+      {rows.some(({ mount, hasMetadata }) => keepsVersions(mount) && !hasMetadata) && (
+        <p className="foot">A secret whose metadata you may not read may have been deleted.</p>
+      )}
       {total > rows.length && (
         <p className="foot">
           {rows.length} of {isPartial && 'at least '}

@@ -7,6 +7,8 @@ import { listPath, renewalsQuery } from '../../certificates/use-certificates.ts'
 import type { Certificate } from '../../certificates/use-certificates.ts';
 
 const MOUNTS_MAX = 20;
+/** Without access to the server's index, each certificate takes a request. */
+const UNINDEXED_MAX = 2;
 /** A token does not see every mount, so only a rule for any mount shows that all certificates were checked. */
 const ANY_MOUNT = '*/';
 
@@ -27,9 +29,13 @@ export function useEndingCertificates(): EndingCertificates {
   const mounts = useMounts();
   const all = (mounts.data ?? []).filter(({ type }) => type === 'pki').map(({ path }) => path);
   const pki = all.slice(0, MOUNTS_MAX);
-  const { mayAtOnce, known, error } = useCapabilities([ANY_MOUNT, ...pki].map(listPath));
-  const checked = pki.filter((path) => mayAtOnce(listPath(path), 'list'));
-  const lists = useQueries({ queries: checked.map(renewalsQuery) });
+  const serialsPath = (mount: string): string => `${mount}certs/`;
+  const { mayAtOnce, known, error } = useCapabilities([...[ANY_MOUNT, ...pki].map(listPath), ...pki.map(serialsPath)]);
+  const isIndexed = (path: string): boolean => mayAtOnce(listPath(path), 'list');
+  const unindexed = pki.filter((path) => !isIndexed(path) && mayAtOnce(serialsPath(path), 'list'));
+  const listed = [...pki.filter(isIndexed), ...unindexed.slice(0, UNINDEXED_MAX)];
+  const lists = useQueries({ queries: listed.map((path) => renewalsQuery(path, isIndexed(path))) });
+  const checked = listed.filter((_, at) => !lists[at]?.data?.isPartial);
   // The issuers of a mount are public.
   const issuers = useQueries({ queries: pki.map(authoritiesQuery) });
   const authorities = issuers.flatMap(({ data = [] }) => data);
@@ -37,7 +43,7 @@ export function useEndingCertificates(): EndingCertificates {
   return {
     authorities,
     certificates: lists
-      .flatMap(({ data = [] }) => data)
+      .flatMap(({ data }) => data?.certificates ?? [])
       .filter(({ serial }) => !authorities.some((authority) => authority.serial === serial)),
     checked,
     unchecked: all.filter((path) => !checked.includes(path)),

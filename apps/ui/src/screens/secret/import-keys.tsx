@@ -34,7 +34,7 @@ export function ImportKeys({ place, original, saved, close }: ImportKeysProps): 
     if (keepsVersions(place.mount)) {
       say(`${imported} as version ${String(await writeSecret(place, json, latest.version))}.`);
     } else {
-      await overwriteSecret(place, json);
+      await overwriteSecret(place, json, latest.values);
       say(`${imported}.`);
     }
     saved();

@@ -39,8 +39,11 @@ export function OverwriteBar({ place, draft, before, close }: OverwriteBarProps)
       // A try whose answer was lost is nobody else's.
       const isMine = now && draft.kind === 'whole' && differing(objectIn(draft.json), now).length === 0;
       if (now && !isMine && differing(known, now).length > 0) return setState({ isBusy: false, found: now });
-      if (draft.kind === 'whole') await overwriteSecret(place, draft.json);
-      if (draft.kind === 'changes') await overwriteSecret(place, await withChanges(place, draft.changes));
+      if (draft.kind === 'whole') await overwriteSecret(place, draft.json, now);
+      if (draft.kind === 'changes') {
+        const stored = now ?? (await readValues(place));
+        await overwriteSecret(place, await withChanges(place, draft.changes, stored), stored);
+      }
       say('Saved.');
       close();
       await forgetSecret(queries, place);

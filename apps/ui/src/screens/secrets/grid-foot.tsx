@@ -32,7 +32,8 @@ function listText({ rows, all, isPartial, isSearching, isLarge }: Grid, query: s
     : isPartial
       ? ' so far; scroll to load more, or search to find all'
       : '';
-  return `${count(rows.length, 'secret')} of the ${all.toLocaleString('en-GB')} that you may list${rest}.`;
+  const among = rows.length < all ? ` of the ${all.toLocaleString('en-GB')}` : '';
+  return `${count(rows.length, 'secret')}${among} that you may list${rest}.`;
 }
 
 /** Says how much of the folder the grid shows. */

@@ -3,6 +3,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
 import { isGranted } from '../../../api/capabilities.ts';
 import { assertUnchanged } from '../../../api/conflict.ts';
+import { checkedWrite } from '../../../api/preconditions.ts';
 import type { FormField } from '../../../engines/api-document.ts';
 import { changesOf, rebased, writeOf } from '../../../engines/draft.ts';
 import type { Change, Draft } from '../../../engines/draft.ts';
@@ -50,8 +51,10 @@ export function useDraft(kind: ObjectKind, fields: readonly FormField[], first: 
     }
   };
   const save = async (path: string): Promise<readonly string[]> => {
-    if (draft.stored || (await isGranted(queries, 'read', path))) await assertCurrent(path);
-    return (await send('POST', path, body())).warnings ?? [];
+    const check = async (): Promise<void> => {
+      if (draft.stored || (await isGranted(queries, 'read', path))) await assertCurrent(path);
+    };
+    return (await checkedWrite(check, () => send('POST', path, body()))).warnings ?? [];
   };
   return { groups, draft, setDraft, changes: changesOf(draft, settings), body, save };
 }
