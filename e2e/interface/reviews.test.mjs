@@ -12,6 +12,7 @@ const held = (capability) =>
   `control_group = { factor "f" { controlled_capabilities = ["${capability}"], identity { group_names = ["leads"] } } }`;
 const POLICIES = {
   ann: `path "secret/data/api" { capabilities = ["read", "update"], ${held('update')} }
+    path "old/*" { capabilities = ["read"], ${held('read')} }
     path "secret/data/bank" { capabilities = ["read"], ${held('read')} }`,
   bob: `path "sys/control-group/authorize" { capabilities = ["update"] }
     path "secret/data/api" { capabilities = ["read"] }`,
@@ -97,9 +98,19 @@ it('says in the CLI how to collect a held read, and shows reasons and keys as te
   assert.equal((await cli('ann', 'read', '-format=json', 'secret/data/bank')).stderr, '');
 });
 
+it('prints all of a collected secret, whatever its keys are named', async () => {
+  await write('team/sys/mounts/old', { type: 'kv' });
+  await write('team/old/odd', { keys: ['a'], data: { a: 1 }, metadata: 'm', password: 'hunter2' });
+  const read = await request('read', 'old/odd');
+  await cli('bob', 'approval', 'approve', read);
+  assert.match((await cli('ann', 'approval', 'collect', read)).stdout, /password +hunter2/);
+  const { stderr } = await cli('ann', 'kv', 'patch', '-method=rw', 'secret/bank', 'A=1');
+  assert.match(stderr, /does not resume this command/);
+});
+
 it('is reviewed and run in the browser, which outdates another request', async () => {
   await request('kv', 'put', `-reason=${REASON}`, 'secret/api', 'PORT=81', 'MODE=a', 'CACHE=on');
-  await request('kv', 'put', '-reason=Second try', 'secret/api', 'PORT=82');
+  const second = await request('kv', 'put', '-reason=Second try', 'secret/api', 'PORT=82');
   const [ann, bob] = [await inboxOf('ann'), await inboxOf('bob')];
   const open = (page, reason) => page.getByRole('row', { name: reason }).getByRole('link').click();
   const back = (page) =>
@@ -127,6 +138,7 @@ it('is reviewed and run in the browser, which outdates another request', async (
   assert.equal(await link.getAttribute('href'), '/ui/secret/secret/api?namespace=team');
   await picture(ann, 'approval-run');
 
+  assert.match((await cli('bob', 'approval', 'approve', second)).stderr, /out of date/);
   await back(bob);
   await open(bob, 'Second try');
   await see(bob, 'Out of date.');

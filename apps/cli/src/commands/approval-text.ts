@@ -31,7 +31,7 @@ export function reviewText(review: Review, withValues: boolean): string {
     Reason: review.reason,
     Status: review.status + (outcome?.client_name ? ` by ${outcome.client_name}` : ''),
     Because: outcome?.reason,
-    'Out of date': review.outdated && 'its object has changed, so it will fail',
+    'Out of date': review.outdated && 'its object is not as it expects, so it will fail',
     Approvals: progress.join(', '),
     'Approved by': review.approved_by.join(', '),
     Created: review.creation_time,

@@ -11,6 +11,15 @@ function send({ client, args }: CommandContext, action: string, more = {}): Prom
   return client.send({ method: 'POST', path: `sys/control-group/${action}`, body, wrapTtl: '' });
 }
 
+const isNotFound = (error: unknown): boolean =>
+  error instanceof ApiError && error.status === 404 && error.errors.length === 0;
+
+function versionedSecretIn(response: ApiResponse): ApiResponse['data'] {
+  const { data, metadata, ...others } = response.data ?? {};
+  const hasVersion = ['version', 'created_time', 'destroyed'].every((name) => Object.hasOwn(metadata ?? {}, name));
+  return hasVersion && Object.keys(others).length === 0 && data && typeof data === 'object' ? { ...data } : undefined;
+}
+
 const list: Command = {
   name: 'approval list',
   synopsis: 'Lists the requests that you made or can approve',
@@ -25,7 +34,7 @@ const list: Command = {
     const response = await client
       .send({ method: 'GET', path: 'sys/control-group/reviews', query })
       .catch((error: unknown) => {
-        if (error instanceof ApiError && error.status === 404 && error.errors.length === 0) return undefined;
+        if (isNotFound(error)) return undefined;
         throw failure('Error listing requests', error);
       });
     const requests = Object.values((response?.data?.key_info ?? {}) as Record<string, Summary>);
@@ -61,6 +70,13 @@ const approve: Command = {
   help: 'Approves a request. It runs when its requester collects it. Exits with 2 if the approval does not count.',
   ...BY_ACCESSOR,
   async run(context) {
+    const review = await send(context, 'review').catch((error: unknown) => {
+      // Older servers have no reviews, and a policy may forbid them. Approving reports any other problem.
+      if (error instanceof ApiError && error.status < 500) return undefined;
+      throw failure('Error reading the request', error);
+    });
+    if (review?.data?.outdated)
+      throw new CommandError('The request is out of date, and would fail. Reject it instead.');
     const response = await withErrorPrefix('Error approving the request', send(context, 'authorize'));
     if (!response?.data || response.warnings?.length) throw new CommandError('Your approval was not recorded.');
     const next = response.data.approved ? 'The requester can now collect it.' : 'It needs further approvals.';
@@ -90,16 +106,17 @@ const collect: Command = {
   output: 'field',
   async run(context) {
     const { print } = context;
-    const response = await withErrorPrefix('Error collecting the request', send(context, 'run'));
+    const response = await send(context, 'run').catch((error: unknown) => {
+      if (isNotFound(error)) throw new CommandError('The request failed: no value was found at its path.');
+      throw failure('Error collecting the request', error);
+    });
     if (!response) {
       if (print.format === 'table') print.line('Success! The request has run.');
       return 0;
     }
-    const { data, metadata, keys } = response.data ?? {};
-    if (print.field === undefined && Array.isArray(keys)) return print.keys(response);
-    // As "kv get" does, it shows the keys of a KV version 2 secret.
-    const isSecret = metadata && data && typeof data === 'object' && (print.field || print.format === 'table');
-    return print.secret(isSecret ? { ...response, data: { ...data } } : response);
+    // The response comes only once, so all of it is printed. As in "kv get", a KV version 2 secret shows its keys.
+    const data = print.field || print.format === 'table' ? versionedSecretIn(response) : undefined;
+    return print.secret(data ? { ...response, data } : response);
   },
 };
 

@@ -154,6 +154,30 @@ describe('a review', () => {
     );
   });
 
+  it('shows only the sent keys to an approver who is denied the secret', async () => {
+    const { data } = await (await user(APPROVE + rule('kv*', 'deny'))).act('review', await writer.hold(PUT));
+    expect(data).toMatchObject({ fields: ['NEW', 'PORT', 'SAME'], changes: null, current_version: null });
+  });
+
+  it.each<[Write, string]>([
+    [['POST', PUT[1], { data: SENT, options: { cas: 7 } }], 'check-and-set'],
+    [['PATCH', 'kv2/data/none', { data: SENT }], 'not found'],
+  ])('shows that %j will fail, and later why', async (write, reason) => {
+    const held = await writer.hold(write);
+    expect((await reader.act('review', held)).data).toMatchObject({ outdated: true, changes: null });
+    await lead.act('authorize', held);
+    await writer.act('run', held);
+    expect((await writer.act('review', held)).data).toHaveProperty('outcome.reason', expect.stringContaining(reason));
+  });
+
+  it('shows that the read of a missing secret has failed', async () => {
+    const requester = await user(rule('kv*', 'read', approval()));
+    const held = await requester.hold(['GET', 'kv1/none']);
+    await lead.act('authorize', held);
+    expect((await requester.act('run', held)).status).toBe(404);
+    expect((await requester.act('review', held)).data.status).toBe('failed');
+  });
+
   it('is only for the requester and the approvers', async () => {
     const held = await writer.hold(PUT, { 'x-coffer-reason': 'private' });
     const denied = await user(APPROVE + rule('sys/control-group/request', 'deny'));

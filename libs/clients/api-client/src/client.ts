@@ -55,6 +55,7 @@ export interface ClientSettings {
 /** Identifies a request that waits for approval. */
 export interface HeldResponse {
   readonly accessor: string;
+  readonly request: ApiRequest;
 }
 
 /** What is sent. */
@@ -240,7 +241,7 @@ export class ApiClient {
       if (warnings.length > 0) this.settings.onWarnings?.(warnings);
       if (answer.headers['x-coffer-approval'] !== undefined) {
         const response: ApiResponse | undefined = jsonObjectIn(answer.body.toString('utf8'));
-        if (response?.wrap_info) this.settings.onHeld?.(response.wrap_info);
+        if (response?.wrap_info) this.settings.onHeld?.({ accessor: response.wrap_info.accessor, request });
       }
       const { location } = answer.headers;
       if (![301, 302, 307, 308].includes(answer.status) || location === undefined) return answer;

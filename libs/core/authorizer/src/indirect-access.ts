@@ -21,6 +21,10 @@ function decideFor({ principal, decision, verifiedMfa }: Requester, access: Acce
 export const permits = (requester: Requester, access: Access): boolean =>
   decideFor(requester, access).effect === 'permit';
 
+/** Whether a rule forbids it. A missing capability does not, nor does a demand for MFA or approval. */
+export const forbids = (requester: Requester, access: Access): boolean =>
+  decideFor(requester, { ...access, only: 'restrictions' }).effect === 'deny';
+
 /** @throws RequestError `permission-denied` unless `permits` */
 export function requireAccess(
   requester: Requester,

@@ -8,7 +8,7 @@ import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
 import { isServing, isUnsealed, newRun, withCaller } from './run.ts';
 import type { AtLeast, CallerRun, LocatedRun, Run, UnsealedRun } from './run.ts';
-import { recordOutcome } from './serve/released-outcome.ts';
+import { hasFoundNothing, recordOutcome } from './serve/released-outcome.ts';
 import { isOutcome } from './stage.ts';
 import type { Forward, Passage, StageContext } from './stage.ts';
 import { auditFailure, auditOutcome, auditRejection, auditStart, isRecorded } from './stages/audit.stage.ts';
@@ -193,6 +193,9 @@ async function serveReleased(unwrapping: Run, held: HeldRequest, context: StageC
     serveAdmitted(released, context, (caller) => identifyHolder(caller, saltedTokenId)),
   );
   await recordOutcome(held, passage, context);
+  // Not for `unwrap`: after a 404, Vault's clients take the server for one without that route.
+  if (unwrapping.request.path === 'sys/control-group/run' && hasFoundNothing(held, passage))
+    return settle(released, Promise.reject(new RequestError('not-found')));
   return passage;
 }
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { coreContext, mfaFor } from '@coffer/core-authorizer';
+import { coreContext, forbids, mfaFor } from '@coffer/core-authorizer';
 import type { HeldRequest, Mounts, Quotas, Route, Router } from '@coffer/core-api';
 import { MountView, entryDigest } from '@coffer/core-records';
 import { parseExactJson } from '@coffer/kernel';
@@ -99,9 +99,12 @@ export async function reviewChanges(
     can_read_values: preview !== undefined && mfa !== undefined,
   };
   // Up to here, nothing depends on what is stored.
-  if (role !== 'approver' && !mayRead) return sent;
-  const outdated = route ? await isOutdated(core.transaction, held, route) : true;
-  if (!route || !preview || outdated) {
+  if (!mayRead && (role !== 'approver' || forbids({ principal: core.principal }, read))) return sent;
+  let outdated = route ? await isOutdated(core.transaction, held, route) : true;
+  const view = route && !outdated && new MountView(core.transaction, route.mount.storagePrefix);
+  const effect = view ? await preview?.effect(view, context.nowMs) : undefined;
+  if (effect?.fails) outdated = true;
+  if (!route || !effect || outdated) {
     if (withValues) throw badRequest(outdated ? 'the request is out of date' : 'the request changes no KV secret');
     return { ...sent, outdated, can_read_values: false };
   }
@@ -111,7 +114,6 @@ export async function reviewChanges(
       .countAccess(namespace.id === core.request.namespace.id ? core.request : { ...core.request, namespace }, path);
     await core.auditAccesses?.([{ ...read, mount: route.mount }]);
   }
-  const effect = await preview.effect(new MountView(core.transaction, route.mount.storagePrefix), context.nowMs);
   // If neither may read, "unchanged" would let an approver confirm the guesses of a requester.
   const detail = withValues ? 'values' : mayRead || held.secret?.isReadable ? 'equality' : 'keys';
   return {

@@ -20,6 +20,8 @@ export interface WritePreview {
 export interface SecretChange {
   readonly before: JsonObject;
   readonly after: JsonObject;
+  /** The write expects another version, or a secret that is missing. */
+  readonly fails?: boolean;
   /** The current version; 0 if there is none. Omitted by engines without versions. */
   readonly version?: number;
   /** The versions that it deletes, restores or destroys. */

@@ -9,7 +9,12 @@ async function stored(view: ReadableView, name: string, nowMs: number) {
   const key = await keyRecords.get(view, name);
   const current = key && versionOf(key, key.currentVersion);
   const data = current && !isGone(current, nowMs) ? await getData(view, name, current) : undefined;
-  return { version: key?.currentVersion ?? 0, records: key?.versions ?? [], data: data ?? {} };
+  return {
+    version: key?.currentVersion ?? 0,
+    records: key?.versions ?? [],
+    data: data ?? {},
+    isPresent: data !== undefined,
+  };
 }
 
 /** Previews a request that deletes, restores or destroys versions. */
@@ -34,16 +39,18 @@ export function previewVersions(
 /** Previews a request to `data/`. */
 export function previewData(name: string, request: Pick<Request, 'operation' | 'data'>): WritePreview | undefined {
   if (request.operation === 'delete') return previewVersions('delete', name, 'latest');
-  const { data: body } = request.data;
+  const { data: body, options } = request.data;
+  const cas = (options as JsonObject | null | undefined)?.cas;
   if (typeof body !== 'object') return undefined;
   const sent = (isRawJson(body) ? {} : (body ?? {})) as JsonObject;
   // A patch that is no object replaces the whole secret.
   const action = request.operation === 'patch' && sent === body ? 'patch' : 'write';
   const effect: WritePreview['effect'] = async (view, nowMs) => {
-    const { version, data } = await stored(view, name, nowMs);
-    if (action === 'write') return { version, before: data, after: sent };
+    const { version, data, isPresent } = await stored(view, name, nowMs);
+    const fails = (typeof cas === 'number' && cas !== version) || (request.operation === 'patch' && !isPresent);
+    if (action === 'write') return { version, fails, before: data, after: sent };
     const before = Object.fromEntries(Object.entries(data).filter(([key]) => Object.hasOwn(sent, key)));
-    return { version, before, after: mergePatch(before, { ...sent }) as JsonObject };
+    return { version, fails, before, after: mergePatch(before, { ...sent }) as JsonObject };
   };
   return { action, name, readPath: `data/${name}`, sentKeys: Object.keys(sent), effect };
 }
