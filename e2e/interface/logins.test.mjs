@@ -160,7 +160,10 @@ describe('a person signs in to the web interface', () => {
     await page.route('**/ui/v1/auth/okta/login/ann', async (route) => {
       asked.push(route.request().postDataJSON());
       await new Promise((resolve) => (refuse = resolve));
-      await route.fulfill({ status: 400, json: { errors: ['okta auth failed'] } });
+      await route.fulfill({
+        status: 400,
+        json: { errors: ['okta auth failed'], details: [{ type: 'wrong-password' }] },
+      });
     });
     await page.getByText('Other methods').click();
     await page.getByRole('combobox', { name: 'Method' }).selectOption('Okta');

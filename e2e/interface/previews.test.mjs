@@ -18,7 +18,9 @@ const CONSTRAINTS = {
 /** The object identifiers of name constraints and basic constraints, in DER. */
 const EXTENSIONS = ['0603551d1e', '0603551d13'];
 const POLICIES = {
-  approver: 'path "sys/control-group/authorize" { capabilities = ["update"] }',
+  // The metrics make it an operator, who sees the cluster's state.
+  approver: `path "sys/control-group/authorize" { capabilities = ["update"] }
+    path "sys/metrics" { capabilities = ["read"] }`,
   guarded: `path "secret/data/pay" {
     capabilities = ["read"]
     control_group = { factor "leads" { identity { group_names = ["managers"] } } }
@@ -175,7 +177,7 @@ describe('previews and notices of the web UI', () => {
     await see('Read secret/data/pay', narrow);
     await field('Accessor', narrow).fill(accessor);
     await press('Look up', narrow);
-    await see(/^ann \(entity_\w+\)$/, narrow);
+    await see('Requested by ann (userpass)', narrow);
     await press('Approve…', narrow);
     await press('Approve', narrow);
     await see('The requester can now run the request.', narrow);

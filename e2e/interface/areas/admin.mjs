@@ -84,12 +84,13 @@ export default {
     'GET sys/audit': () => ({}),
     'DELETE sys/audit/{path}': () => ({ path: 'nowhere' }),
   }),
-  // In admin.test.mjs: they need a second user, a namespace, a receiver or a plugin directory.
+  // In admin.test.mjs and reviews.test.mjs: they need a second user, a namespace, a receiver or a plugin directory.
   testedElsewhere: [
     'GET sys/quotas/usage',
-    'LIST sys/control-group/requests',
+    'LIST sys/control-group/reviews',
     'POST sys/control-group/authorize',
-    'POST sys/control-group/request',
+    'POST sys/control-group/review',
+    'POST sys/control-group/review/values',
     'POST sys/events/webhooks/{name}/test',
     'POST sys/plugins/catalog/{type}/{name}',
     'POST sys/plugins/pins/{type}/{name}',

@@ -13,7 +13,28 @@ export default {
     for (const group of ['engineers', 'support'])
       await ask('POST', `auth/directory/groups/${group}`, { policies: 'shop' });
   },
-  prepare: async () => undefined,
-  requests: () => ({}),
+  prepare: async (write) => {
+    await write('auth/approle/role/shop', {});
+    await write('sys/mounts/issuing', { type: 'pki' });
+  },
+  requests: (responses) => ({
+    'GET auth/{approle}/role/{role_name}/role-id': () => ({ approle: 'approle', role_name: 'shop' }),
+    'POST auth/{approle}/role/{role_name}/secret-id': () => ({ approle: 'approle', role_name: 'shop' }),
+    'POST {pki}/intermediate/generate/{exported}': () => ({
+      pki: 'issuing',
+      exported: 'internal',
+      common_name: 'Issuing CA',
+      key_type: 'ec',
+    }),
+    'POST {pki}/root/sign-intermediate': () => ({
+      pki: 'pki',
+      ttl: '1h',
+      csr: responses['POST {pki}/intermediate/generate/{exported}'].data.csr,
+    }),
+    'POST {pki}/intermediate/set-signed': () => ({
+      pki: 'issuing',
+      certificate: responses['POST {pki}/root/sign-intermediate'].data.certificate,
+    }),
+  }),
   testedElsewhere: [],
 };
