@@ -311,6 +311,19 @@ describe('keys by environment', () => {
     assert.ok(!denied.splice(0).includes('GET'));
   });
 
+  it('requests no write if the target was undeleted while the reason was typed', async () => {
+    await api('DELETE', 'secret/data/held/prod/api');
+    await open('secret/held/');
+    await compare('api');
+    await preview('NEW');
+    await press('Promote');
+    await button('Request approval').waitFor();
+    await api('POST', 'secret/undelete/held/prod/api', { versions: [2] });
+    await press('Request approval');
+    await see(/Somebody else changed .*OWN/);
+    assert.deepEqual(denied.splice(0), ['POST']);
+  });
+
   it('compares and promotes in KV version 1', async () => {
     for (const path of ['dev/api', 'dev/web']) await api('POST', `old/kv/${path}`, { NEW: 'n' });
     await api('POST', 'old/kv/prod/api', { OWN: 1 });

@@ -14,12 +14,6 @@ function send({ client, args }: CommandContext, action: string, more = {}): Prom
 const isNotFound = (error: unknown): boolean =>
   error instanceof ApiError && error.status === 404 && error.errors.length === 0;
 
-function versionedSecretIn(response: ApiResponse): ApiResponse['data'] {
-  const { data, metadata, ...others } = response.data ?? {};
-  const hasVersion = ['version', 'created_time', 'destroyed'].every((name) => Object.hasOwn(metadata ?? {}, name));
-  return hasVersion && Object.keys(others).length === 0 && data && typeof data === 'object' ? { ...data } : undefined;
-}
-
 const list: Command = {
   name: 'approval list',
   synopsis: 'Lists the requests that you made or can approve',
@@ -114,9 +108,12 @@ const collect: Command = {
       if (print.format === 'table') print.line('Success! The request has run.');
       return 0;
     }
+    const { versionedSecretIn } = await import('@coffer/secret-files');
     // The response comes only once, so all of it is printed. As in "kv get", a KV version 2 secret shows its keys.
-    const data = print.field || print.format === 'table' ? versionedSecretIn(response) : undefined;
-    return print.secret(data ? { ...response, data } : response);
+    const data = print.field || print.format === 'table' ? versionedSecretIn(response.data ?? {}) : undefined;
+    const code = print.secret(data ? { ...response, data } : response);
+    if (code !== 0) print.error('The request has run, and cannot be collected again.');
+    return code;
   },
 };
 

@@ -161,6 +161,8 @@ describe('a review', () => {
 
   it.each<[Write, string]>([
     [['POST', PUT[1], { data: SENT, options: { cas: 7 } }], 'check-and-set'],
+    [['POST', PUT[1], { data: SENT, options: { cas: '7' } }], 'check-and-set'],
+    [['POST', 'kv1/app', {}], 'invalid request'],
     [['PATCH', 'kv2/data/none', { data: SENT }], 'not found'],
   ])('shows that %j will fail, and later why', async (write, reason) => {
     const held = await writer.hold(write);
@@ -176,6 +178,31 @@ describe('a review', () => {
     await lead.act('authorize', held);
     expect((await requester.act('run', held)).status).toBe(404);
     expect((await requester.act('review', held)).data.status).toBe('failed');
+  });
+
+  it.each([
+    ['other', true],
+    ['review*', false],
+    ['request*', false],
+  ])('shows in the parent namespace what a deny of %s in its own leaves', async (denied, isShown) => {
+    const policy = APPROVE + rule('team/kv*', 'read') + rule(`team/sys/control-group/${denied}`, 'deny');
+    await server.write('sys/policies/acl/above', { policy });
+    await server.write('auth/token/roles/user', { allowed_entity_aliases: '*' });
+    const { auth } = await server.write('auth/token/create/user', { entity_alias: 'above', policies: ['above'] });
+    await server.write('team/identity/group/name/leads', { member_entity_ids: [...leads.add(auth.entity_id)] });
+    const { accessor } = await writer.hold(PUT);
+    for (const route of ['review', 'review/values', 'reviews?list=true']) {
+      const request = route.includes('?') ? { method: 'GET' } : { method: 'POST', body: { accessor } };
+      const { text } = await server.call({ ...request, path: `sys/control-group/${route}`, token: auth.client_token });
+      expect([route, text.includes(accessor)]).toEqual([route, isShown]);
+    }
+  });
+
+  it("shows that values need the MFA of their route's rule", async () => {
+    const guarded = rule('sys/control-group/review/values', 'update', 'mfa_methods = ["phone"]');
+    const approver = await user(APPROVE + rule('kv*', 'read') + guarded);
+    await server.write('team/sys/mfa/method/totp/phone/admin-generate', { entity_id: approver.entity_id });
+    expect((await approver.act('review/values', await writer.hold(PUT))).text).toContain('MFA required');
   });
 
   it('is only for the requester and the approvers', async () => {

@@ -104,7 +104,7 @@ function patchOf({ to, keys }: Promotion, incoming: Values): Values {
 interface Promoted {
   readonly values: Values;
   /** What the target holds, if it was read. */
-  readonly replaced?: Values;
+  readonly replaced?: Values | undefined;
 }
 
 /** Reads what is to be sent: a patch, or the whole next version. @throws ApiError unless it is what was previewed */
@@ -116,8 +116,8 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
   if (writeOperation(to) === 'patch') return { values: patchOf(plan, selected) };
   // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
   const isRead = to.seen === 'values' || !isVersioned || to.access.mayAtOnce('read');
-  const replaced = isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : {};
-  const { data, changes } = mergeKeys(replaced, selected);
+  const replaced = isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : undefined;
+  const { data, changes } = mergeKeys(replaced ?? {}, selected);
   // KV version 1 has nothing else to compare.
   const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));
   if (changes.some(({ key, change }) => previewed.get(key) !== change)) throw outdated(from, to);
@@ -134,7 +134,7 @@ export async function promote({ to }: Promotion, { values, replaced }: Promoted)
   try {
     return await (isPatch
       ? sendPatch(to.place, values, to.version)
-      : writeSecret(to.place, JSON.stringify(values), to.version ?? 0));
+      : writeSecret(to.place, JSON.stringify(values), to.version ?? 0, replaced));
   } catch (error) {
     if (detailOf(error, 'cas-mismatch')) throw outdated(to);
     if (!isPatch || !(error instanceof ApiError) || error.status !== 404) throw error;

@@ -133,7 +133,8 @@ export const sendPatch = async (place: Place, data: Values, cas: number | undefi
 export async function patchSecret(place: Place, changes: Changes, cas: number, mayPatch: boolean): Promise<number> {
   if (mayPatch) return sendPatch(place, Object.fromEntries(changes), cas);
   const { values, version } = await readLatest(place, FOR_DISPLAY);
-  return writeSecret(place, await withChanges(place, changes, version === cas ? values : undefined), cas);
+  const known = version === cas ? values : undefined;
+  return writeSecret(place, await withChanges(place, changes, known), cas, known);
 }
 
 /** The whole secret as it is now, with some changes, as JSON. @param known saves the read @throws ApiError */
@@ -146,26 +147,34 @@ export async function withChanges(place: Place, changes: Changes, known?: Values
   return JSON.stringify(Object.fromEntries(values));
 }
 
-/** Writes a whole secret. @param data JSON, sent as it is @param cas 0 for a new one @throws ApiError */
-export const writeSecret = async (place: Place, data: string, cas: number): Promise<number> =>
-  written(
-    await ask('POST {kv}/data/{path}', versioned(place), {
-      text: `{"options":{"cas":${String(cas)}},"data":${data}}`,
-    }),
-  );
+/** @param replaced what the caller has just read, which is empty if nothing is there; undefined if it has not read */
+const stillHolds = (place: Place, replaced: Values | undefined) => async (): Promise<void> => {
+  if (replaced) assertUnchanged(replaced, (await readIfPresent(place)) ?? {});
+};
+
+/**
+ * Writes a whole secret.
+ *
+ * @param data JSON, sent as it is
+ * @param cas 0 for a new one
+ * @param replaced see `stillHolds`: `cas` does not notice that a version was undeleted or destroyed
+ * @throws ApiError
+ */
+export async function writeSecret(place: Place, data: string, cas: number, replaced?: Values): Promise<number> {
+  const text = `{"options":{"cas":${String(cas)}},"data":${data}}`;
+  const send = (): Promise<Written> => ask('POST {kv}/data/{path}', versioned(place), { text });
+  return written(await withRecheck(stillHolds(place, replaced), send));
+}
 
 /**
  * Writes a whole secret where no versions are kept: what was there is lost.
  *
  * @param data JSON
- * @param replaced what the caller has just read, which is empty for a new secret; undefined if it has not read
+ * @param replaced see `stillHolds`
  * @throws ApiError
  */
 export async function overwriteSecret(place: Place, data: string, replaced: Values | undefined): Promise<void> {
-  const check = async (): Promise<void> => {
-    if (replaced) assertUnchanged(replaced, (await readIfPresent(place)) ?? {});
-  };
-  await withRecheck(check, () => ask('POST {kv1}/{path}', plain(place), { text: data }));
+  await withRecheck(stillHolds(place, replaced), () => ask('POST {kv1}/{path}', plain(place), { text: data }));
 }
 
 const readIfPresent = (place: Place): Promise<Values | undefined> =>

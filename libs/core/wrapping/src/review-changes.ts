@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { coreContext, forbids, mfaFor } from '@coffer/core-authorizer';
-import type { HeldRequest, Mounts, Quotas, Route, Router } from '@coffer/core-api';
+import type { HeldRequest, Mounts, Quotas, RequiredMfa, Route, Router } from '@coffer/core-api';
 import { MountView, entryDigest } from '@coffer/core-records';
 import { parseExactJson } from '@coffer/kernel';
 import { RequestError, badRequest, coerceFields } from '@coffer/sdk';
@@ -75,7 +75,11 @@ function compare({ before, after }: SecretChange, detail: 'keys' | 'equality' | 
 export async function reviewChanges(
   deps: ChangeDeps,
   held: HeldRequest,
-  { role, withValues }: { readonly role: Role; readonly withValues: boolean },
+  {
+    role,
+    withValues,
+    routeMfa,
+  }: { readonly role: Role; readonly withValues: boolean; readonly routeMfa: readonly RequiredMfa[] },
   context: RequestContext,
 ): Promise<Changes> {
   const core = coreContext(context);
@@ -91,7 +95,7 @@ export async function reviewChanges(
   const mfa = mfaFor({ principal: core.principal }, read);
   if (withValues && !mfa)
     throw new RequestError('permission-denied', `permission denied: values need read on "${path}" without approval`);
-  if (withValues && mfa) await core.stepUp(mfa);
+  if (withValues && mfa) await core.stepUp([...routeMfa, ...mfa]);
   const mayRead = withValues || mfa?.length === 0;
   const sent = {
     ...NO_CHANGES,

@@ -1,5 +1,5 @@
 import { coreContext, mfaFor, permits } from '@coffer/core-authorizer';
-import type { Access, NamespaceTree } from '@coffer/core-api';
+import type { NamespaceTree } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
 import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
@@ -11,39 +11,13 @@ import { describeRequest } from './pending-requests.path.ts';
 import type { PendingRequestDeps } from './pending-requests.path.ts';
 import type { RequestRecord } from './request-record.ts';
 import { reviewResponse, summaryShape } from './responses.ts';
+import { PENDING, REVIEW, STATUS, mfaToSee, requirePassable, requireReviewer } from './review-access.ts';
 import { NO_CHANGES, reviewChanges } from './review-changes.ts';
 import type { ChangeDeps } from './review-changes.ts';
 import { AUTHORIZE } from './valid-approvals.ts';
 
 export interface ReviewDeps extends PendingRequestDeps, ControlGroups, ChangeDeps {
   readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'refuseClosed'>;
-}
-
-const STATUS = 'sys/control-group/request';
-const PENDING = 'sys/control-group/requests/';
-const REVIEW = 'sys/control-group/review';
-
-/**
- * Requires the rule for `STATUS` or `AUTHORIZE`, in the request's namespace or the token's. Restrictions hold in both:
- * on this path, on `STATUS`, and on `related`, which shows a part of the same.
- *
- * @throws RequestError `permission-denied`
- */
-function requireReviewer(context: RequestContext, related: string): void {
-  const core = coreContext(context);
-  const { request } = core;
-  const namespaces = [request.namespace, principalOf(context).token.namespace];
-  const data = request.operation === 'list' ? {} : request.data;
-  const updates = (path: string): Access[] =>
-    namespaces.map((namespace) => ({ namespace, path, operation: 'update', data }));
-  const own = namespaces.flatMap((namespace) =>
-    [request.path, related].map((path) => ({ ...request, namespace, path })),
-  );
-  const granting = [STATUS, AUTHORIZE].flatMap(updates);
-  if (related === PENDING) granting.push({ ...request, path: PENDING });
-  const isGranted = granting.some((access) => permits(core, access));
-  if (!isGranted || ![...own, ...updates(STATUS)].every((access) => permits(core, { ...access, only: 'restrictions' })))
-    throw new RequestError('permission-denied');
 }
 
 /** Without a role, it has no more than `PENDING` lists. */
@@ -100,13 +74,17 @@ async function find(deps: ReviewDeps, accessor: string | undefined, context: Req
 }
 
 async function review(deps: ReviewDeps, accessor: string | undefined, withValues: boolean, context: RequestContext) {
-  requireReviewer(context, REVIEW);
+  requireReviewer(context, REVIEW, withValues);
   const record = await find(deps, accessor, context);
+  const routeMfa = await mfaToSee(deps, record, REVIEW, context);
+  requirePassable(routeMfa, withValues);
   const role = await callerRole(deps, record, context);
   if (role === 'none')
     throw new RequestError('permission-denied', 'only the requester and the approvers can review a request');
   if (record.outcome && withValues) throw badRequest('the request is closed, and its values are deleted');
-  const changes = record.outcome ? NO_CHANGES : await reviewChanges(deps, record.held, { role, withValues }, context);
+  const changes = record.outcome
+    ? NO_CHANGES
+    : await reviewChanges(deps, record.held, { role, withValues, routeMfa }, context);
   return { data: { ...(await summarize(deps, record, role, context)), ...changes } };
 }
 
@@ -147,7 +125,9 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
           for await (const record of recordsFor(deps, sent.include_closed, context)) {
             if (record.accessor <= after) continue;
             const role = await callerRole(deps, record, context);
-            if (role !== 'none' || (seesAll && !record.outcome)) visible.set(record.accessor, [record, role]);
+            if (role === 'none' && (!seesAll || record.outcome)) continue;
+            if ((await mfaToSee(deps, record, PENDING, context))?.length === 0)
+              visible.set(record.accessor, [record, role]);
           }
         const page = [...visible].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, limit);
         const details = new Map<string, Infer<typeof summaryShape>>();

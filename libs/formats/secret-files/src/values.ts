@@ -24,3 +24,9 @@ export function stringsIn(value: unknown): string[] {
   if (typeof value === 'string') return [value];
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }
+
+/** The secret in the `data` of a response, if that is a read of KV version 2 and has nothing else. */
+export function versionedSecretIn({ data, metadata, ...others }: Values): Values | undefined {
+  const hasVersion = ['version', 'created_time', 'destroyed'].every((name) => Object.hasOwn(metadata ?? {}, name));
+  return hasVersion && Object.keys(others).length === 0 && data && typeof data === 'object' ? { ...data } : undefined;
+}

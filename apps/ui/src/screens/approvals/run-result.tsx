@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import { parseExact } from '@coffer/secret-files';
+import { parseExact, versionedSecretIn } from '@coffer/secret-files';
 import type { Lease } from '../../parts/lease-life.tsx';
 import { saveFile } from '../../parts/save-file.ts';
 import { Answer } from '../engines/answer.tsx';
@@ -33,11 +33,7 @@ export async function resultOf(path: string, response: Response): Promise<Result
     lease_duration = 0,
     renewable = false,
   } = parseExact(await response.text()) as Envelope;
-  const isVersionedSecret =
-    Object.keys(data ?? {})
-      .sort()
-      .join() === 'data,metadata' && typeof data?.data === 'object';
-  const fields = wrap_info ?? auth ?? (isVersionedSecret ? (data?.data as Fields | null) : data);
+  const fields = wrap_info ?? auth ?? versionedSecretIn(data ?? {}) ?? data;
   return fields ? { fields, lease: lease_id ? { lease_id, lease_duration, renewable } : undefined } : undefined;
 }
 

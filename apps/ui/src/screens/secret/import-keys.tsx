@@ -32,7 +32,7 @@ export function ImportKeys({ place, original, saved, close }: ImportKeysProps): 
     const json = JSON.stringify({ ...latest.values, ...values });
     const imported = `Imported ${count(keys.length, 'key')}`;
     if (keepsVersions(place.mount)) {
-      say(`${imported} as version ${String(await writeSecret(place, json, latest.version))}.`);
+      say(`${imported} as version ${String(await writeSecret(place, json, latest.version, latest.values))}.`);
     } else {
       await overwriteSecret(place, json, latest.values);
       say(`${imported}.`);

@@ -20,7 +20,7 @@ export interface WritePreview {
 export interface SecretChange {
   readonly before: JsonObject;
   readonly after: JsonObject;
-  /** The write expects another version, or a secret that is missing. */
+  /** The write would be rejected: by check-and-set, for example. */
   readonly fails?: boolean;
   /** The current version; 0 if there is none. Omitted by engines without versions. */
   readonly version?: number;

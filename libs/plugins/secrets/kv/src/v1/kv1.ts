@@ -53,12 +53,13 @@ const entryPath = definePath(':path*', {
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
   preview: ({ path }, { operation, data }) => {
     const after = operation === 'delete' ? {} : data;
+    const fails = operation !== 'delete' && Object.keys(data).length === 0;
     return {
       action: operation === 'delete' ? 'remove' : 'write',
       name: path,
       readPath: path,
       sentKeys: Object.keys(after),
-      effect: async (view) => ({ before: (await entryRecords.get(view, path)) ?? {}, after }),
+      effect: async (view) => ({ before: (await entryRecords.get(view, path)) ?? {}, after, fails }),
     };
   },
   read: {

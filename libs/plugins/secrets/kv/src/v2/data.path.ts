@@ -49,7 +49,7 @@ export const dataPath = definePath('data/:path*', {
       'Each write creates a version. With `cas` in `options`, the write succeeds only if that is the current version (0: the secret must not exist).',
   },
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
-  preview: ({ path }, request) => previewData(path, request),
+  preview: ({ path, options }, request) => previewData(path, options, request),
   read: {
     summary: 'Read a version',
     response: secretResponse,

@@ -1,6 +1,8 @@
 import { isRawJson, mergePatch } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import type { JsonObject, ReadableView, Request, WritePreview } from '@coffer/sdk';
-import { isGone, keyRecords, versionOf } from './records.ts';
+import { checkAndSet } from './check-and-set.ts';
+import { NO_CONFIG, configRecord, isGone, keyRecords, versionOf } from './records.ts';
 import type { VersionRecord } from './records.ts';
 import { getData } from './version-store.ts';
 
@@ -36,18 +38,34 @@ export function previewVersions(
   return { action, name, readPath: `data/${name}`, sentKeys: [], effect };
 }
 
+type Options = Parameters<typeof checkAndSet>[0];
+
+async function failsCheckAndSet(view: ReadableView, name: string, options: Options): Promise<boolean> {
+  const [config = NO_CONFIG, key] = [await configRecord.get(view), await keyRecords.get(view, name)];
+  try {
+    checkAndSet(options, config, key);
+    return false;
+  } catch (error) {
+    if (error instanceof RequestError) return true;
+    throw error;
+  }
+}
+
 /** Previews a request to `data/`. */
-export function previewData(name: string, request: Pick<Request, 'operation' | 'data'>): WritePreview | undefined {
+export function previewData(
+  name: string,
+  options: Options,
+  request: Pick<Request, 'operation' | 'data'>,
+): WritePreview | undefined {
   if (request.operation === 'delete') return previewVersions('delete', name, 'latest');
-  const { data: body, options } = request.data;
-  const cas = (options as JsonObject | null | undefined)?.cas;
+  const { data: body } = request.data;
   if (typeof body !== 'object') return undefined;
   const sent = (isRawJson(body) ? {} : (body ?? {})) as JsonObject;
   // A patch that is no object replaces the whole secret.
   const action = request.operation === 'patch' && sent === body ? 'patch' : 'write';
   const effect: WritePreview['effect'] = async (view, nowMs) => {
     const { version, data, isPresent } = await stored(view, name, nowMs);
-    const fails = (typeof cas === 'number' && cas !== version) || (request.operation === 'patch' && !isPresent);
+    const fails = (await failsCheckAndSet(view, name, options)) || (request.operation === 'patch' && !isPresent);
     if (action === 'write') return { version, fails, before: data, after: sent };
     const before = Object.fromEntries(Object.entries(data).filter(([key]) => Object.hasOwn(sent, key)));
     return { version, fails, before, after: mergePatch(before, { ...sent }) as JsonObject };
