@@ -23,7 +23,7 @@ import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stag
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
 import { deferFailure, deferPartialFailure, routeOnSecondary, towardsPrimary } from './stages/performance.stage.ts';
 import { limitRate } from './stages/rate-limit.stage.ts';
-import { recall } from './stages/recall.stage.ts';
+import { mayBeRepeated, recall } from './stages/recall.stage.ts';
 import { restrictSecondary } from './stages/replication.stage.ts';
 import { checkNodePath, serveSealed } from './stages/sealed.stage.ts';
 import { serveRequest } from './stages/serve-request.stage.ts';
@@ -57,7 +57,8 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
   // 1 locate
   const run = await locateOrReject(received, context);
   // 2 rate-limit
-  if (isUnsealed(run)) await limitRate(run, context);
+  const counting = isUnsealed(run) && limitRate(run, context);
+  if (counting) await counting;
   const passage = await admitLocated(run, context);
   if (passage.kind === 'forward' && isUnsealed(run) && context.node.ha().role !== 'active') {
     try {
@@ -87,10 +88,11 @@ async function admitLocated(run: LocatedRun, context: StageContext): Promise<Out
     const forPrimary = routeOnSecondary(run, context);
     if (forPrimary) return forPrimary;
     // 7 recall
-    const former = await recall(run, context);
+    const former = mayBeRepeated(run) && (await recall(run, context));
     if (former) return former;
     // 8 namespace
-    await refuseClosedNamespace(run);
+    const checking = refuseClosedNamespace(run);
+    if (checking) await checking;
   } catch (error) {
     throw await rejectEarly(run, error, context);
   }

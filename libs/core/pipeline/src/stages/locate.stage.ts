@@ -26,7 +26,8 @@ export async function locate(run: Run, { node }: StageContext): Promise<LocatedR
   if (node.replacing?.())
     throw new StorageError('epoch-lost', 'the request was not applied: a snapshot is being restored');
   const services = node.services();
-  if (services) await enterNamespace(run, services);
+  const entering = services && enterNamespace(run, services);
+  if (entering) await entering;
   const router = services?.router ?? node.sealedRouter;
   let located = findPath(run, services, router);
   const named = namedId(located);

@@ -2,6 +2,7 @@ import type { Operation, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { MustWait, setWriter } from '@coffer/core-authorizer';
 import { askEngine, withAllowedHeaders } from '@coffer/core-engine-host';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { MountVisit } from '../mount-visit.ts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
@@ -34,7 +35,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
     const { outcome, hasWritten } = await commit(run, visit);
     run.isCommitted = true;
     reauthorization.afterCommit();
-    await leadership.afterCommit(hasWritten);
+    if (leadership.isPending) await leadership.afterCommit(hasWritten);
     const work = outcome.response?.afterCommit;
     return work ? await afterCommit(run, outcome, work) : outcome;
   } finally {
@@ -59,7 +60,7 @@ async function commit(run: ServingRun, visit: MountVisit): Promise<Committed> {
     effects.beforeHandler();
     // An earlier attempt may have denied the write.
     run.decision = decision;
-    await requireNamespaceExists(run, transaction);
+    if (run.request.namespace.id !== ROOT_NAMESPACE.id) await requireNamespaceExists(run, transaction);
     await reauthorization.beforeHandler(transaction);
     const outcome = await handle(run, transaction, visit.pass);
     if (reauthorization.hasWritten && !transaction.dirty) done = outcome;
@@ -105,7 +106,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   const { mount } = run.route;
   const warnings: string[] = [];
   const context = contextFor(run, transaction, warnings);
-  await recheckCreateOrUpdate(run, context);
+  if (run.request.operation !== 'read') await recheckCreateOrUpdate(run, context);
   if (heldWrite && !reauthorization.hasWritten) await heldWrite.beforeWrite(transaction);
   const unwrapping = unwrapsByCubbyhole(run);
   const handled = unwrapping
