@@ -47,7 +47,7 @@ export function hideChance() {
     [/(?<=\/coffer-dev-)\w{6}/g, zeros],
     [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, zeros],
     [/\b[0-9a-f]{2}([:-][0-9a-f]{2}){7,}\b/gi, zeros],
-    [/\b[0-9a-f]{2}(:[0-9a-f]{2}){3}(?=…)/g, zeros],
+    [/\b[0-9a-f]{2}(:[0-9a-f]{2}){3}(?=…|$)/g, zeros],
     [/[\w+/]{60,}=*/g, zeros],
     [/(?<="remote_port": )\d+/g, '50000'],
     [/^\d{3} ?\d{3}$/g, zeros],

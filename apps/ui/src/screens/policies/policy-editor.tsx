@@ -136,7 +136,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
 
 function NameInput({ value, type }: { readonly value: string; readonly type: (name: string) => void }): ReactElement {
   return (
-    <label className="field">
+    <label className="field policy-name">
       Name of the new policy
       <input
         required
