@@ -6,12 +6,15 @@ const MOUNT_PATHS = { secret: 'sys/mounts/*', auth: 'sys/auth/*', audit: 'sys/au
 /** These must work while the format is held. An older leader responds with 404. */
 const FORMAT_INDEPENDENT = [
   'sys/clock/confirm', // older releases do not read its record
+  'sys/control-group/review', // stores nothing
   'sys/upgrade/finalize', // checks the members itself
 ];
 /** An older node behaves as if this field were set, and it is needed beside such nodes. */
 const isImplied = (route, field) =>
   (field === 'allow_final_pin_attempt' && route === 'sys/managed-keys/pkcs11/*') ||
   (field === 'force' && /^sys\/replication\/(dr\/secondary\/)?re(cover|index)$/.test(route));
+/** It only adds to the response. An older node warns that it ignored the field. */
+const storesNothing = (route, field) => field === 'conditions' && route === 'sys/capabilities-self';
 
 const hasBody = (entries) => entries.includes('POST') || entries.includes('PATCH');
 const isWrite = (entries) => hasBody(entries) || entries.includes('DELETE');
@@ -55,7 +58,8 @@ export function ungatedAdditions(released, current, releasedFormat) {
     return added.flatMap((entry) => {
       const [, field, value] = /^(\w+)(?::|=(.*))/.exec(entry) ?? [];
       const isGated = features.some((one) => one.field === field && (one.values?.test(value) ?? true));
-      return field === undefined || isGated || isImplied(name, field) ? [] : [`${subject}: ${field}`];
+      const isExempt = isImplied(name, field) || storesNothing(name, field);
+      return field === undefined || isGated || isExempt ? [] : [`${subject}: ${field}`];
     });
   });
 }
