@@ -562,7 +562,7 @@ tasks:
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
   interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
-  interface/environments: { tier: rotating, seconds: 45, needs: [chromium, netns] }
+  interface/environments: { tier: rotating, seconds: 90, needs: [chromium, netns] }
   interface/first-load: { tier: rotating, seconds: 7, needs: [chromium, netns] }
   interface/granted: { tier: rotating, seconds: 28, needs: [chromium, netns] }
   interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
@@ -574,15 +574,15 @@ tasks:
   interface/logins: { tier: rotating, seconds: 36, needs: [chromium, netns, oathtool] }
   interface/looks:
     tier: rotating
-    seconds: 160
+    seconds: 185
     needs: [chromium, faketime, netns]
     skips: [Only landmarks are compared]
   interface/manual: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/new-cluster: { tier: rotating, seconds: 22, needs: [chromium, netns] }
   interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
-  interface/partial-access: { tier: rotating, seconds: 50, needs: [chromium, netns] }
+  interface/partial-access: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
-  interface/promotion: { tier: rotating, seconds: 50, needs: [chromium, netns] }
+  interface/promotion: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
