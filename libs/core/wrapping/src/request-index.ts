@@ -1,5 +1,5 @@
 import type { NamespaceTree } from '@coffer/core-api';
-import { isRecordOf, keyPages, placeOf } from '@coffer/core-records';
+import { changedFolders, isRecordOf, keyPages, placeOf } from '@coffer/core-records';
 import { isNowhere } from '@coffer/core-router';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -34,7 +34,8 @@ export class RequestIndex {
     const keys = new Set<string>();
     let changes = 0;
     const unsubscribe = this.#deps.backend.subscribe((batch) => {
-      const changed = batch.keys.filter((key) => isRecordOf(key, this.#prefix));
+      const isIndexed = (name: string): boolean => isRecordOf(name, this.#prefix);
+      const changed = changedFolders(batch.keys).some(isIndexed) ? batch.keys.filter(isIndexed) : [];
       for (const key of changed) keys.add(key);
       changes += changed.length;
       if (batch.everything || changes > CHANGES_MAX) this.clear();
