@@ -1,4 +1,4 @@
-/* Who may use the routes of reviews, which need no rule of their own. */
+/* Authorization of the review routes, which need no rule of their own. */
 import type { Access } from '@coffer/core-api';
 import { coreContext, mfaFor, permits } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
