@@ -44,14 +44,12 @@ async function read(tokens: TokenService, context: RequestContext): Promise<Resp
   return {
     data: {
       expire_time: timeOf(untilMs),
-      dependents: found
-        .slice(0, LISTED_MAX)
-        .map(({ type, name, expiresMs, leaseId }) => ({
-          type,
-          name,
-          expire_time: timeOf(expiresMs),
-          ...(leaseId === undefined ? {} : { lease_id: leaseId }),
-        })),
+      dependents: found.slice(0, LISTED_MAX).map(({ type, name, expiresMs, leaseId }) => ({
+        type,
+        name,
+        expire_time: timeOf(expiresMs),
+        ...(leaseId === undefined ? {} : { lease_id: leaseId }),
+      })),
       truncated: found.length > LISTED_MAX,
     },
   };
