@@ -155,7 +155,8 @@ describe('policies', () => {
         proposal: rule('kv/metadata/*', 'list'),
         gaps: [],
       });
-    expect(await post(`${REPLAY}browse`, { policy: '' })).toMatchObject({ gaps: [expect.stringContaining('search')] });
+    for (const policy of ['', rule('kv/metadata/*', 'list') + rule('kv/metadata/a/*', 'deny')])
+      expect(await post(`${REPLAY}browse`, { policy })).toMatchObject({ gaps: [expect.stringContaining('search')] });
   });
 
   it("replays requests with the token's other policies", async () => {

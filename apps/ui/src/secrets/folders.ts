@@ -77,7 +77,7 @@ export const readFolder = (client: QueryClient, mount: Mount, folder: string, af
     },
   });
 
-/** Paths and owners of what the token may list or read. A search makes its policies' usage reports incomplete. */
+/** Paths and owners of what the token may list or read. */
 export const searched =
   (mount: Mount, text: string, signal?: AbortSignal): ListFolder =>
   async (folder, after, limit) => {

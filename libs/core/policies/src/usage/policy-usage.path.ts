@@ -69,7 +69,7 @@ const describeRule = ({ rule, needed, count, lastMs, action, note = '' }: RuleUs
 });
 
 /** Replays the period's requests under the text that `edit` returns. */
-async function report<Edit extends { readonly text: string }>(
+async function report<Edit extends { readonly text: string; readonly isProposal?: boolean }>(
   deps: PolicyUsageDeps,
   fields: UsagePeriod & { readonly name: string },
   context: RequestContext,
@@ -86,7 +86,7 @@ async function report<Edit extends { readonly text: string }>(
     const usage = await PolicyUsage.of(deps, request, policy, groups);
     const edited = await edit(usage);
     const found = await usage.regressions(edited.text);
-    const indirect = usage.indirectFor(edited.text);
+    const indirect = usage.indirect ?? (edited.isProposal ? undefined : usage.search);
     const gaps = [
       ...coverage.gaps,
       usage.unattributed > 0 &&
@@ -146,9 +146,10 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
         proposal: schema.string('A policy in HCL that grants nothing that the current one does not.'),
       }),
       handler: async (deps: PolicyUsageDeps, fields, context) => {
-        const [replayed, { rules, text }] = await report(deps, fields, context, (usage) =>
-          usage.propose(fields.exact_paths),
-        );
+        const [replayed, { rules, text }] = await report(deps, fields, context, async (usage) => ({
+          ...(await usage.propose(fields.exact_paths)),
+          isProposal: true,
+        }));
         return { data: { ...replayed, rules: rules.map(describeRule), proposal: text } };
       },
     },

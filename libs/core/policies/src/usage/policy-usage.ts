@@ -28,8 +28,9 @@ export class PolicyUsage {
   /** Requests that the policy granted at the time, and that none of its rules grants today. */
   unattributed = 0;
   /** The most recent requests to a path that `checksOtherPaths`. */
-  #indirect: UsageGroup | undefined;
-  #search: UsageGroup | undefined;
+  indirect: UsageGroup | undefined;
+  /** The same for searches. A proposal keeps the `list` that they use; another text may restrict it. */
+  search: UsageGroup | undefined;
   readonly #deps: PolicyUsageDeps;
   readonly #request: Request;
   readonly #groups: readonly UsageGroup[];
@@ -68,8 +69,8 @@ export class PolicyUsage {
       if (!isAttributed && group.wasGranted) usage.unattributed += group.count;
       // The group's own namespace may be deleted. All have the same `sys/`.
       const checks = deps.router.route(request.namespace, group.path)?.path?.checksOtherPaths;
-      if (checks === 'search') usage.#search ??= group;
-      else if (checks) usage.#indirect ??= group;
+      if (checks === 'search') usage.search ??= group;
+      else if (checks) usage.indirect ??= group;
       listsFolders ||= typeof checks === 'string';
     }
     if (listsFolders) usage.#keepSecretLists();
@@ -78,25 +79,12 @@ export class PolicyUsage {
 
   /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that the log does not name. */
   #keepSecretLists(): void {
-    for (const use of this.#secretLists()) {
+    for (const use of this.#uses.uses) {
+      const mount = this.#deps.router.mount(this.#request.namespace, use.rule.path);
+      if (!use.rule.capabilities.has('list') || (mount && !mount.type.secrets)) continue;
       use.needed.add('list');
       use.paths = undefined;
     }
-  }
-
-  #secretLists(): readonly RuleUse[] {
-    return this.#uses.uses.filter(({ rule }) => {
-      const mount = this.#deps.router.mount(this.#request.namespace, rule.path);
-      return rule.capabilities.has('list') && (!mount || mount.type.secrets !== undefined);
-    });
-  }
-
-  /** Requests that another text may affect through paths that the log does not name. */
-  indirectFor(text: string): UsageGroup | undefined {
-    if (this.#indirect || !this.#search) return this.#indirect;
-    const { rules } = loadChanged(this.#uses.policy.stored, text).parsed;
-    const listed = new Set(rules.filter(({ capabilities }) => capabilities.has('list')).map(({ path }) => path));
-    return this.#secretLists().every(({ rule }) => listed.has(rule.path)) ? undefined : this.#search;
   }
 
   /** @throws RequestError `bad-request` for a stored text that no longer parses */

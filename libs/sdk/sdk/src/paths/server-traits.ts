@@ -35,7 +35,7 @@ export interface ServerTraits {
   /**
    * Its handlers use the caller's rights on paths that the audit log does not name, so policy usage reports are
    * incomplete. `folders`: these include `list` on folders of secrets. `search`: they only filter a list of secrets, so
-   * a report is complete if `list` stays.
+   * a proposal, which keeps `list`, is complete.
    */
   readonly checksOtherPaths?: true | 'folders' | 'search';
 }
