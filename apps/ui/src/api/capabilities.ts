@@ -82,13 +82,13 @@ export function useCapabilities(paths: readonly string[]): Access & {
   return data ? { ...accessOf(data), known: true } : { ...NOTHING, known: false, error };
 }
 
-const hasAll = (granted: readonly string[] | undefined, all: readonly Capability[]): boolean =>
-  all.every((needed) => granted?.some((one) => one === needed || one === 'root'));
+const hasAll = ({ may }: Access, path: string, all: readonly Capability[]): boolean =>
+  all.every((needed) => may(path, needed));
 
 /** Whether the token is known to lack one of these capabilities. For use within a query. @throws ApiError */
 export async function lacks(queries: QueryClient, path: string, ...all: readonly Capability[]): Promise<boolean> {
   try {
-    return !hasAll((await queries.fetchQuery(capabilitiesQuery([path])))[path], all);
+    return !hasAll(await readAccess(queries, [path]), path, all);
   } catch (error) {
     if (error instanceof ApiError && error.status === 403) return false;
     throw error;
@@ -103,5 +103,5 @@ export function useMayTry(path: string, ...all: readonly Capability[]): boolean 
   const { data, errorUpdateCount } = useQuery(capabilitiesQuery([path]));
   // `error` is cleared during each further attempt.
   if (!data) return errorUpdateCount > 0 ? true : undefined;
-  return hasAll(data[path], all);
+  return hasAll(accessOf(data), path, all);
 }
