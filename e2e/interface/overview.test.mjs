@@ -129,7 +129,7 @@ describe('the overview and the secret pages', () => {
       await page.getByRole('rowheader', { name: 'USER' }).waitFor();
       await hand.press('a b');
       await page.getByRole('heading', { name: `Secrets in ${name}/a b/` }).waitFor();
-      await see(/^1 secret (of the|that)/);
+      await see(/^1 secret that you may list/);
       assert.match(await page.getByRole('rowheader').textContent(), /app$/);
       await hand.press('secret');
       await page.getByRole('rowheader', { name: 'beside' }).first().waitFor();
