@@ -127,8 +127,13 @@ it('is reviewed and run in the browser, which outdates another request', async (
   await bob.emulateMedia({ colorScheme: 'dark' });
   assert.ok(await bob.evaluate('document.documentElement.scrollWidth <= innerWidth'));
   await picture(bob, 'approval-narrow');
+  await bob.route('**/sys/control-group/authorize', async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), warnings: ['An unrelated warning'] } });
+  });
   await press(bob, 'Approve…');
   await press(bob, 'Approve');
+  await see(bob, 'Approved. The requester can now run the request. An unrelated warning');
 
   await open(ann, REASON);
   await press(ann, 'Run…');

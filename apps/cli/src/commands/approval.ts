@@ -1,14 +1,21 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
+import type { Data } from '@coffer/api-types';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, failure, withErrorPrefix } from '../command-error.ts';
+import { DETAILS_HEADERS } from '../details.ts';
 import type { Review, Summary } from './approval-text.ts';
 
 const BY_ACCESSOR = { usage: '[options] ACCESSOR', http: true, arguments: { min: 1, max: 1 } } as const;
 
-function send({ client, args }: CommandContext, action: string, more = {}): Promise<ApiResponse | undefined> {
+function send(
+  { client, args }: CommandContext,
+  action: string,
+  more = {},
+  headers = {},
+): Promise<ApiResponse | undefined> {
   const body = { accessor: args[0]?.trim(), ...more };
-  return client.send({ method: 'POST', path: `sys/control-group/${action}`, body, wrapTtl: '' });
+  return client.send({ method: 'POST', path: `sys/control-group/${action}`, body, headers, wrapTtl: '' });
 }
 
 const isNotFound = (error: unknown): boolean =>
@@ -71,9 +78,15 @@ const approve: Command = {
     });
     if (review?.data?.outdated)
       throw new CommandError('The request is out of date, and would fail. Reject it instead.');
-    const response = await withErrorPrefix('Error approving the request', send(context, 'authorize'));
-    if (!response?.data || response.warnings?.length) throw new CommandError('Your approval was not recorded.');
-    const next = response.data.approved ? 'The requester can now collect it.' : 'It needs further approvals.';
+    const response = await withErrorPrefix(
+      'Error approving the request',
+      send(context, 'authorize', {}, DETAILS_HEADERS),
+    );
+    const data = response?.data as Data<'POST sys/control-group/authorize'> | null | undefined;
+    // Before 0.5.0, a warning is the only sign of an approval that does not count.
+    if (!data || !(data.counted ?? !response?.warnings?.length))
+      throw new CommandError('Your approval was not recorded.');
+    const next = data.approved ? 'The requester can now collect it.' : 'It needs further approvals.';
     context.print.line(`Success! Approved the request. ${next}`);
     return 0;
   },

@@ -55,6 +55,7 @@ export interface Responses {
   'GET sys/mounts': SysReadMountsResult;
   'GET sys/namespaces/{path}': SysReadNamespacesByPathResult;
   'GET sys/plugins/catalog': SysReadPluginsCatalogResult;
+  'GET sys/plugins/catalog/{type}/{name}': SysReadPluginsCatalogByTypeByNameResult;
   'GET sys/plugins/pins': SysReadPluginsPinsResult;
   'GET sys/policies/acl/{name}': SysReadPoliciesAclByNameResult;
   'GET sys/policies/history/acl/{name}': SysReadPoliciesHistoryAclByNameResult;
@@ -194,6 +195,7 @@ export interface Responses {
   'POST sys/quotas/rate-limit/{name}': EmptyResult | undefined;
   'POST sys/quotas/tenant-defaults': EmptyResult | undefined;
   'POST sys/quotas/tenant/{path}': EmptyResult | undefined;
+  'POST sys/replication/dr/primary/demote': SysWriteReplicationDrPrimaryDemoteResult;
   'POST sys/replication/dr/primary/disable': EmptyResult | undefined;
   'POST sys/replication/dr/primary/enable': EmptyResult | undefined;
   'POST sys/replication/dr/primary/revoke-secondary': EmptyResult | undefined;
@@ -1699,6 +1701,22 @@ type SysReadNamespacesByPathResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadPluginsCatalogByTypeByNameResult = Envelope & {
+  readonly data: {
+    readonly name: string;
+    readonly version: string;
+    readonly builtin: boolean;
+    readonly sha256?: string;
+    readonly deprecation_status?: string;
+    readonly command: string;
+    readonly args: readonly string[] | null;
+    readonly allowed_namespaces?: readonly string[];
+    readonly declarative?: boolean;
+    readonly oci?: boolean;
+  };
+  readonly auth: null;
+};
+
 type SysReadPluginsCatalogResult = Envelope & {
   readonly data: {
     readonly auth: readonly string[];
@@ -2182,7 +2200,7 @@ type SysWriteCapabilitiesSelfResult = Envelope & {
 };
 
 type SysWriteControlGroupAuthorizeResult = Envelope & {
-  readonly data: { readonly approved: boolean };
+  readonly data: { readonly approved: boolean; readonly counted?: boolean };
   readonly auth: null;
 };
 
@@ -2625,6 +2643,15 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
     readonly tokens: number;
     readonly complete: boolean;
     readonly unknown?: readonly string[];
+  };
+  readonly auth: null;
+};
+
+type SysWriteReplicationDrPrimaryDemoteResult = Envelope & {
+  readonly data: {
+    readonly last_wal: number;
+    readonly handed_over: boolean;
+    readonly acknowledged_by: readonly string[];
   };
   readonly auth: null;
 };

@@ -3,7 +3,7 @@ import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, wantsDetails } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
@@ -75,7 +75,10 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         if (!counts || [entity.id, ...logins].some((mark) => requester.has(mark))) {
           const reason = counts ? 'the request is your own' : 'you are not a member of any approver group';
           return {
-            data: { approved: isApproved(held.controlGroup, await validApprovals(deps, held)) },
+            data: {
+              approved: isApproved(held.controlGroup, await validApprovals(deps, held)),
+              ...(wantsDetails(request) && { counted: false }),
+            },
             warnings: [`This approval does not count: ${reason}`],
           };
         }
@@ -86,7 +89,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const status = approved ? 'approved' : 'pending';
         if (others.length === held.authorizations.length)
           await wrapping.history.announce(transaction, 'approve', { accessor, held }, { status, by: actor });
-        return { data: { approved } };
+        return { data: { approved, ...(wantsDetails(request) && { counted: true }) } };
       },
     },
   }),

@@ -3,7 +3,10 @@ import { CLOSED_STATUSES } from './request-record.ts';
 
 const approved = schema.bool('Whether the request has all required approvals.');
 
-export const approvalResponse = returns.data({ approved });
+export const approvalResponse = returns.data({
+  approved,
+  counted: schema.bool('Whether this approval counts. Only with the header `X-Coffer-Details: true`.').optional(),
+});
 
 export const requestShape = {
   approved,
