@@ -71,6 +71,32 @@ describe('client names', () => {
   });
 });
 
+describe('a role ID', () => {
+  const preview = async (policy: string) => (await server.write('team/sys/policies/trial/acl/app', { policy })).data;
+
+  it('does not name a holder in a preview', async () => {
+    expect(JSON.stringify(await preview('path "other" { capabilities = ["read"] }'))).not.toContain('worker-id');
+  });
+
+  it('cannot be guessed by its prefix through a template in a preview', async () => {
+    const { accessor } = (await server.must({ path: 'team/sys/auth/approle' })).data;
+    const guess = async (prefix: string): Promise<string> =>
+      JSON.stringify(
+        await preview(`path "+/{{identity.entity.aliases.${String(accessor)}.name}}" { capabilities = ["read"] }
+          path "~any~/${prefix}*" { capabilities = ["delete"] }`),
+      ).replaceAll(`/${prefix}*`, '');
+    expect(await guess('w')).toBe(await guess('x'));
+    expect(await guess('w')).toContain('role ID');
+  });
+
+  it('does not label a TOTP key', async () => {
+    const { method_id } = (await server.write('team/identity/mfa/method/totp', { issuer: 'a' })).data;
+    const { entity_id } = (await server.must({ path: 'team/auth/token/lookup-self', token: worker })).data;
+    const { url } = (await server.write('team/identity/mfa/method/totp/admin-generate', { method_id, entity_id })).data;
+    expect(url).not.toContain('worker-id');
+  });
+});
+
 describe('details', () => {
   const post = async (call: Call): Promise<object> =>
     JSON.parse((await server.call({ method: 'POST', ...call })).text) as object;
@@ -85,6 +111,22 @@ describe('details', () => {
     const plain = await post({ path, body });
     expect(Object.keys(plain)).toEqual(['errors']);
     expect(await post({ path, body, headers })).toMatchObject({ ...plain, details });
+  });
+
+  it('say whether an approval counts, only on request', async () => {
+    const policy = `path "sys/control-group/authorize" { capabilities = ["update"] }
+      path "kv/data/held" {
+        capabilities = ["read"]
+        control_group = { factor "f" { identity { group_names = ["leads"] } } }
+      }`;
+    await server.write('team/sys/policies/acl/app', { policy: `${POLICY}\n${policy}` });
+    const { entity_id: id } = (await server.must({ path: 'team/auth/token/lookup-self', token: ann })).data;
+    await server.write('team/identity/group', { name: 'leads', member_entity_ids: [id] });
+    const { accessor } = (await server.must({ path: 'team/kv/data/held', token: worker })).wrap_info;
+    const call = { path: 'team/sys/control-group/authorize', body: { accessor } };
+    expect(await post({ ...call, token: ann, headers })).toHaveProperty('data', { approved: true, counted: true });
+    expect(await post({ ...call, token: worker, headers })).toHaveProperty('data', { approved: true, counted: false });
+    expect(await post({ ...call, token: ann })).toHaveProperty('data', { approved: true });
   });
 
   it('describe a warning, only on request', async () => {

@@ -14,3 +14,4 @@ export * from './permit.ts';
 export * from './policy-summary.ts';
 export * from './token-likeness.ts';
 export * from './writer.ts';
+export { isRoleAlias, publicAliasNames } from './alias-names.ts';

@@ -1,3 +1,4 @@
+import { publicAliasNames } from '@coffer/core-authorizer';
 import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { EntityView, RequestContext, ResponseOf } from '@coffer/sdk';
@@ -41,6 +42,6 @@ function urlOf({ issuer }: TotpMethod, key: Omit<EnrolledKey, 'skewSteps' | 'las
 }
 
 /** What the authenticator shows: the name by which the user logs in, where there is one. */
-function accountOf({ aliases, name }: EntityView): string {
-  return (aliases[0]?.name ?? name).slice(0, ACCOUNT_LENGTH_MAX).toWellFormed();
+function accountOf(entity: EntityView): string {
+  return (publicAliasNames(entity)[0] ?? entity.name).slice(0, ACCOUNT_LENGTH_MAX).toWellFormed();
 }

@@ -71,7 +71,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
   };
   const entity = (id: string): EntityView | undefined =>
     /^(ann|bob)/.test(id) && !deleted.has(id)
-      ? ({ id, name: `entity_${id}`, metadata: {}, aliases: [{ name: id }] } as unknown as EntityView)
+      ? ({ id, name: `entity_${id}`, metadata: {}, aliases: [{ metadata: {}, name: id }] } as unknown as EntityView)
       : undefined;
   const service = new MfaService({
     backend: store,

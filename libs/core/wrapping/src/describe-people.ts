@@ -1,15 +1,9 @@
+import { publicAliasNames } from '@coffer/core-authorizer';
 import type { Authorization, HeldRequest } from '@coffer/core-api';
 import type { ApprovalDeps } from './valid-approvals.ts';
 
-const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
-
-/** Without those of a role, or named by a UUID: they name no person, and a role ID is a credential. */
-async function aliasNames({ identity }: ApprovalDeps, entityId: string): Promise<readonly string[]> {
-  const aliases = (await identity.entity(entityId))?.aliases ?? [];
-  return aliases
-    .filter(({ name, metadata }) => metadata.role_name === undefined && !UUID.test(name))
-    .map(({ name }) => name);
-}
+const aliasNames = async ({ identity }: ApprovalDeps, entityId: string): Promise<readonly string[]> =>
+  publicAliasNames(await identity.entity(entityId));
 
 /** The requester and the approvers, as responses name them. */
 export async function describePeople(deps: ApprovalDeps, held: HeldRequest, approvals: readonly Authorization[]) {

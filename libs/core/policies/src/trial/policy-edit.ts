@@ -9,6 +9,7 @@ import type { Place } from './compare.ts';
 const ANY = '~any~';
 /** For a trailing `*`: so many segments that no rule with `+` takes its place. */
 const ANY_BELOW = Array<string>(8).fill(ANY).join('/');
+const ROLE_ID = '~role-id~';
 
 const keyOf = (rule: PathRule): string =>
   JSON.stringify({ ...rule, line: 0 }, (_, value: unknown) =>
@@ -43,13 +44,26 @@ export class PolicyEdit {
       );
   }
 
-  /** One path for each rule and entity. A template that cannot be filled stays as it is written. */
-  placesFor(entities: readonly (EntityView | undefined)[]): readonly Place[] {
+  /**
+   * One path for each rule and entity. A template that cannot be filled stays as it is written.
+   *
+   * @param hidden IDs of aliases whose names no path may contain: a competing rule would reveal them prefix by prefix
+   */
+  placesFor(entities: readonly (EntityView | undefined)[], hidden: ReadonlySet<string>): readonly Place[] {
+    const masked = entities.map(
+      (one) =>
+        one && {
+          ...one,
+          aliases: one.aliases.map((alias) => (hidden.has(alias.id) ? { ...alias, name: ROLE_ID } : alias)),
+        },
+    );
     const allowed = { slashes: this.#stored.allowSlashes, wildcards: this.#stored.allowWildcards };
     const places = new Map<string, Place>();
-    for (const values of entities.map(valuesFor))
+    for (const values of masked.map(valuesFor))
       for (const rule of [...this.before, ...this.after]) {
         const [filled = rule] = fillTemplates([rule], values, allowed);
+        if (filled.path.includes(ROLE_ID))
+          this.unknown.add('A template uses a role ID. Its effect on that role was not evaluated.');
         const path = filled.path.replace(/(?<=^|\/)\+(?=\/|\*?$)/g, ANY).replace(/\*$/, ANY_BELOW);
         places.set(`${rule.path}\n${path}`, { name: rule.path, path, isEdited: this.editedPaths.has(rule.path) });
       }

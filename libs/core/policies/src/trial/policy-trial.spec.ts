@@ -36,7 +36,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
   const router = { route: () => undefined, foldsNames: () => false };
   const identity = {
     entityOf: () => undefined,
-    entity: () => ({ name: 'entity_1b6d09af', aliases: [{ name: 'ann' }] }) as unknown as EntityView,
+    entity: () => ({ name: 'entity_1b6d09af', aliases: [{ name: 'ann', metadata: {} }] }) as unknown as EntityView,
     resolve: ({ entityId: id }: { entityId: string }) => ({
       id,
       isDisabled: false,

@@ -1,3 +1,4 @@
+import { isRoleAlias, publicAliasNames } from '@coffer/core-authorizer';
 import type {
   Acl,
   Identity,
@@ -92,8 +93,8 @@ interface Compared {
 type ChangesFor = (entry: TokenEntry, chain: readonly PolicyHolder[]) => Promise<Compared | undefined>;
 
 /** An entity that a login has made is called after its login: its own name says nothing to people. */
-const nameOf = ({ name, aliases }: EntityView): string =>
-  (/^entity_[\da-f-]+$/.test(name) ? aliases[0]?.name : undefined) ?? name;
+const nameOf = (entity: EntityView): string =>
+  (/^entity_[\da-f-]+$/.test(entity.name) ? publicAliasNames(entity)[0] : undefined) ?? entity.name;
 
 /** Tells who gains and who loses by a change of a policy, before it is written. */
 export class PolicyTrial {
@@ -116,7 +117,7 @@ export class PolicyTrial {
     const after = await policies.ifChanged(namespace, name, text);
     let looked = 0;
     const compareFor = async (now: Acl, then: Acl, entities: (EntityView | undefined)[]): Promise<Compared> => {
-      const places = [...edit.placesFor(entities), ...asked];
+      const places = [...edit.placesFor(entities, await this.#roleAliases(entities)), ...asked];
       looked += places.reduce((sum, { isEdited }) => sum + (isEdited ? PLACES_FOR_CONDITIONS : 1), PLACES_FOR_RULES);
       const changes = await compare(namespace, now, then, places);
       return { changes, text: JSON.stringify(changes) };
@@ -145,6 +146,13 @@ export class PolicyTrial {
       );
     const { changes } = await compareFor(alone(edit.before), alone(edit.after), [undefined]);
     return { findings, changes, ...(await this.#holders(proposal, edit, changesFor)), unknown: [...edit.unknown] };
+  }
+
+  /** Their IDs. A token's view of its entity has the metadata of its own login only, so this reads the stored one. */
+  async #roleAliases(entities: readonly (EntityView | undefined)[]): Promise<ReadonlySet<string>> {
+    const stored = await Promise.all(entities.map(async (one) => one && this.#deps.identity.entity(one.id)));
+    const aliases = [...entities, ...stored].flatMap((one) => one?.aliases ?? []);
+    return new Set(aliases.filter(isRoleAlias).map(({ id }) => id));
   }
 
   /** Tokens of ancestors have a namespace's policies through its groups. Holders can create tokens further down. */
