@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
 import { EXPIRY_KEY, inParallel, parseExpiryDate } from '@coffer/kernel';
@@ -51,7 +52,7 @@ export class DateSearch {
 
   #addSecret(path: string, { data, reason }: Metadata): void {
     if (reason !== undefined) this.unknown.set(path, reason);
-    const text = (data?.custom_metadata as Readonly<Record<string, string>> | null | undefined)?.[EXPIRY_KEY];
+    const text = (data as Data<'GET {kv}/metadata/{path}'> | undefined)?.custom_metadata?.[EXPIRY_KEY];
     if (text === undefined) return;
     const expiresMs = parseExpiryDate(text);
     if (expiresMs === undefined) this.unknown.set(path, `unreadable date ${JSON.stringify(text)}`);

@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import type { Command } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { UsageError, durationText } from '../../flags.ts';
@@ -31,21 +32,24 @@ const state: Command = {
   },
 };
 
-type Data = Readonly<Record<string, unknown>>;
+/** Older releases and Vault omit fields. */
+type State = Partial<Data<'GET sys/storage/raft/autopilot/state'>>;
+type Server = Partial<Required<State>['servers'][string]>;
+type Fields = Readonly<Record<string, unknown>>;
 
 /** Zones and upgrades are printed only where they list nodes. */
-function withoutEmptySections({ redundancy_zones: zones, upgrade_info: upgrade, ...rest }: Data): Data {
+function withoutEmptySections({ redundancy_zones: zones, upgrade_info: upgrade, ...rest }: State): State {
   return {
     ...rest,
-    ...(Object.keys(zones ?? {}).length > 0 && { redundancy_zones: zones }),
-    ...(UPGRADE_LISTS.some(([field]) => Object.hasOwn(upgrade ?? {}, field)) && { upgrade_info: upgrade }),
+    ...(zones && Object.keys(zones).length > 0 && { redundancy_zones: zones }),
+    ...(upgrade && UPGRADE_LISTS.some(([field]) => Object.hasOwn(upgrade, field)) && { upgrade_info: upgrade }),
   };
 }
 
 /** Vault prints its Go client's value, which has the names of Go. */
-function stateValue(data: Data): Data {
-  const servers = Object.entries((data.servers ?? {}) as Readonly<Record<string, Data>>);
-  const zones = Object.entries((data.redundancy_zones ?? {}) as Readonly<Record<string, Data>>);
+function stateValue(data: State): Fields {
+  const servers = Object.entries(data.servers ?? {});
+  const zones = Object.entries((data.redundancy_zones ?? {}) as Readonly<Record<string, Fields>>);
   return {
     Healthy: data.healthy,
     FailureTolerance: data.failure_tolerance,
@@ -56,12 +60,12 @@ function stateValue(data: Data): Data {
     ...(zones.length === 0
       ? {}
       : { RedundancyZones: Object.fromEntries(zones.map(([name, zone]) => [name, zoneValue(zone)])) }),
-    Upgrade: data.upgrade_info === undefined ? null : upgradeValue(data.upgrade_info as Data),
+    Upgrade: data.upgrade_info === undefined ? null : upgradeValue(data.upgrade_info),
     OptimisticFailureTolerance: data.optimistic_failure_tolerance ?? 0,
   };
 }
 
-function zoneValue(zone: Data): Data {
+function zoneValue(zone: Fields): Fields {
   return { Servers: zone.servers, Voters: zone.voters, FailureTolerance: zone.failure_tolerance };
 }
 
@@ -75,9 +79,9 @@ const UPGRADE_LISTS: readonly (readonly [string, string, string])[] = [
   ['other_version_read_replicas', 'OtherVersionReadReplicas', 'Other Version Read Replicas'],
 ];
 
-function upgradeValue(upgrade: Data): Data {
-  const zones = Object.entries((upgrade.redundancy_zones ?? {}) as Readonly<Record<string, Data>>);
-  const listsOf = (data: Data, lists: typeof UPGRADE_LISTS): Data =>
+function upgradeValue(upgrade: Fields): Fields {
+  const zones = Object.entries((upgrade.redundancy_zones ?? {}) as Readonly<Record<string, Fields>>);
+  const listsOf = (data: Fields, lists: typeof UPGRADE_LISTS): Fields =>
     Object.fromEntries(lists.map(([field, name]) => [name, data[field] ?? null]));
   const ofZones = UPGRADE_LISTS.filter(([field]) => !field.endsWith('_read_replicas'));
   return {
@@ -89,7 +93,7 @@ function upgradeValue(upgrade: Data): Data {
   };
 }
 
-function serverValue(server: Data): Data {
+function serverValue(server: Server): Fields {
   return {
     ID: server.id,
     Name: server.name,
@@ -109,17 +113,17 @@ function serverValue(server: Data): Data {
 }
 
 /** As Vault lays it out: what is true of the cluster, then each server below its name. */
-function stateText(data: Data): string {
+function stateText(data: State): string {
   const row = (indent: string, width: number, name: string, value: unknown): string =>
     `${indent}${`${name}:`.padEnd(width)}${goValue(value ?? '')}`;
-  const servers = new Map(Object.entries((data.servers ?? {}) as Readonly<Record<string, Data>>));
-  const nonVoters = (data.non_voters ?? []) as readonly string[];
+  const servers = new Map(Object.entries(data.servers ?? {}));
+  const nonVoters = data.non_voters ?? [];
   const lines = [
     row('', 33, 'Healthy', data.healthy),
     row('', 33, 'Failure Tolerance', data.failure_tolerance),
     row('', 33, 'Leader', data.leader),
     'Voters:',
-    ...((data.voters ?? []) as readonly string[]).map((voter) => `   ${voter}`),
+    ...(data.voters ?? []).map((voter) => `   ${voter}`),
     ...(nonVoters.length === 0 ? [] : ['Non Voters:', ...nonVoters.map((nonVoter) => `   ${nonVoter}`)]),
   ];
   if (data.redundancy_zones && data.optimistic_failure_tolerance) {
@@ -134,16 +138,16 @@ function stateText(data: Data): string {
     if (['damaged', 'differs'].includes(String(server.storage_integrity)))
       lines.push(row('      ', 19, 'Storage Integrity', server.storage_integrity));
   }
-  lines.push(...upgradeLines(data.upgrade_info as Data | undefined));
+  lines.push(...upgradeLines(data.upgrade_info));
   return `${lines.join('\n')}\n`;
 }
 
 const joined = (names: unknown): string => ((names ?? []) as readonly string[]).join(', ');
 
-function zoneLines(data: Data): readonly string[] {
-  const zones = Object.entries((data.redundancy_zones ?? {}) as Readonly<Record<string, Data>>);
+function zoneLines(data: State): readonly string[] {
+  const zones = Object.entries((data.redundancy_zones ?? {}) as Readonly<Record<string, Fields>>);
   if (zones.length === 0) return [];
-  const linesOf = ([name, zone]: readonly [string, Data]): readonly string[] => [
+  const linesOf = ([name, zone]: readonly [string, Fields]): readonly string[] => [
     `   ${name}`,
     `      Servers: ${joined(zone.servers)}`,
     `      Voters: ${joined(zone.voters)}`,
@@ -152,7 +156,7 @@ function zoneLines(data: Data): readonly string[] {
   return ['Redundancy Zones:', ...zones.sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(linesOf)];
 }
 
-function upgradeLines(upgrade: Data | undefined): readonly string[] {
+function upgradeLines(upgrade: Fields | undefined): readonly string[] {
   if (upgrade === undefined) return [];
   const shown = UPGRADE_LISTS.filter(([field]) => !field.endsWith('_read_replicas') || upgrade[field] !== undefined);
   return [
@@ -163,7 +167,7 @@ function upgradeLines(upgrade: Data | undefined): readonly string[] {
   ];
 }
 
-const SERVER_ROWS: readonly (readonly [string, string])[] = [
+const SERVER_ROWS: readonly (readonly [string, keyof Server])[] = [
   ['Name', 'name'],
   ['Address', 'address'],
   ['Status', 'status'],

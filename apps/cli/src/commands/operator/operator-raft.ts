@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { decodePem } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
@@ -22,14 +23,13 @@ const listPeers: Command = {
       'Error reading the raft cluster configuration',
       orMissing(client.send(body.dr_operation_token ? { method: 'PUT', path, body } : { method: 'GET', path })),
     );
-    const config = answer?.data?.config as
-      { readonly servers?: readonly Readonly<Record<string, unknown>>[] } | undefined;
+    const config = answer?.data?.config as Data<'GET sys/storage/raft/configuration'>['config'] | undefined;
     if (!answer || !config?.servers) throw new CommandError('No raft cluster configuration found');
     if (print.format !== 'table') return print.secret(answer);
     const rows = config.servers.map((server) => [
-      String(server.node_id),
-      String(server.address),
-      server.leader === true ? 'leader' : 'follower',
+      server.node_id,
+      server.address,
+      server.leader ? 'leader' : 'follower',
       String(server.voter),
     ]);
     print.line(titledTable(['Node', 'Address', 'State', 'Voter'], rows));

@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ApiClient } from '@coffer/api-client';
 import { systemClock } from '@coffer/kernel';
@@ -83,7 +84,8 @@ async function handOver(from: Site, to: Site, timeoutMs: number): Promise<void> 
     .catch((error: unknown) => {
       throw failure(`${nextSteps(from, to)}\n\nError demoting ${from.address}`, error);
     });
-  const confirmed = (response?.data?.acknowledged_by ?? []) as readonly string[];
+  const confirmed =
+    (response?.data as Data<'POST sys/replication/dr/primary/demote'> | undefined)?.acknowledged_by ?? [];
   if (confirmed.includes(to.status.secondary_id ?? '')) return;
   // With several secondaries, another one may have confirmed first.
   if (confirmed.length > 0 && (await reaches(to, timeoutMs, (status) => status.primary_demoted === true))) return;

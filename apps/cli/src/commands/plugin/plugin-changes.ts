@@ -1,3 +1,4 @@
+import type { Data } from '@coffer/api-types';
 import { ApiError } from '@coffer/api-client';
 import { isVersion } from '@coffer/kernel';
 import type { Command, CommandContext } from '../../command.ts';
@@ -66,7 +67,7 @@ async function registered(
   client: CommandContext['client'],
   path: string,
   query: { readonly version: string },
-): Promise<{ readonly builtin?: unknown } | undefined> {
+): Promise<Partial<Data<'GET sys/plugins/catalog/{type}/{name}'>> | undefined> {
   try {
     return (await client.send({ method: 'GET', path, query }))?.data ?? undefined;
   } catch (error) {
