@@ -18,7 +18,7 @@ import type { Lease } from '../../parts/lease-life.tsx';
 import { notDone } from '../../parts/not-done.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { Answer } from '../engines/answer.tsx';
-import { FieldInput } from '../engines/field-input.tsx';
+import { FieldInputs } from '../engines/field-input.tsx';
 import { Named } from '../engines/named.tsx';
 import { IssueCertificate } from '../engines/pki/issue-certificate.tsx';
 import { SignCsr } from '../engines/pki/sign-csr.tsx';
@@ -127,14 +127,7 @@ function DeclaredForm({ mount, action, send }: DeclaredFormProps): ReactElement 
   };
   return (
     <ActForm action={action.label} act={submit}>
-      {fields.map((field) => (
-        <FieldInput
-          key={field.name}
-          field={field}
-          value={typed.get(field.name) ?? ''}
-          type={(text) => setTyped(new Map([...typed, [field.name, text]]))}
-        />
-      ))}
+      <FieldInputs fields={fields} typed={typed} change={setTyped} />
     </ActForm>
   );
 }

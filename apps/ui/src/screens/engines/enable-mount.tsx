@@ -7,7 +7,7 @@ import { useApiDocument } from '../../engines/use-api-document.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { canSignInWith } from '../gate/offered.ts';
-import { FieldInput } from './field-input.tsx';
+import { FieldInput, FieldInputs } from './field-input.tsx';
 import { ListingOption } from './listing-option.tsx';
 import './engines.css';
 
@@ -61,14 +61,7 @@ export function EnableMount({ kind, types, initial, close }: EnableMountProps): 
           type={setTypedPath}
         />
         {canList && <ListingOption isListed={isListed} set={setListing} />}
-        {fields.map((field) => (
-          <FieldInput
-            key={field.name}
-            field={field}
-            value={typed.get(field.name) ?? ''}
-            type={(text) => setTyped(new Map([...typed, [field.name, text]]))}
-          />
-        ))}
+        <FieldInputs fields={fields} typed={typed} change={setTyped} />
       </div>
     </Question>
   );

@@ -30,6 +30,24 @@ export function MountFieldInput({ mount, ...props }: FieldInputProps & { readonl
   );
 }
 
+interface FieldInputsProps {
+  readonly fields: readonly FormField[];
+  /** The texts by field name. */
+  readonly typed: ReadonlyMap<string, string>;
+  readonly change: (typed: ReadonlyMap<string, string>) => void;
+}
+
+/** An input for each declared field. */
+export const FieldInputs = ({ fields, typed, change }: FieldInputsProps): readonly ReactElement[] =>
+  fields.map((field) => (
+    <FieldInput
+      key={field.name}
+      field={field}
+      value={typed.get(field.name) ?? ''}
+      type={(text) => change(new Map([...typed, [field.name, text]]))}
+    />
+  ));
+
 /** The input that fits a declared field. */
 export function FieldInput({ field: { name, schema, isRequired }, value, type }: FieldInputProps): ReactElement {
   const choices = schema.type === 'boolean' ? ['true', 'false'] : schema.enum;

@@ -8,7 +8,7 @@ import { useNames } from '../../engines/use-names.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
-import { FieldInput } from './field-input.tsx';
+import { FieldInput, FieldInputs } from './field-input.tsx';
 
 type Data = Readonly<Record<string, unknown>>;
 
@@ -50,14 +50,7 @@ export function MakeForm({ mount, template, kind, ask, also, done }: MakeFormPro
       <ActForm action={`Create ${kind}`} isReady={name.trim() !== '' && !isTaken} act={make}>
         <FieldInput field={{ name: 'Name', schema: {}, isRequired: true }} value={name} type={setName} />
         {isTaken && <p className="refused">A {kind} with this name already exists.</p>}
-        {fields.map((field) => (
-          <FieldInput
-            key={field.name}
-            field={field}
-            value={typed.get(field.name) ?? ''}
-            type={(text) => setTyped(new Map([...typed, [field.name, text]]))}
-          />
-        ))}
+        <FieldInputs fields={fields} typed={typed} change={setTyped} />
       </ActForm>
     </>
   );

@@ -8,7 +8,7 @@ import { useApiDocument } from '../../engines/use-api-document.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { lasts, listed } from '../../words/time.ts';
-import { FieldInput } from './field-input.tsx';
+import { FieldInputs } from './field-input.tsx';
 import { WriteElsewhere } from './write-elsewhere.tsx';
 
 /** Whether somebody gets in by a login, and what the person may do then. @param mount `auth/ldap/` */
@@ -55,14 +55,7 @@ function LoginForm({ mount, login }: LoginFormProps): ReactElement {
         The server logs in with these credentials, reports the result, and revokes the token immediately.
       </p>
       <ActForm action="Test" isReady={path !== undefined} act={act}>
-        {fields.map((field) => (
-          <FieldInput
-            key={field.name}
-            field={field}
-            value={typed.get(field.name) ?? ''}
-            type={(text) => setTyped(new Map([...typed, [field.name, text]]))}
-          />
-        ))}
+        <FieldInputs fields={fields} typed={typed} change={setTyped} />
       </ActForm>
       {trial && <Outcome trial={trial} />}
       {path !== undefined && <WriteElsewhere path={mount + path} fields={login.fields} typed={typed} />}
