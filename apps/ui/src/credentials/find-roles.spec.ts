@@ -16,7 +16,7 @@ async function find(mounts: readonly (typeof DB)[], list?: (folder: string) => P
         mayAtOnce: () => list !== undefined,
         requires: () => [],
       }),
-    list: list ?? (() => Promise.reject(new Error('denied'))),
+    list: (folder) => list?.(folder).then((keys) => ({ keys })) ?? Promise.reject(new Error('denied')),
     named: (folders) => namesInRules(RULES, folders),
   });
   return { ...found, roles: found.roles.map(({ mount, name }) => mount.path + name) };

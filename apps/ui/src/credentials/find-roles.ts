@@ -1,5 +1,6 @@
 import type { Access, Condition } from '../api/capabilities.ts';
 import type { Mount } from '../api/mounts.ts';
+import type { Listing } from '../engines/ask-declared.ts';
 import { isPattern } from '../engines/granted-names.ts';
 import { actionPath, roleKindsOf } from './role-kinds.ts';
 import type { RoleAction, RoleKind } from './role-kinds.ts';
@@ -23,7 +24,7 @@ export interface FoundRoles {
 
 export interface RoleSources {
   readonly access: (paths: readonly string[]) => Promise<Access>;
-  readonly list: (folder: string, limit: number) => Promise<readonly string[]>;
+  readonly list: (folder: string, limit: number) => Promise<Listing>;
   /** The names and patterns that the token's policies have in these folders. */
   readonly named: (folders: readonly string[]) => readonly string[];
 }
@@ -44,6 +45,10 @@ function candidatesOf(
   return roles.length === listed?.length && roles.length < LISTED_MAX ? roles : [...new Set([...named, ...roles])];
 }
 
+/** A role whose key type is not known keeps all actions. */
+const forKeyType = (kind: RoleKind, type: unknown): RoleKind =>
+  type === undefined ? kind : { ...kind, actions: kind.actions.filter(({ keyType }) => !keyType || keyType === type) };
+
 /** Takes two requests for capabilities and at most 12 lists, however many mounts there are. @throws ApiError */
 export async function findRoles(mounts: readonly Role['mount'][], sources: RoleSources): Promise<FoundRoles> {
   const kinds = mounts.flatMap((mount) =>
@@ -60,9 +65,10 @@ export async function findRoles(mounts: readonly Role['mount'][], sources: RoleS
   );
   const candidates = kinds.flatMap(({ mount, kind, folder }) => {
     const named = sources.named(kind.actions.map(({ template }) => mount.path + template.replace(/\{.*/, '')));
-    return candidatesOf(kind, named, listed.get(folder)).map((name) => ({
+    const list = listed.get(folder);
+    return candidatesOf(kind, named, list && (list.keys ?? [])).map((name) => ({
       mount,
-      kind,
+      kind: forKeyType(kind, list?.key_info?.[name]?.key_type),
       name,
       isNamed: named.includes(name),
     }));
@@ -87,7 +93,7 @@ export async function findRoles(mounts: readonly Role['mount'][], sources: RoleS
     isPartial:
       listable.length > LISTS_MAX ||
       candidates.length > CHECKED_MAX ||
-      [...listed.values()].some(({ length }) => length >= LISTED_MAX),
+      [...listed.values()].some(({ keys = [] }) => keys.length >= LISTED_MAX),
     failed: listable.filter((_, at) => lists[at]?.status === 'rejected'),
   };
 }

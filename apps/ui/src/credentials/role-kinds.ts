@@ -5,6 +5,8 @@ export interface RoleAction {
   readonly template: string;
   /** An update takes input. */
   readonly capability: 'read' | 'update';
+  /** Only roles with this `key_type` support it. */
+  readonly keyType?: string;
 }
 
 /** The roles in one folder of an engine. */
@@ -50,9 +52,9 @@ const KINDS: ReadonlyMap<string, readonly RoleKind[]> = new Map(
       kind(
         'SSH access',
         'roles/',
-        update('sign/{role}', 'Sign a key'),
-        update('issue/{role}', 'Issue'),
-        update('creds/{role}', 'Get an OTP'),
+        { ...update('sign/{role}', 'Sign a key'), keyType: 'ca' },
+        { ...update('issue/{role}', 'Issue'), keyType: 'ca' },
+        { ...update('creds/{role}', 'Get an OTP'), keyType: 'otp' },
       ),
     ],
     totp: [kind('TOTP code', 'keys/', read('code/{name}', 'Show'))],

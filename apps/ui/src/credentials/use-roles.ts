@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { readAccess } from '../api/capabilities.ts';
 import { mountsQuery } from '../api/mounts.ts';
-import { namesDeclared } from '../engines/ask-declared.ts';
+import { listDeclared } from '../engines/ask-declared.ts';
 import { namesInRules } from '../engines/granted-names.ts';
 import { useRules } from '../secrets/granted.ts';
 import { findRoles } from './find-roles.ts';
@@ -22,7 +22,7 @@ export function useRoles(only: { readonly type?: string; readonly path?: string 
       );
       const found = await findRoles(mounts, {
         access: (paths) => readAccess(client, paths),
-        list: (folder, limit) => namesDeclared(folder, signal, { after: '', limit }),
+        list: (folder, limit) => listDeclared(folder, signal, { after: '', limit }),
         named: (folders) =>
           !rules || rules.root
             ? ['*']

@@ -21,17 +21,26 @@ export async function askDeclared<T>(
   return text === '' ? undefined : (JSON.parse(text) as T);
 }
 
-/** The names in a declared folder; none where there is nothing. @throws ApiError */
-export async function namesDeclared(
+export interface Listing {
+  readonly keys?: readonly string[];
+  readonly key_info?: Readonly<Record<string, Fields>>;
+}
+
+/** The entries of a declared folder; none where there is nothing. @throws ApiError */
+export async function listDeclared(
   folder: string,
   signal: AbortSignal,
   page?: { readonly after: string; readonly limit: number },
-): Promise<readonly string[]> {
+): Promise<Listing> {
   try {
     const text = await callText('GET', folder, { query: { list: true, ...page }, signal });
-    return (JSON.parse(text) as { readonly data: { readonly keys?: readonly string[] } }).data.keys ?? [];
+    return (JSON.parse(text) as { readonly data: Listing }).data;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return [];
+    if (error instanceof ApiError && error.status === 404) return {};
     throw error;
   }
 }
+
+/** As `listDeclared`: the names alone. */
+export const namesDeclared = async (...args: Parameters<typeof listDeclared>): Promise<readonly string[]> =>
+  (await listDeclared(...args)).keys ?? [];
