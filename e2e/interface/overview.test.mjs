@@ -225,6 +225,77 @@ describe('the overview and the secret pages', () => {
     await tenant.context().close();
   });
 
+  describe('for an operator of a namespace', () => {
+    const ALL = 'path "*" { capabilities = ["read", "list", "sudo"] }';
+    const SEARCH = /sys\/secrets\/search/;
+    const REVIEWS = /sys\/control-group\/reviews/;
+    const fail = (status) => (route) => route.fulfill({ status, json: { errors: ['no'] } });
+    const partial = (route) => route.fulfill({ json: { data: { keys: [] }, warnings: ['kv/ was not searched'] } });
+    let operator;
+    const title = () => operator.getByRole('heading', { name: /^Serving\. ./ }).textContent();
+    async function load(policy, url, handler) {
+      await api('POST', 'ops/sys/policies/acl/ops', { policy });
+      await operator.unrouteAll();
+      if (url) await operator.route(url, handler);
+      await operator.reload();
+    }
+
+    before(async () => {
+      await api('POST', 'sys/namespaces/ops', {});
+      await api('POST', 'ops/sys/mounts/kv', { type: 'kv-v2' });
+      await api('POST', 'ops/sys/auth/userpass', { type: 'userpass' });
+      await api('POST', 'ops/auth/userpass/users/ann', { password: 'p', token_policies: 'ops' });
+      const { auth } = await must(server, 'POST', 'ops/auth/userpass/login/ann', { password: 'p' });
+      ({ page: operator } = await openPage(browser));
+      await signInByToken(operator, `${server.url}/ui/?namespace=ops`, auth.client_token);
+    });
+    after(() => operator.context().close());
+
+    for (const [name, expected, ...setup] of [
+      ['complete checks', /Nothing needs/, ALL],
+      ['a partial search', /skipped/, ALL, SEARCH, partial],
+      ['a failed search', /One issue/, ALL, SEARCH, fail(500)],
+      ['a denied search', /skipped/, ALL, SEARCH, fail(403)],
+      ['a hidden mount', /skipped/, `${ALL} path "kv/*" { capabilities = ["deny"] }`],
+      ['a folder that is only listed', /skipped/, `${ALL} path "kv/+/prod/*" { capabilities = ["list"] }`],
+      ['a failed list of reviews', /One issue/, ALL, REVIEWS, fail(500)],
+      ['a denied list of reviews', /skipped/, ALL, REVIEWS, fail(403)],
+    ])
+      it(`has a verdict that reflects ${name}`, async () => {
+        await load(...setup);
+        assert.match(await title(), expected);
+      });
+
+    for (const url of [SEARCH, REVIEWS])
+      it(`has no verdict while ${url.source} is pending`, async () => {
+        const released = Promise.withResolvers();
+        await load(ALL, url, (route) => released.promise.then(() => fail(500)(route)));
+        const first = title();
+        await operator.getByRole('heading', { name: /^Serving/ }).waitFor();
+        await Promise.race([first, operator.waitForTimeout(500)]);
+        released.resolve();
+        assert.match(await first, /One issue/);
+      });
+
+    it('polls one list of reviews', async () => {
+      const urls = new Set();
+      await load(ALL, REVIEWS, (route) => urls.add(route.request().url()) && route.continue());
+      await title();
+      assert.equal(urls.size, 1);
+    });
+
+    it('offers what the key type of an SSH role supports', async () => {
+      await api('POST', 'ops/sys/mounts/ssh', { type: 'ssh' });
+      await api('POST', 'ops/ssh/roles/ca', { key_type: 'ca', allow_user_certificates: true });
+      await api('POST', 'ops/ssh/roles/otp', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
+      await load('path "ssh/*" { capabilities = ["list", "update"] }');
+      const buttons = (role) => operator.getByRole('button', { name: `: ${role} in ssh/` });
+      await buttons('ca').first().waitFor();
+      assert.deepEqual(await buttons('ca').allTextContents(), ['Sign a key', 'Issue']);
+      assert.deepEqual(await buttons('otp').allTextContents(), ['Get an OTP']);
+    });
+  });
+
   it('offers enabled methods first, and shows a narrow token only what it may read', async () => {
     await api('POST', 'sys/policies/acl/reader', { policy: 'path "secret/*" { capabilities = ["read", "list"] }' });
     const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['reader'] });

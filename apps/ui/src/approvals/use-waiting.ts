@@ -1,6 +1,7 @@
 import { useSyncExternalStore } from 'react';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
+import { useLocation } from '@tanstack/react-router';
 import type { KeyInfo } from '@coffer/api-types';
 import { ApiError } from '../api/api-error.ts';
 import { askList } from '../api/ask.ts';
@@ -14,6 +15,8 @@ export type RequestSummary = KeyInfo<'LIST sys/control-group/reviews'>;
 
 const GRANTING = ['sys/control-group/request', 'sys/control-group/authorize'];
 const PENDING = 'sys/control-group/requests/';
+/** These screens list outcomes too. There, the open requests are taken from the same list. */
+const WITH_OUTCOMES = ['/', '/approvals'];
 const REFRESH_MS = 30_000;
 
 /** Whether the token may list its requests; undefined until that is known. */
@@ -42,13 +45,22 @@ export function useRequests(withClosed: boolean, enabled: boolean): UseQueryResu
   });
 }
 
+interface Waiting extends Readonly<Record<'toReview' | 'own', readonly RequestSummary[] | undefined>> {
+  readonly isPending: boolean;
+  readonly error: Error | null;
+}
+
 /** The open requests that wait for the user's review, and the user's own. Each is undefined if it is not known. */
-export function useWaiting(): Readonly<Record<'toReview' | 'own', readonly RequestSummary[] | undefined>> {
+export function useWaiting(): Waiting {
   // A token without an entity can neither request nor approve.
   const hasNoEntity = useSession().data?.entity_id === '';
-  const { data, error } = useRequests(false, useMayList() === true && !hasNoEntity);
-  const open = hasNoEntity ? [] : error ? undefined : data;
+  const mayList = useMayList();
+  const withClosed = useLocation({ select: ({ pathname }) => WITH_OUTCOMES.includes(pathname) });
+  const { data, error, isPending } = useRequests(withClosed, mayList === true && !hasNoEntity);
+  const open = hasNoEntity ? [] : error ? undefined : data?.filter((one) => !one.outcome);
   return {
+    isPending: isPending && mayList !== false && !hasNoEntity,
+    error: hasNoEntity ? null : error,
     toReview: open?.filter((one) => one.can_approve),
     own: open?.filter((one) => one.caller_role === 'requester'),
   };

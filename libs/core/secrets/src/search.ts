@@ -49,12 +49,16 @@ export async function search(
   const principalNow = (): Promise<Principal> => service.principalOf(context);
   for (const mount of mounts) {
     const tree = mount.type.secrets;
-    if (!tree || mount.entry.tainted || mount.unavailable !== undefined) continue;
+    if (!tree || mount.entry.tainted) continue;
     const { prefix } = mount;
     const { folder, after } = wanted;
     const isBehind = prefix < after && !after.startsWith(prefix);
     if (isBehind || !(prefix.startsWith(folder) || folder.startsWith(prefix))) continue;
     if (!isVisible(await principalNow(), namespace, prefix)) continue;
+    if (mount.unavailable !== undefined) {
+      context.warn(`${prefix} was not searched: the mount is unavailable`);
+      continue;
+    }
     try {
       await service.quotas().countAccess(context.request, prefix + tree.listPath(folder.slice(prefix.length)));
     } catch (error) {

@@ -16,22 +16,25 @@ import { LastHour } from './last-hour.tsx';
 import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
 import { RefusedSignIns } from './refused-sign-ins.tsx';
-import { useWarnings } from './use-warnings.ts';
+import { unchecked, useWarnings } from './use-warnings.ts';
 
 /** One sentence answers the question; the rest is evidence. */
-export function ClusterState(): ReactElement {
-  const { data: seal } = useSeal();
-  const { data: raft, isPending, dataUpdatedAt } = useRaft();
-  const { data: snapshots, isPending: isAsking } = useSnapshots();
-  const { warnings, skipped, isPending: isChecking } = useWarnings();
+export function ClusterState({ searchesAll }: { readonly searchesAll: boolean }): ReactElement {
+  const { data: seal, error: sealError } = useSeal();
+  const { data: raft, error: raftError, isPending, dataUpdatedAt } = useRaft();
+  const { data: snapshots, error: snapshotsError, isPending: isAsking } = useSnapshots();
+  const { warnings, skipped, isPending: isChecking } = useWarnings(searchesAll);
   if (isPending || isAsking) return <Wait />;
   const storage = storageOf(seal) ?? 'raft';
+  const hasCluster = storage === 'raft' && namespace() === '';
   const needs = [
     ...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null),
     ...needsOfSeal(seal),
     ...warnings,
+    // A query keeps its last data when a refresh fails.
+    ...unchecked('The seal', sealError),
+    ...(hasCluster ? [...unchecked('Nodes', raftError), ...unchecked('Snapshots', snapshotsError)] : []),
   ];
-  const hasCluster = storage === 'raft' && namespace() === '';
   const { title, evidence } = verdictOf(
     raft ?? null,
     needs,

@@ -55,10 +55,15 @@ const ofSession = ({ expire_time: end, dependents }: Data<'GET sys/internal/ui/s
   })),
 ];
 
+interface ExpiringProps {
+  /** The user has asked for the search that covers large mounts. */
+  readonly searchesAll: boolean;
+  readonly searchAll: () => void;
+}
+
 /** What expires within 30 days, and what the token could not check. */
-export function Expiring(): ReactElement {
+export function Expiring({ searchesAll, searchAll }: ExpiringProps): ReactElement {
   const now = useNow();
-  const [searchesAll, setSearchesAll] = useState(false);
   const kv = useQuery(foundSecretsQuery(searchesAll));
   const pki = useEndingCertificates();
   const session = useDependents();
@@ -104,7 +109,7 @@ export function Expiring(): ReactElement {
         <p className="foot">
           Not checked: {listed(unchecked)}.{' '}
           {kv.data?.isPartial && !searchesAll && (
-            <button type="button" className="link" onClick={() => setSearchesAll(true)}>
+            <button type="button" className="link" onClick={searchAll}>
               Check all secrets
             </button>
           )}

@@ -1,3 +1,4 @@
+import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
@@ -27,11 +28,12 @@ const OPERATOR_PATHS = [
 /** The start page: the user's own work, below the cluster's state for an operator. */
 export function Overview(): ReactElement {
   const { may, known, error } = useCapabilities(OPERATOR_PATHS);
+  const [searchesAll, setSearchesAll] = useState(false);
   if (!known && !error) return <Wait />;
   return (
     <>
       {OPERATOR_PATHS.some((path) => may(path, 'read', 'list', 'sudo')) ? (
-        <ClusterState />
+        <ClusterState searchesAll={searchesAll} />
       ) : (
         <PageHead title="Overview">
           <p>What you can use{namespace() && ` in ${namespace()}`}, and what needs your attention.</p>
@@ -41,7 +43,7 @@ export function Overview(): ReactElement {
       <div className="own-work">
         <div>
           <OwnSecrets />
-          <Expiring />
+          <Expiring searchesAll={searchesAll} searchAll={() => setSearchesAll(true)} />
         </div>
         <div>
           <Credentials />

@@ -1,16 +1,15 @@
 import { useQuery } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
+import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
 import { namespace } from '../../api/namespace.ts';
 import { useWaiting } from '../../approvals/use-waiting.ts';
 import { nowMs } from '../../clock.ts';
-import { expiryMs } from '../../secrets/expiry-text.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
-import { foundSecretsQuery } from './find-secrets.ts';
 import { needsOfAudit, needsOfAuthorities, needsOfCertificates, needsOfTasks } from './needs.ts';
 import type { Need } from './needs.ts';
 import { readIfGranted, readInRoot } from './read-if-granted.ts';
 import { useEndingCertificates } from './use-ending-certificates.ts';
+import { useExpiredSecrets } from './use-expired-secrets.ts';
 
 const REFRESH_MS = 60_000;
 const EXPOSED_NEED: Need = {
@@ -19,8 +18,12 @@ const EXPOSED_NEED: Need = {
 };
 
 /** A check that failed is a warning too: silence would say that all is well. */
-const unchecked = (subject: string, error: Error | null): readonly Need[] =>
+export const unchecked = (subject: string, error: Error | null): readonly Need[] =>
   error ? [{ subject, text: `could not be checked. ${sentenceOf(error)}` }] : [];
+
+/** A denied check is skipped, and has not failed. */
+const unlessDenied = (error: Error | null): Error | null =>
+  error instanceof ApiError && error.status === 403 ? null : error;
 
 interface Warnings {
   readonly warnings: readonly Need[];
@@ -29,8 +32,8 @@ interface Warnings {
   readonly isPending: boolean;
 }
 
-/** Warnings about exposed secrets, audit devices, tasks and certificates, as far as the token may read them. */
-export function useWarnings(): Warnings {
+/** Warnings about secrets, reviews, audit devices, tasks and certificates, as far as the token may read them. */
+export function useWarnings(searchesAll: boolean): Warnings {
   const audit = useQuery({
     queryKey: ['overview', 'audit devices'],
     queryFn: ({ client, signal }) =>
@@ -53,16 +56,16 @@ export function useWarnings(): Warnings {
       ),
     staleTime: 0,
   });
-  const { toReview } = useWaiting();
-  const hasExpired = useQuery(foundSecretsQuery()).data?.secrets.some(
-    ({ expiresAt = '' }) => (expiryMs(expiresAt) ?? Infinity) <= nowMs(),
-  );
+  const reviews = useWaiting();
+  const secrets = useExpiredSecrets(searchesAll);
   const pki = useEndingCertificates();
   return {
     skipped: [
       ...(exposed.data === null ? ['exposed secrets'] : []),
       ...(audit.data === null && namespace() === '' ? ['audit devices'] : []),
       ...(tasks.data === null ? ['rotations'] : []),
+      ...(secrets.isComplete || secrets.isPending ? [] : ['the expiry of some secrets']),
+      ...(reviews.toReview || reviews.isPending ? [] : ['requests to review']),
       ...(pki.isComplete || pki.isPending
         ? []
         : [pki.checked.length > 0 ? 'certificates of other mounts' : 'certificates']),
@@ -73,13 +76,15 @@ export function useWarnings(): Warnings {
       ...needsOfTasks(tasks.data ?? null),
       ...needsOfAuthorities(pki.authorities, nowMs()),
       ...needsOfCertificates(pki.certificates, nowMs()),
-      ...(hasExpired ? [{ subject: 'Expired secrets', text: 'are listed below.' }] : []),
-      ...(toReview?.length ? [{ subject: 'Requests to review', text: 'are listed below.' }] : []),
+      ...(secrets.hasExpired ? [{ subject: 'Expired secrets', text: 'are listed below.' }] : []),
+      ...(reviews.toReview?.length ? [{ subject: 'Requests to review', text: 'are listed below.' }] : []),
       ...unchecked('Exposed secrets', exposed.error),
       ...unchecked('Audit devices', audit.error),
       ...unchecked('Rotations', tasks.error),
       ...unchecked('Certificates', pki.error),
+      ...unchecked('Expiry dates of secrets', unlessDenied(secrets.error)),
+      ...unchecked('Requests to review', unlessDenied(reviews.error)),
     ],
-    isPending: [audit, tasks, exposed, pki].some(({ isPending }) => isPending),
+    isPending: [audit, tasks, exposed, pki, secrets, reviews].some(({ isPending }) => isPending),
   };
 }
