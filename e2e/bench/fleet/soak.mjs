@@ -1,5 +1,6 @@
-// `npm run bench:soak -- [MINUTES [REQUESTS_A_SECOND]]`: mixed load with expiring tokens on three nodes.
-// Fails if a request fails, if the rate is missed, or if memory, disk or open files still grow in the last third.
+// `npm run bench:soak -- [MINUTES [REQUESTS_A_SECOND]]`: fills the caches of three nodes, then sends mixed load with
+// expiring tokens. Fails if a request fails, if the rate is missed, or if memory, disk or open files grow from the
+// middle third to the last.
 import { readFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,12 +21,18 @@ const APPS = 10;
 const PERIODS = 6;
 const GROWTH_MAX = 1.1;
 const RATE_SHARE_MIN = 0.9;
+/** Each expired token leaves about 750 bytes in the leader's record cache of 64 MiB, and one of 50,000 salted IDs. */
+const TOKENS_TO_FILL_CACHES = 150_000;
 
 const { cluster, pods } = await startServer(coffer, { nodes: 3, apps: APPS, env: { COFFER_NODE_OPTIONS: INSPECT } });
 // Live data must not grow: one version of each secret, and tokens that expire after their pod has logged in again.
 await cluster.send('POST', 'secret/config', { max_versions: 1 });
-for (const app of range(APPS))
-  await cluster.send('POST', `auth/approle/role/app-${app}`, { token_ttl: '90s', token_max_ttl: '90s' });
+const setTokenTtl = (ttl) =>
+  Promise.all(
+    range(APPS).map((app) =>
+      cluster.send('POST', `auth/approle/role/app-${app}`, { token_ttl: ttl, token_max_ttl: ttl }),
+    ),
+  );
 const TOKEN_USE_MS = 45_000;
 
 const context = createSecureContext({ ca: readFileSync(cluster.tls.certificate) });
@@ -45,6 +52,23 @@ async function request(agent) {
   } catch (error) {
     tally(errors, error.message);
   }
+}
+
+/** A cache that still fills looks like a leak. */
+async function fillCaches() {
+  const sendTo = ({ url }, { method, path, token, body }) =>
+    send({ url, agent: keepAlive, token, timeoutMs: 30_000 }, method, path, body);
+  let left = TOKENS_TO_FILL_CACHES;
+  const client = async () => {
+    while (left-- > 0) {
+      const pod = pick(pods);
+      const token = JSON.parse(await sendTo(pick(cluster.nodes), WORKLOADS.login(pod))).auth.client_token;
+      await sendTo(pick(cluster.nodes), WORKLOADS.read({ ...pod, token }));
+    }
+  };
+  await setTokenTtl('10s');
+  await Promise.all(range(48).map(client));
+  await setTokenTtl('90s');
 }
 
 /** Compaction may delete a file between the listing and its `stat`. */
@@ -87,6 +111,7 @@ async function liveHeapMebibytes() {
   return Number((bytes / 2 ** 20).toFixed(1));
 }
 
+await fillCaches();
 const names = [...Object.keys(RESOURCES), 'live heap, MiB'];
 const rows = [];
 for (let period = 1; period <= PERIODS; period++) {
@@ -98,8 +123,8 @@ for (let period = 1; period <= PERIODS; period++) {
 console.log(markdown(['until minute', ...names, 'live tokens', 'requests'], rows));
 for (const [index, name] of names.entries()) {
   const peakOf = (some) => Math.max(...some.map((row) => row[index + 1]));
-  const [earlier, last] = [peakOf(rows.slice(0, -PERIODS / 3)), peakOf(rows.slice(-PERIODS / 3))];
-  check(`${name}: ${last} in the last third, ${earlier} before`, last <= earlier * GROWTH_MAX);
+  const [earlier, last] = [peakOf(rows.slice(PERIODS / 3, -PERIODS / 3)), peakOf(rows.slice(-PERIODS / 3))];
+  check(`${name}: ${last} in the last third, ${earlier} in the middle one`, last <= earlier * GROWTH_MAX);
 }
 const reached = succeeded / (minutes * 60);
 check(`${reached.toFixed(0)} requests a second, of ${rate}`, reached >= rate * RATE_SHARE_MIN);
