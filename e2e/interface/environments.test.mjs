@@ -12,8 +12,8 @@ import { assertNowhere, beforeNextWrite, signIn } from './person.mjs';
 
 const rule = (path, capabilities, more = '') =>
   `path "${path}" {\ncapabilities = ${JSON.stringify(capabilities.split(' '))}\n${more}\n}`;
-const held = (capability) => `control_group = { factor "leads" {
-  controlled_capabilities = ["${capability}"]
+const held = (...capabilities) => `control_group = { factor "leads" {
+  controlled_capabilities = ${JSON.stringify(capabilities)}
   identity { group_names = ["leads"] } } }`;
 
 /** A project for each kind of access to production. */
@@ -35,6 +35,9 @@ const POLICY = [
   rule('secret/data/listed/*', 'create read update'),
   rule('old/kv/*', 'create read update list'),
   rule('old/kv/prod/held', 'read update', held('update')),
+  ...['old/kv', 'secret/data/held'].map((folder) =>
+    rule(`${folder}/prod/both*`, 'read update', held('read', 'update')),
+  ),
 ].join('\n');
 
 const AWKWARD = '"<img src=x>":"hidden-value","__proto__":{"a":null},"big":12345678901234567890';
@@ -320,7 +323,7 @@ describe('keys by environment', () => {
     await button('Request approval').waitFor();
     await api('POST', 'secret/undelete/held/prod/api', { versions: [2] });
     await press('Request approval');
-    await see(/Somebody else changed .*OWN/);
+    await see('Production has changed since the comparison.');
     assert.deepEqual(denied.splice(0), ['POST']);
   });
 
@@ -350,9 +353,82 @@ describe('keys by environment', () => {
     await button('Request approval').waitFor();
     await api('POST', 'old/kv/prod/held', { PASSWORD: 'rotated' });
     await press('Request approval');
-    await see('Somebody else changed PASSWORD');
+    await see('Production has changed since the comparison.');
     assert.doesNotMatch(await raw('GET', 'sys/control-group/requests?list=true'), /old\/kv/);
     assert.deepEqual(denied.splice(0), ['POST']);
+  });
+
+  describe('where the read needs approval too', () => {
+    const pending = () => raw('GET', 'sys/control-group/requests?list=true');
+
+    async function approveRead() {
+      await press('Request access');
+      await approve();
+      await press('Open');
+    }
+
+    async function startPromotion(folder, name) {
+      await open(folder);
+      await compare(name);
+      await press('Read Production');
+      await approveRead();
+      for (const label of ['Promote NEW to Production', 'Promote']) await press(label);
+    }
+
+    async function startInVersion1(name) {
+      await api('POST', `old/kv/dev/${name}`, { NEW: 'n' });
+      await api('POST', `old/kv/prod/${name}`, { PASSWORD: 'old' });
+      await startPromotion('old/kv/', name);
+    }
+
+    async function requestAfter(change) {
+      await button('Request approval').waitFor();
+      await change();
+      await press('Request approval');
+    }
+
+    it('promotes in KV version 1 with one approval for each', async () => {
+      await startInVersion1('both');
+      await press('Request approval');
+      await approve();
+      await press('Run');
+      await see('Promoted 1 key');
+      assert.deepEqual((await api('GET', 'old/kv/prod/both')).data, { NEW: 'n', PASSWORD: 'old' });
+      assert.deepEqual(denied.splice(0), ['GET', 'POST']);
+    });
+
+    it('requests no write over a change in KV version 1', async () => {
+      await startInVersion1('both-changed');
+      await requestAfter(() => api('POST', 'old/kv/prod/both-changed', { PASSWORD: 'rotated' }));
+      await see('Production has changed since the comparison.');
+      assert.doesNotMatch(await pending(), /both/);
+      assert.deepEqual(denied.splice(0), ['GET', 'POST']);
+    });
+
+    it('requests no write that would bring back a destroyed version', async () => {
+      await put('held/dev/both', { NEW: 'n' });
+      await put('held/prod/both', { PASSWORD: 'leaked' });
+      await startPromotion('secret/held/', 'both');
+      await requestAfter(() => api('POST', 'secret/destroy/held/prod/both', { versions: [1] }));
+      await see('Production has changed since the comparison.');
+      assert.doesNotMatch(await pending(), /both/);
+      assert.deepEqual(denied.splice(0), ['GET', 'POST']);
+    });
+
+    it('reads again after each dialog if the server returns no ETag', async () => {
+      await page.route('**/control-group/run', async (route) => {
+        const response = await route.fetch();
+        await route.fulfill({ response, headers: { ...response.headers(), 'x-coffer-etag': '' } });
+      });
+      await startInVersion1('both-older');
+      await approveRead();
+      await requestAfter(() => api('POST', 'old/kv/prod/both-older', { PASSWORD: 'rotated' }));
+      await approveRead();
+      await see('Somebody else changed PASSWORD');
+      await page.unrouteAll();
+      assert.doesNotMatch(await pending(), /both/);
+      assert.deepEqual(denied.splice(0), ['GET', 'GET', 'POST', 'GET']);
+    });
   });
 
   it("shows a secret's keys, and a run line that works when it is pasted", async () => {

@@ -57,6 +57,14 @@ test('beside 851e0565, newer fields are rejected and stored policies keep their 
     assert.equal((await write(first, FORMAT_4_FIELD, { token: unauthorized })).status, 403);
   assertAccepted(await write(first, ['auth/cert/certs/plain', { ...ROLE, allowed_organizations: [] }]));
   assertAccepted(await write(first, ['kv/config', { alias_metadata: 'the name of a secret' }]));
+  const etagAt = async (node) =>
+    (await cluster.request(node, 'GET', 'kv/team/a', { headers: { 'X-Coffer-Details': 'true' } })).headers.get(
+      'x-coffer-etag',
+    );
+  assert.equal(await etagAt(first), null);
+  const conditional = { body: { a: 'c' }, headers: { 'X-Coffer-If-Match': 'A'.repeat(43) } };
+  for (const method of ['POST', 'DELETE'])
+    assertRejected(await cluster.request(first, method, 'kv/team/a', conditional), 'X-Coffer-If-Match', old);
   // The standby may not have loaded this namespace and mount yet.
   await cluster.must('POST', 'sys/namespaces/a');
   await cluster.must('POST', 'a/sys/auth/x/y', { type: 'cert' });
@@ -70,6 +78,10 @@ test('beside 851e0565, newer fields are rejected and stored policies keep their 
   await upgrade(old);
   for (const request of [FORMAT_4_FIELD, FORMAT_4_TYPE, FORMAT_5_ROUTE]) assertAccepted(await write(old, request));
   assert.deepEqual((await cluster.must('GET', FORMAT_4_FIELD[0])).data.allowed_organizations, ['bank']);
+  const [standby] = await cluster.standbys();
+  const headers = { 'X-Coffer-If-Match': await eventually('an ETag', () => etagAt(standby)) };
+  assertAccepted(await write(standby, ['kv/team/a', { a: 'c' }], { headers }));
+  assert.equal((await write(standby, ['kv/team/a', { a: 'd' }], { headers })).status, 400);
 
   await cluster.stop({ keepData: true });
   await Promise.all([first, second].map((node) => cluster.restart(node)));

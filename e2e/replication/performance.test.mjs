@@ -82,6 +82,26 @@ describe('performance replication', () => {
     assert.match(await c.must('GET', 'sys/internal/counters/activity/export?format=csv'), /client_id/);
   });
 
+  it("accepts one site's ETag on another, and runs an approved write through a secondary", async () => {
+    const policy = `path "kv/*" { capabilities = ["update"]
+      control_group = { factor "f" { identity { group_names = ["leads"] } } } }
+      path "sys/control-group/authorize" { capabilities = ["update"] }`;
+    await a.must('PUT', 'sys/policies/acl/held', { policy });
+    await a.must('POST', 'auth/token/roles/user', { allowed_entity_aliases: '*' });
+    const userOf = async (name) =>
+      (await a.must('POST', 'auth/token/create/user', { entity_alias: name, policies: ['held'] })).auth;
+    const [ann, lead] = [await userOf('ann'), await userOf('lead')];
+    await a.must('POST', 'identity/group/name/leads', { member_entity_ids: [lead.entity_id] });
+    await caughtUp(a, b);
+    const etag = (await read(b, { headers: { 'X-Coffer-Details': 'true' } })).headers.get('x-coffer-etag');
+    const conditional = { token: ann.client_token, headers: { 'X-Coffer-If-Match': etag } };
+    const { accessor, token } = (await c.must('POST', 'kv/app', { value: 'approved' }, conditional)).wrap_info;
+    await b.must('POST', 'sys/control-group/authorize', { accessor }, { token: lead.client_token });
+    await c.must('POST', 'sys/wrapping/unwrap', {}, { token });
+    await b.refuses('POST', 'kv/app', { value: 'stale' }, 400, /has changed since it was read/, conditional);
+    assert.equal((await read(a)).body.data.value, 'approved');
+  });
+
   it('asks the primary before it rejects a key version, also in a batch', async () => {
     const count = await forwarded(c);
     const item = { ciphertext: 'vault:v999:AAAA' };

@@ -62,7 +62,9 @@ async function proxyWith(t, onWrite) {
     if (method === 'PUT') await onWrite(response);
     if (!response.writableEnded)
       incoming.pipe(
-        request(server.url + url, { method, headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode))),
+        request(server.url + url, { method, headers }, (answer) =>
+          answer.pipe(response.writeHead(answer.statusCode, answer.headers)),
+        ),
       );
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
@@ -104,9 +106,9 @@ function importCases() {
     await kv('export -target=json secret/bad', { code: 2, says: /No value found/ });
   });
 
-  it('works in KV version 1, with a warning', async () => {
+  it('works in KV version 1', async () => {
     await mount('one', '1');
-    await kv('import one/app -', { input: '{"data":12345678901234567891}', says: /no check-and-set/ });
+    await kv('import one/app -', { input: '{"data":12345678901234567891}' });
     await kv('promote -keys=PORT secret/dev one/app');
     await kv('promote -all -cas=0 secret/dev one/app', { code: 1, says: /not supported on KV Version 1/ });
     await kv('export -target=docker -keys=PORT,data one/app', { says: /^PORT=80\ndata=12345678901234567891\n/ });
@@ -200,6 +202,14 @@ const NUMBERS = '{"big":12345678901234567891,"price":1.10}';
 
 /** Vault's free edition has neither namespaces nor control groups. */
 function cofferCases() {
+  it('loses no concurrent write in KV version 1', async (t) => {
+    for (const THEIRS of ['created', 'changed']) {
+      const VAULT_ADDR = await proxyWith(t, () => api('POST', 'one/race', { THEIRS }));
+      await kv('promote -all secret/dev one/race', { VAULT_ADDR, code: 2, says: /has changed since it was read/ });
+      assert.deepEqual((await api('GET', 'one/race')).data, { THEIRS });
+    }
+  });
+
   it('keeps the digits of numbers, in a namespace', async () => {
     await api('POST', 'sys/namespaces/team');
     await mount('apps/kv', '2', 'team/');
@@ -239,6 +249,9 @@ function cofferCases() {
 }
 
 function vaultCases() {
+  it('warns that KV version 1 can lose a concurrent write', () =>
+    kv('promote -all secret/dev one/race', { says: /no check-and-set/ }));
+
   it('warns of the numbers that Vault rounds', async () => {
     await kv('import secret/numbers -', {
       input: NUMBERS,

@@ -8,6 +8,8 @@ export class ApiError extends Error {
   readonly details: readonly ErrorDetail[];
   /** The response's `data`. The 404 of a deleted KV version has its metadata there. */
   readonly data: unknown;
+  /** Of a read that found nothing. */
+  etag?: string | undefined;
 
   constructor(status: number, message: string, details: readonly ErrorDetail[] = [], data?: unknown) {
     super(message);

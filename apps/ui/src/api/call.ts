@@ -7,6 +7,7 @@ import { namespace, signInNamespace } from './namespace.ts';
 import { Observable } from './observable.ts';
 import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
+import { etagOf } from './preconditions.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
 import { noteSiteWarnings } from './site-warnings.ts';
 import { utf8Bytes, withStepUp } from './step-up.ts';
@@ -32,6 +33,8 @@ export interface CallOptions {
   readonly isBackground?: boolean;
   /** A read for display only: if it took an approval or an MFA code, the page may reuse its response for a while. */
   readonly isReusable?: boolean;
+  /** Gets the ETag of a successful read. */
+  readonly onEtag?: (etag: string | undefined) => void;
 }
 
 /** The headers by which the server knows this browser's session, and what the request is for it. */
@@ -60,6 +63,7 @@ export const encodePath = (path: string): string => path.split('/').map(encodeUR
 export async function callText(method: Method, path: string, options: CallOptions = {}): Promise<string> {
   const response = await call(method, path, options);
   const text = await overNetwork(response.text(), options.signal);
+  options.onEtag?.(etagOf(response));
   if (method !== 'GET') noteSiteWarnings(text);
   // Only an active node of an older release holds a request unasked.
   if (options.isWrapped !== true && hasWrapInfo(text))
@@ -85,6 +89,7 @@ export async function call(method: Method, path: string, options: CallOptions): 
   if (!isDryRun) await confirmConsequence(`${method} ${template}`, subject);
   return sendAuthorized({
     key: JSON.stringify([method, target, url, content, options.headers]),
+    resource: JSON.stringify([target, url]),
     subject,
     isRead: method === 'GET',
     hasBody: content !== undefined || options.headers !== undefined,
@@ -126,8 +131,10 @@ async function sendOnce(
   const response = await overNetwork(sent, signal);
   const half = response.headers.get('x-coffer-half');
   if (half !== null) keepHalf(half);
-  if (!response.ok) throw failureOf(response.status, await overNetwork(response.text(), signal), response.statusText);
-  return response;
+  if (response.ok) return response;
+  const failure = failureOf(response.status, await overNetwork(response.text(), signal), response.statusText);
+  failure.etag = etagOf(response);
+  throw failure;
 }
 
 const overNetwork = <T>(transfer: Promise<T>, signal: AbortSignal | undefined): Promise<T> =>

@@ -7,7 +7,7 @@ import { promptUser } from './prompts.ts';
 import { withStepUp } from './step-up.ts';
 import type { Send } from './step-up.ts';
 import type { Responses } from '@coffer/api-types';
-import { isRechecking, rechecked } from './preconditions.ts';
+import { notingEtag, withPrecondition } from './preconditions.ts';
 
 const APPROVAL = 'x-coffer-approval';
 /** How long a page may reuse a response that took an approval or an MFA code. */
@@ -18,6 +18,8 @@ const BLOCKED_MAX = 3;
 export interface Outgoing {
   /** The same for equal requests. */
   readonly key: string;
+  /** The same for a read and a write of one object. */
+  readonly resource: string;
   readonly subject: string;
   readonly isRead: boolean;
   readonly hasBody: boolean;
@@ -41,12 +43,11 @@ export function discardHeldReads(): void {
 
 /** Sends a request, and takes the user through its approval and MFA. @throws ApiError */
 export async function sendAuthorized(request: Outgoing): Promise<Response> {
-  const { key, isBackground, isRead, isReusable } = request;
-  if (!isRead && !isBackground) return sendWrite({ ...request, send: rechecked(request.send) });
-  if (!isBackground && isRechecking()) return request.send({ [APPROVAL]: 'check' });
+  const { key, resource, isBackground, isRead, isReusable } = request;
+  if (!isRead && !isBackground) return sendWrite({ ...request, send: withPrecondition(resource, request.send) });
   const kept = isReusable ? reusable.get(key) : undefined;
   if (kept) return kept.clone();
-  if (!isBackground) return sendWithPrompts(request);
+  if (!isBackground) return notingEtag(resource, () => sendWithPrompts(request));
   try {
     return await request.send({ [APPROVAL]: 'check' });
   } catch (error) {
@@ -91,7 +92,7 @@ async function sendWithPrompts(request: Outgoing): Promise<Response> {
 }
 
 function keep({ key, isReusable }: Outgoing, response: Response): Response {
-  if (!isReusable) return response;
+  if (!isReusable && !reusable.has(key)) return response;
   reusable.set(key, response.clone());
   setTimeout(() => reusable.delete(key), REUSE_MS);
   return response;

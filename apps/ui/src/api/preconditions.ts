@@ -1,19 +1,32 @@
-/* A write without check-and-set rests on a fresh read, which grows old while a dialog asks for a reason or a code. */
-import { requirementOf } from './api-error.ts';
+/* A write rests on a read, which grows old while a dialog is open. It carries that read's ETag, or reads again. */
+import { ApiError } from './api-error.ts';
+import { promptCount } from './prompts.ts';
 import type { Send } from './step-up.ts';
 
-/** Reads again. @throws ApiError if the write would now overwrite somebody's change */
-type Check = () => Promise<unknown>;
+interface Precondition {
+  /** Reads again. @throws ApiError if the write would now overwrite somebody's change */
+  readonly check: () => Promise<unknown>;
+  /** `promptCount` after the last check. */
+  checkedAt: number;
+}
 
-let current: Check | undefined;
-let runningChecks = 0;
+let current: Precondition | undefined;
+/** Of the last check's reads that took an approval or an MFA code, by resource. */
+const etags = new Map<string, string>();
 
-/** Such reads open no dialog. */
-export const isRechecking = (): boolean => runningChecks > 0;
+/** Also a 404 may have one. None during an upgrade, or from an external plugin. */
+export function etagOf(result: unknown): string | undefined {
+  if (result instanceof ApiError) return result.etag;
+  return (result instanceof Response && result.headers.get('x-coffer-etag')) || undefined;
+}
 
-/** Runs a write, and `check` before each time that it is sent again. */
-export async function withRecheck<T>(check: Check, write: () => Promise<T>): Promise<T> {
-  current = check;
+export const ifMatch = (etag: string): Readonly<Record<string, string>> => ({ 'x-coffer-if-match': etag });
+
+/** Runs `check` before the write, and again after each of its dialogs. @throws ApiError */
+export async function checkedWrite<T>(check: Precondition['check'], write: () => Promise<T>): Promise<T> {
+  etags.clear();
+  await check();
+  current = { check, checkedAt: promptCount() };
   try {
     return await write();
   } finally {
@@ -21,31 +34,25 @@ export async function withRecheck<T>(check: Check, write: () => Promise<T>): Pro
   }
 }
 
-/** As `withRecheck`, and it also checks first. */
-export async function checkedWrite<T>(check: Check, write: () => Promise<T>): Promise<T> {
-  await check();
-  return withRecheck(check, write);
+/** Runs a read. If it opens a dialog, its ETag saves `checkedWrite` from repeating it. @throws ApiError */
+export async function notingEtag(resource: string, read: () => Promise<Response>): Promise<Response> {
+  const before = promptCount();
+  const response = read();
+  const etag = await response.then(etagOf, etagOf);
+  if (etag !== undefined && promptCount() > before) etags.set(resource, etag);
+  return response;
 }
 
-async function recheck(check: Check): Promise<void> {
-  runningChecks++;
-  try {
-    await check();
-  } catch (error) {
-    // A read that needs approval or MFA cannot be repeated: the dialogs for read and write would never end.
-    if (!requirementOf(error)) throw error;
-  } finally {
-    runningChecks--;
-  }
-}
-
-/** Gives the check to the first write of `withRecheck`. Later ones would find that write's own change. */
-export function rechecked<T>(send: Send<T>): Send<T> {
-  const check = current;
+/** Gives the precondition to the first write of `checkedWrite`. Later ones would find that write's own change. */
+export function withPrecondition<T>(resource: string, send: Send<T>): Send<T> {
+  const precondition = current;
   current = undefined;
-  let attempts = 0;
+  if (!precondition) return send;
+  const etag = etags.get(resource);
+  if (etag !== undefined) return (headers) => send({ ...headers, ...ifMatch(etag) });
   return async (headers) => {
-    if (check && attempts++ > 0) await recheck(check);
+    if (promptCount() > precondition.checkedAt) await precondition.check();
+    precondition.checkedAt = promptCount();
     return send(headers);
   };
 }

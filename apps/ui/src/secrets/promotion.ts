@@ -5,6 +5,7 @@ import { keepsVersions } from '../api/mounts.ts';
 import { listed } from '../words/time.ts';
 import type { Comparison, Side } from './comparison.ts';
 import { FOR_DISPLAY, deletedVersionOf, overwriteSecret, readLatest, sendPatch, writeSecret } from './store.ts';
+import type { Stored } from './store.ts';
 
 /** `set`: added or replaced. `replaced`: by a value that may be the same. `skipped`: the source does not have it. */
 export type Effect = 'added' | 'changed' | 'unchanged' | 'replaced' | 'set' | 'skipped';
@@ -19,8 +20,8 @@ export interface Promotion {
 /** How the token can write keys there and keep the others; undefined if it cannot. */
 export function writeOperation({ place, access, seen, version }: Side): 'create' | 'update' | 'patch' | undefined {
   const isVersioned = keepsVersions(place.mount);
-  // Without check-and-set, the target must be read right before the write.
-  if (!isVersioned && !access.mayAtOnce('read')) return undefined;
+  // Without versions, only a read tells that the write replaces nothing else.
+  if (!isVersioned && !access.may('read')) return undefined;
   if (seen === 'absent') {
     const operation = version === 0 ? 'create' : 'update';
     const isSafe = !isVersioned || version !== undefined;
@@ -76,13 +77,14 @@ const outdated = (...sides: readonly Side[]): ApiError =>
   );
 
 /** @throws ApiError 409 if the secret is not the one that was compared */
-async function readAgain(side: Side, options: Partial<typeof FOR_DISPLAY>): Promise<Values> {
+async function readAgain(side: Side): Promise<Stored> {
   try {
-    const { values, version } = await readLatest(side.place, options);
-    if (side.seen === 'values' && version === side.version) return values;
+    const latest = await readLatest(side.place, FOR_DISPLAY);
+    if (side.seen === 'values' && latest.version === side.version) return latest;
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    if (side.seen === 'absent' && (deletedVersionOf(error) ?? 0) === side.version) return {};
+    if (side.seen === 'absent' && (deletedVersionOf(error) ?? 0) === side.version)
+      return { values: {}, etag: error.etag };
   }
   throw outdated(side);
 }
@@ -104,20 +106,20 @@ function patchOf({ to, keys }: Promotion, incoming: Values): Values {
 interface Promoted {
   readonly values: Values;
   /** What the target holds, if it was read. */
-  readonly replaced?: Values | undefined;
+  readonly replaced?: Stored | undefined;
 }
 
 /** Reads what is to be sent: a patch, or the whole next version. @throws ApiError unless it is what was previewed */
 export async function promotedValues(plan: Promotion): Promise<Promoted> {
   const { from, to, keys } = plan;
   const isVersioned = keepsVersions(to.place.mount);
-  const { selected, absent } = selectKeys(await readAgain(from, FOR_DISPLAY), writtenKeys(plan));
+  const { selected, absent } = selectKeys((await readAgain(from)).values, writtenKeys(plan));
   if (absent.length > 0) throw outdated(from);
   if (writeOperation(to) === 'patch') return { values: patchOf(plan, selected) };
   // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
-  const isRead = to.seen === 'values' || !isVersioned || to.access.mayAtOnce('read');
-  const replaced = isRead ? await readAgain(to, isVersioned ? FOR_DISPLAY : {}) : undefined;
-  const { data, changes } = mergeKeys(replaced ?? {}, selected);
+  const isRead = to.seen === 'values' || !isVersioned || (to.version !== 0 && to.access.may('read'));
+  const replaced = isRead ? await readAgain(to) : undefined;
+  const { data, changes } = mergeKeys(replaced?.values ?? {}, selected);
   // KV version 1 has nothing else to compare.
   const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));
   if (changes.some(({ key, change }) => previewed.get(key) !== change)) throw outdated(from, to);
@@ -126,12 +128,12 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
 
 /** @returns the new version; none in KV version 1 @throws ApiError */
 export async function promote({ to }: Promotion, { values, replaced }: Promoted): Promise<number | undefined> {
-  if (!keepsVersions(to.place.mount)) {
-    await overwriteSecret(to.place, JSON.stringify(values), replaced);
-    return undefined;
-  }
   const isPatch = writeOperation(to) === 'patch';
   try {
+    if (!keepsVersions(to.place.mount)) {
+      await overwriteSecret(to.place, JSON.stringify(values), replaced);
+      return undefined;
+    }
     return await (isPatch
       ? sendPatch(to.place, values, to.version)
       : writeSecret(to.place, JSON.stringify(values), to.version ?? 0, replaced));

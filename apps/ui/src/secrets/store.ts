@@ -9,7 +9,8 @@ import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
 import type { Data, Responses } from '@coffer/api-types';
 import { assertUnchanged } from '../api/conflict.ts';
-import { withRecheck } from '../api/preconditions.ts';
+import type { CallOptions } from '../api/call.ts';
+import { checkedWrite, ifMatch } from '../api/preconditions.ts';
 
 /** Where a secret is. */
 export interface Place {
@@ -77,10 +78,10 @@ export async function readOutline(place: Place): Promise<Outline> {
   return { names: Object.keys(subkeys ?? {}), version: metadata.version };
 }
 
-/** One approval or MFA code shows all keys of a secret. A write that is based on it needs check-and-set. */
+/** One approval or MFA code shows all keys of a secret. A write that is based on it must pass it as `replaced`. */
 export const FOR_DISPLAY = { isReusable: true } as const;
 
-type ReadOptions = Partial<typeof FOR_DISPLAY> & { readonly isBackground?: true };
+type ReadOptions = Partial<typeof FOR_DISPLAY> & Pick<CallOptions, 'onEtag'> & { readonly isBackground?: true };
 
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
 export async function learnOutline(place: Place, options: ReadOptions = FOR_DISPLAY): Promise<Outline> {
@@ -108,16 +109,21 @@ export async function readValues(place: Place, version = 0, options: ReadOptions
   return (parseExact(text) as Responses['GET {kv}/data/{path}']).data.data ?? {};
 }
 
+/** What a read found; no values if the secret is missing or deleted. */
+export interface Stored {
+  readonly values: Values;
+  readonly etag: string | undefined;
+}
+
 /** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
-export async function readLatest(
-  place: Place,
-  options: ReadOptions = {},
-): Promise<{ readonly values: Values; readonly version: number }> {
-  if (!keepsVersions(place.mount)) return { values: await readValues(place, 0, options), version: 0 };
+export async function readLatest(place: Place, how: ReadOptions = {}): Promise<Stored & { readonly version: number }> {
+  let etag: string | undefined;
+  const options: ReadOptions = { ...how, onEtag: (received) => (etag = received) };
+  if (!keepsVersions(place.mount)) return { values: await readValues(place, 0, options), version: 0, etag };
   const text = await askText('GET {kv}/data/{path}', versioned(place), options);
   const { data } = parseExact(text) as { readonly data: Responses['GET {kv}/data/{path}']['data'] | null };
   if (!data) throw new ApiError(202, 'The request requires approval first');
-  return { values: data.data ?? {}, version: data.metadata.version };
+  return { values: data.data ?? {}, version: data.metadata.version, etag };
 }
 
 /** What becomes of keys: a new value each; null takes one away. */
@@ -132,14 +138,14 @@ export const sendPatch = async (place: Place, data: Values, cas: number | undefi
 /** Changes some keys, if `cas` is still the newest version. @returns the new version @throws ApiError */
 export async function patchSecret(place: Place, changes: Changes, cas: number, mayPatch: boolean): Promise<number> {
   if (mayPatch) return sendPatch(place, Object.fromEntries(changes), cas);
-  const { values, version } = await readLatest(place, FOR_DISPLAY);
-  const known = version === cas ? values : undefined;
-  return writeSecret(place, await withChanges(place, changes, known), cas, known);
+  const shown = await readLatest(place, FOR_DISPLAY);
+  const stored = shown.version === cas ? shown : await readLatest(place);
+  return writeSecret(place, withChanges(stored, changes), cas, stored);
 }
 
-/** The whole secret as it is now, with some changes, as JSON. @param known saves the read @throws ApiError */
-export async function withChanges(place: Place, changes: Changes, known?: Values): Promise<string> {
-  const values = new Map<string, unknown>(Object.entries(known ?? (await readValues(place))));
+/** The whole secret with some changes, as JSON. */
+export function withChanges(stored: Stored, changes: Changes): string {
+  const values = new Map<string, unknown>(Object.entries(stored.values));
   for (const [name, value] of changes) {
     if (value === null) values.delete(name);
     else values.set(name, value);
@@ -147,39 +153,53 @@ export async function withChanges(place: Place, changes: Changes, known?: Values
   return JSON.stringify(Object.fromEntries(values));
 }
 
-/** @param replaced what the caller has just read, which is empty if nothing is there; undefined if it has not read */
-const stillHolds = (place: Place, replaced: Values | undefined) => async (): Promise<void> => {
-  if (replaced) assertUnchanged(replaced, (await readIfPresent(place)) ?? {});
-};
+/** @param replaced what the caller has read, if anything @throws ApiError if the secret has changed since */
+function unlessChanged<T>(
+  place: Place,
+  replaced: Stored | undefined,
+  write: (condition: Pick<CallOptions, 'headers'>) => Promise<T>,
+): Promise<T> {
+  if (!replaced) return write({});
+  if (replaced.etag !== undefined) return write({ headers: ifMatch(replaced.etag) });
+  return checkedWrite(
+    async () => assertUnchanged(replaced.values, (await readIfPresent(place)).values),
+    () => write({}),
+  );
+}
 
 /**
  * Writes a whole secret.
  *
  * @param data JSON, sent as it is
  * @param cas 0 for a new one
- * @param replaced see `stillHolds`: `cas` does not notice that a version was undeleted or destroyed
+ * @param replaced see `unlessChanged`: `cas` does not notice that a version was undeleted or destroyed
  * @throws ApiError
  */
-export async function writeSecret(place: Place, data: string, cas: number, replaced?: Values): Promise<number> {
+export async function writeSecret(place: Place, data: string, cas: number, replaced?: Stored): Promise<number> {
   const text = `{"options":{"cas":${String(cas)}},"data":${data}}`;
-  const send = (): Promise<Written> => ask('POST {kv}/data/{path}', versioned(place), { text });
-  return written(await withRecheck(stillHolds(place, replaced), send));
+  return written(
+    await unlessChanged(place, replaced, (condition) =>
+      ask('POST {kv}/data/{path}', versioned(place), { text, ...condition }),
+    ),
+  );
 }
 
 /**
  * Writes a whole secret where no versions are kept: what was there is lost.
  *
  * @param data JSON
- * @param replaced see `stillHolds`
+ * @param replaced see `unlessChanged`
  * @throws ApiError
  */
-export async function overwriteSecret(place: Place, data: string, replaced: Values | undefined): Promise<void> {
-  await withRecheck(stillHolds(place, replaced), () => ask('POST {kv1}/{path}', plain(place), { text: data }));
+export async function overwriteSecret(place: Place, data: string, replaced: Stored | undefined): Promise<void> {
+  await unlessChanged(place, replaced, (condition) =>
+    ask('POST {kv1}/{path}', plain(place), { text: data, ...condition }),
+  );
 }
 
-const readIfPresent = (place: Place): Promise<Values | undefined> =>
-  readValues(place).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+const readIfPresent = (place: Place): Promise<Stored & { readonly isAbsent?: true }> =>
+  readLatest(place).catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 404) return { values: {}, etag: error.etag, isAbsent: true };
     throw error;
   });
 
@@ -187,8 +207,12 @@ const readIfPresent = (place: Place): Promise<Values | undefined> =>
 export async function makeSecret(place: Place, data: string): Promise<void> {
   const taken = `A secret already exists at ${place.path}`;
   if (!keepsVersions(place.mount)) {
-    if (await isThere(place)) throw new ApiError(400, taken);
-    return overwriteSecret(place, data, {});
+    const stored = await readIfPresent(place).catch((error: unknown) => {
+      if (!(error instanceof ApiError) || error.status !== 403) throw error;
+      throw new ApiError(400, 'You cannot read this path, so the write could overwrite an existing secret');
+    });
+    if (!stored.isAbsent) throw new ApiError(400, taken);
+    return overwriteSecret(place, data, stored);
   }
   try {
     await writeSecret(place, data, 0);
@@ -198,16 +222,6 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
     if (error instanceof ApiError && error.status === 400)
       throw new ApiError(400, `${taken}, or the server rejected the write: ${error.message}`);
     throw error;
-  }
-}
-
-/** Whether a store that keeps no versions has a secret there; only who reads it learns that. @throws ApiError */
-async function isThere(place: Place): Promise<boolean> {
-  try {
-    return (await readIfPresent(place)) !== undefined;
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 403) throw error;
-    throw new ApiError(400, 'You cannot read this path, so the write could overwrite an existing secret');
   }
 }
 

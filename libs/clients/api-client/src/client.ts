@@ -73,6 +73,8 @@ export interface ApiRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** The caller puts the warnings into a report, so `onWarnings` does not get them. */
   readonly reportsWarnings?: boolean;
+  /** Gets the `X-Coffer-ETag` of the response, whatever its status. */
+  readonly onEtag?: (etag: string) => void;
   /** A file whose bytes are the body; the time limit is then one of silence. */
   readonly bodyFile?: string;
   /** At least so long is waited, whatever the setting says, in milliseconds. */
@@ -243,7 +245,8 @@ export class ApiClient {
         const response: ApiResponse | undefined = jsonObjectIn(answer.body.toString('utf8'));
         if (response?.wrap_info) this.settings.onHeld?.({ accessor: response.wrap_info.accessor, request });
       }
-      const { location } = answer.headers;
+      const { location, 'x-coffer-etag': etag } = answer.headers;
+      if (typeof etag === 'string') request.onEtag?.(etag);
       if (![301, 302, 307, 308].includes(answer.status) || location === undefined) return answer;
       if (this.settings.disableRedirects || hop >= REDIRECTS_MAX) return answer;
       const next = new URL(location, url);

@@ -3,6 +3,7 @@ import { timed } from '@coffer/metrics';
 import type { HeldRequest, Subrequest } from '@coffer/core-api';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
+import { NOTHING_FOUND } from './render.ts';
 import { isRetryable } from './retryable.ts';
 import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
@@ -197,7 +198,7 @@ async function serveReleased(unwrapping: Run, held: HeldRequest, context: StageC
   await recordOutcome(held, passage, context);
   // Not for `unwrap`: after a 404, Vault's clients take the server for one without that route.
   if (unwrapping.request.path === 'sys/control-group/run' && hasFoundNothing(held, passage))
-    return settle(released, Promise.reject(new RequestError('not-found')));
+    return { ...passage, response: { raw: NOTHING_FOUND } };
   return passage;
 }
 

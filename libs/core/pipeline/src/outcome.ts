@@ -12,6 +12,8 @@ export interface Answered {
   /** Of the warnings that stages add; the handler's are in `response`. */
   readonly details?: readonly Detail[];
   readonly mountType: string;
+  /** Of a read; see `ConditionalWrite`. */
+  readonly etag?: string;
   /** See `AuditEvent.events`. */
   readonly events?: readonly RequestEvent[];
 }

@@ -16,6 +16,9 @@ const JSON_HEADERS: Readonly<Record<string, string>> = Object.freeze({
   'content-type': 'application/json',
 });
 
+/** The response to a read that finds nothing. */
+export const NOTHING_FOUND: RawResponse = { status: 404, contentType: 'application/json', body: '{"errors":[]}\n' };
+
 /** 503 that ends by itself, and soon; a sealed node waits for people. */
 const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'overloaded', 'unavailable', 'in-doubt']);
 
@@ -47,8 +50,12 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
         retryAfterSeconds === undefined ? JSON_HEADERS : { ...JSON_HEADERS, 'retry-after': String(retryAfterSeconds) };
       return { status: error.status, headers, body: `${JSON.stringify(body)}\n` };
     }
-    case 'answered':
-      return renderAnswer(request, outcome);
+    case 'answered': {
+      const { etag } = outcome;
+      const rendered = renderAnswer(request, outcome);
+      if (etag === undefined) return rendered;
+      return whenReady(rendered, (ready) => ({ ...ready, headers: { ...ready.headers, 'x-coffer-etag': etag } }));
+    }
   }
 }
 
@@ -78,12 +85,7 @@ function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answe
     if (request.operation !== 'read' && request.operation !== 'list' && request.operation !== 'scan') {
       return { status: response?.status ?? 204, headers: headersOf(response), body: undefined };
     }
-    if (outcome.warnings.length === 0) return { status: 404, headers: JSON_HEADERS, body: '{"errors":[]}\n' };
-    return {
-      status: 404,
-      headers: JSON_HEADERS,
-      body: `${JSON.stringify({ errors: [], warnings: outcome.warnings })}\n`,
-    };
+    return renderRaw(NOTHING_FOUND);
   }
   const status = response?.status ?? 200;
   if (STATUS_WITHOUT_BODY.has(status)) return { status, headers: headersOf(response), body: undefined };

@@ -1,5 +1,6 @@
 import { RequestError, coerce, isLeftOut, policyText } from '@coffer/sdk';
 import type { Field, FormatRule, IsLegacy, JsonObject, PathDeclaration, Request, SinceFormat } from '@coffer/sdk';
+import { IF_MATCH_FORMAT, IF_MATCH_HEADER } from './serve/conditional-write.ts';
 
 /** A feature that a request uses. */
 export interface RequiredFormat {
@@ -17,10 +18,12 @@ export function requiredFormat(
   request: Request,
   isLegacy: IsLegacy,
 ): RequiredFormat | undefined {
-  if (request.operation === 'delete' && (operations.update ?? operations.patch)) return undefined;
+  const used: RequiredFormat[] =
+    IF_MATCH_HEADER in request.headers ? [{ format: IF_MATCH_FORMAT, name: 'X-Coffer-If-Match' }] : [];
+  if (request.operation === 'delete' && (operations.update ?? operations.patch)) return used[0];
   const applying = (since: SinceFormat | undefined): readonly FormatRule[] =>
     formatRulesOf(since).filter(({ when }) => when?.(request, isLegacy) ?? true);
-  const used = applying(sinceFormat).map(({ format }) => ({ format, name: 'this endpoint' }));
+  for (const { format } of applying(sinceFormat)) used.push({ format, name: 'this endpoint' });
   for (const [key, field] of Object.entries(fields))
     for (const rule of applying(field.sinceFormat)) {
       const name = usedPart(key, field, rule, request.data);

@@ -23,6 +23,7 @@ import type {
 } from '@coffer/sdk';
 import type { CoreServices, PerformanceSecondary, ReplicationGate } from './node-status.ts';
 import type { ExternalEffects } from './serve/external-effects.ts';
+import type { ConditionalWrite } from './serve/conditional-write.ts';
 import type { HeldWrite } from './serve/held-write.ts';
 import { Idempotency } from './serve/idempotency.ts';
 import { LeadershipCheck } from './serve/leadership-check.ts';
@@ -120,6 +121,7 @@ export interface RoutedRun extends CallerRun {
   auth?: TokenAuth | undefined;
   /** What it takes out of a wrapping token. */
   unwrapped?: Response;
+  conditionalWrite?: ConditionalWrite;
   heldWrite?: HeldWrite | undefined;
   workDone?: WorkDone;
   /** The same object in each run of the handler: auth methods know by it that they have asked their server. */

@@ -12,4 +12,4 @@ export * from './opened-addresses.ts';
 export * from './row-form.ts';
 export * from './storage-layout.ts';
 export * from './tenant-cache.ts';
-export * from './entry-digest.ts';
+export * from './entry-revision.ts';

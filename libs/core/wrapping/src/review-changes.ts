@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { coreContext, forbids, mfaFor } from '@coffer/core-authorizer';
 import type { HeldRequest, Mounts, Quotas, RequiredMfa, Route, Router } from '@coffer/core-api';
-import { MountView, entryDigest } from '@coffer/core-records';
+import { MountView, entryRevision } from '@coffer/core-records';
 import { parseExactJson } from '@coffer/kernel';
 import { RequestError, badRequest, coerceFields } from '@coffer/sdk';
 import type { Infer, RequestContext, SecretChange, WritePreview } from '@coffer/sdk';
@@ -37,7 +37,7 @@ async function isOutdated(tx: Transaction, { target }: HeldRequest, route: Route
   const entries = Object.entries(target?.entries ?? {});
   if (entries.length === 0) return null;
   let changed = 0;
-  for (const [key, digest] of entries) if (entryDigest(await tx.get(key)) !== digest) changed++;
+  for (const [key, revision] of entries) if ((await entryRevision(tx, key)) !== revision) changed++;
   if (changed === 0) return false;
   // Some entries may belong to other objects, such as the mount's settings.
   return route.path?.preview || changed === entries.length ? true : null;

@@ -260,6 +260,11 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
     return whenReady(this.#deps.backend.get(key), (envelope) => envelope && plaintextLength(envelope));
   }
 
+  ciphertextOf(key: string): MaybePromise<Uint8Array | undefined> {
+    this.#keys.open();
+    return this.#deps.backend.get(key);
+  }
+
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined> {
     const cached = this.#cache.find(key);
     // One key is parsed by one function only: that of the collection it belongs to.

@@ -28,6 +28,8 @@ export interface Barrier extends Backend {
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined>;
   /** The length of what `get` returns. It neither decrypts the value nor caches it. */
   sizeOf(key: string): MaybePromise<number | undefined>;
+  /** The value as it is stored. Its nonce makes it differ after each write. */
+  ciphertextOf(key: string): MaybePromise<Uint8Array | undefined>;
   readonly sealed: boolean;
   /**
    * Values below a prefix of two parts, such as `logical/<uuid>/`, are encrypted by the seal, too, from now on, where

@@ -13,6 +13,8 @@ export interface ParsingBackend extends Backend {
   prepare?(ops: readonly WriteOp[]): MaybePromise<void>;
   /** The length of what `get` returns, where the store knows it at less cost. */
   sizeOf?(key: string): MaybePromise<number | undefined>;
+  /** The value as it is stored, where the store encrypts. */
+  ciphertextOf?(key: string): MaybePromise<Uint8Array | undefined>;
 }
 
 const NOTHING: readonly never[] = [];
@@ -82,6 +84,12 @@ export class RunningTransaction implements PendingCommit {
   async storedSize(key: string): Promise<number | undefined> {
     await this.#noteKey(key);
     return this.#backend.sizeOf ? this.#backend.sizeOf(key) : (await this.#backend.get(key))?.length;
+  }
+
+  /** The committed value, not decrypted. */
+  async storedBytes(key: string): Promise<Uint8Array | undefined> {
+    await this.#noteKey(key);
+    return this.#backend.ciphertextOf ? this.#backend.ciphertextOf(key) : this.#backend.get(key);
   }
 
   list(prefix: string, options: ListOptions = {}): MaybePromise<string[]> {

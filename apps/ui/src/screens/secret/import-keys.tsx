@@ -25,16 +25,16 @@ export function ImportKeys({ place, original, saved, close }: ImportKeysProps): 
   const { values, fields } = useImportFields(stored);
   const save = async (): Promise<void> => {
     const keys = Object.keys(values ?? {});
-    const latest = await readLatest(place, keepsVersions(place.mount) ? FOR_DISPLAY : {});
+    const latest = await readLatest(place, FOR_DISPLAY);
     // After a conflict the preview compares with the other user's values, and the next attempt may replace them.
     setStored(latest.values);
     assertUnchanged(stored, latest.values, keys);
     const json = JSON.stringify({ ...latest.values, ...values });
     const imported = `Imported ${count(keys.length, 'key')}`;
     if (keepsVersions(place.mount)) {
-      say(`${imported} as version ${String(await writeSecret(place, json, latest.version, latest.values))}.`);
+      say(`${imported} as version ${String(await writeSecret(place, json, latest.version, latest))}.`);
     } else {
-      await overwriteSecret(place, json, latest.values);
+      await overwriteSecret(place, json, latest);
       say(`${imported}.`);
     }
     saved();

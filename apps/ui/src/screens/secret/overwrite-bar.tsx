@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { differing } from '@coffer/secret-files';
 import { notDone } from '../../parts/not-done.ts';
 import { say } from '../../parts/said.tsx';
-import { forgetSecret, overwriteSecret, readValues, withChanges } from '../../secrets/store.ts';
+import { FOR_DISPLAY, forgetSecret, overwriteSecret, readLatest, withChanges } from '../../secrets/store.ts';
 import type { Place, Values } from '../../secrets/store.ts';
 import { listed } from '../../words/time.ts';
 import type { Draft } from './draft.ts';
@@ -35,14 +35,15 @@ export function OverwriteBar({ place, draft, before, close }: OverwriteBarProps)
     const known = found ?? before;
     setState({ isBusy: true });
     try {
-      const now = known && (await readValues(place));
+      const latest = known && (await readLatest(place, FOR_DISPLAY));
+      const now = latest?.values;
       // A try whose answer was lost is nobody else's.
       const isMine = now && draft.kind === 'whole' && differing(objectIn(draft.json), now).length === 0;
-      if (now && !isMine && differing(known, now).length > 0) return setState({ isBusy: false, found: now });
-      if (draft.kind === 'whole') await overwriteSecret(place, draft.json, now);
+      if (known && now && !isMine && differing(known, now).length > 0) return setState({ isBusy: false, found: now });
+      if (draft.kind === 'whole') await overwriteSecret(place, draft.json, latest);
       if (draft.kind === 'changes') {
-        const stored = now ?? (await readValues(place));
-        await overwriteSecret(place, await withChanges(place, draft.changes, stored), stored);
+        const stored = latest ?? (await readLatest(place, FOR_DISPLAY));
+        await overwriteSecret(place, withChanges(stored, draft.changes), stored);
       }
       say('Saved.');
       close();

@@ -100,7 +100,7 @@ function consequenceOf({ place, seen, version }: Side): string {
   const path = place.mount.path + place.path;
   if (seen === 'absent' && version === 0) return `Creates ${path} with these keys.`;
   if (!keepsVersions(place.mount))
-    return `Writes ${path}, which keeps its other keys. This mount has no versions and no check-and-set: replaced values are lost.`;
+    return `Writes ${path}, which keeps its other keys. This mount has no versions: replaced values are lost.`;
   if (version === undefined)
     return `Patches ${path}, which keeps its other keys. You may not read its version, so there is no check-and-set.`;
   const others =

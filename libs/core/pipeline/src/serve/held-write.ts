@@ -1,13 +1,13 @@
-import type { CoreRequestContext, HeldRequest, TargetState } from '@coffer/core-api';
-import { askEngine } from '@coffer/core-engine-host';
-import { entryDigest } from '@coffer/core-records';
+import { hash } from 'node:crypto';
+import type { HeldRequest, TargetState } from '@coffer/core-api';
+import { entryRevision } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { RunningTransaction } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
 import type { ServingRun } from '../run.ts';
-import { isRead, runsWhere } from '../runs-where.ts';
-import { contextFor } from './request-context.ts';
+import { isRead } from '../runs-where.ts';
+import { plainReader, rehearseRead } from './rehearsed-read.ts';
 
 const CONFLICT = 'the object has changed since this request was made, so nothing was written: request approval again';
 const REPLACED = 'the mount was replaced since this request was made, so it did not run: request approval again';
@@ -27,37 +27,24 @@ export class OutdatedError extends RequestError {
 const isWrite = ({ operation, declared, path }: ServingRun): boolean =>
   !isRead(operation) && declared.runs !== 'any' && path.target !== false;
 
-/** See `PathSpec.target`. A read that needs the active node, or shares the write's handler, may have effects. */
-function readerOf({ path: { target, exists, operations }, route, declared }: ServingRun) {
-  if (route.mount.entry.external) return undefined;
-  const { read } = operations;
-  const onlyReads = read && runsWhere(read.runs, 'read') === 'any' && read.handler !== declared.handler;
-  return target || exists || (onlyReads ? read.handler : undefined);
-}
+/** See `PathSpec.target`. */
+const readerOf = (run: ServingRun) =>
+  run.route.mount.entry.external ? undefined : run.path.target || run.path.exists || plainReader(run);
 
 /** The state of the object that a write would change; undefined if it is not known. Has no effects. */
 export async function targetState(run: ServingRun, tx: Transaction): Promise<TargetState | undefined> {
   const read = isWrite(run) ? readerOf(run) : undefined;
   if (!read) return undefined;
   assert(tx instanceof RunningTransaction, 'a transaction records its reads');
-  const { mount } = run.route;
-  const outside = (): Promise<never> => Promise.reject(new RequestError('internal', 'a target must only read'));
-  const context: CoreRequestContext = { ...contextFor(run, tx, []), operation: 'read', outside };
   const start = tx.keysRead.length;
-  let result: unknown;
-  try {
-    await tx.rehearse(async () => {
-      result = await askEngine(mount, () => read(mount.engine, run.fields, context));
-    });
-  } catch (error) {
-    if (!(error instanceof RequestError) || error.status > 500) throw error;
-    if (error.status === 403 && tx.keysRead.length === start) return undefined;
-    // Some paths report a missing object as an error.
-    result = error.code;
+  const found = await rehearseRead(run, tx, read);
+  if (tx.keysRead.length === start) {
+    if (found instanceof RequestError && found.status === 403) return undefined;
+    const result = JSON.stringify([found instanceof RequestError ? found.code : found]);
+    return { result: hash('sha256', result, 'base64url'), entries: {} };
   }
-  if (tx.keysRead.length === start) return { result: entryDigest(JSON.stringify([result])), entries: {} };
   const entries: Record<string, string> = {};
-  for (const key of new Set(tx.keysRead.slice(start))) entries[key] = entryDigest(await tx.get(key));
+  for (const key of new Set(tx.keysRead.slice(start))) entries[key] = await entryRevision(tx, key);
   return { entries };
 }
 

@@ -36,6 +36,7 @@ export class Reauthorization {
       services.transactor,
       async (tx) => {
         await fenceImportRun(request, tx);
+        await run.conditionalWrite?.check(tx);
         await run.heldWrite?.beforeWrite(tx);
         return run.decision ? isStillAllowed(run, run.decision, tx) : services.tokens.stillGood(tx, token);
       },

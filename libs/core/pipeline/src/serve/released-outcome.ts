@@ -1,6 +1,7 @@
 import type { HeldRequest } from '@coffer/core-api';
 import { ERRORS } from '@coffer/sdk';
 import { classify } from '../classify-error.ts';
+import type { Answered } from '../outcome.ts';
 import { isEmpty } from '../render.ts';
 import type { Passage, StageContext } from '../stage.ts';
 import { OutdatedError } from './held-write.ts';
@@ -8,7 +9,7 @@ import { OutdatedError } from './held-write.ts';
 const NOT_FOUND = { error: 'the path was not found, or its secret is deleted (status 404)' };
 
 /** An empty response to a read means 404. */
-export const hasFoundNothing = ({ operation }: HeldRequest, passage: Passage): boolean =>
+export const hasFoundNothing = ({ operation }: HeldRequest, passage: Passage): passage is Answered =>
   passage.kind === 'answered' &&
   ['read', 'list', 'scan'].includes(operation) &&
   !passage.response?.raw &&

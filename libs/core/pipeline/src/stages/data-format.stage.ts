@@ -3,6 +3,7 @@ import { requiredFormat } from '../required-format.ts';
 import type { RequiredFormat } from '../required-format.ts';
 import { isUnsealed, newRun } from '../run.ts';
 import type { UnsealedRun } from '../run.ts';
+import { IF_MATCH_HEADER } from '../serve/conditional-write.ts';
 import type { StageContext } from '../stage.ts';
 import { preauthorize } from '../preauthorize.ts';
 import { locate } from './locate.stage.ts';
@@ -27,8 +28,9 @@ export async function requireDataFormat(run: UnsealedRun, context: StageContext)
  */
 export async function requireDataFormatToForward(run: UnsealedRun, context: StageContext): Promise<void> {
   const { node } = context;
-  // Only new routes restrict a delete, and an older leader rejects those itself.
-  if (!needsFormatCheck(run, context) || run.request.operation === 'delete') return;
+  if (!needsFormatCheck(run, context)) return;
+  // Otherwise only new routes restrict a delete, and an older leader rejects those itself.
+  if (run.request.operation === 'delete' && !(IF_MATCH_HEADER in run.request.headers)) return;
   const feature = featureOf(run.path ? run : await locateOnNewestState(run, context));
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;

@@ -50,6 +50,7 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   };
   return services.transactor.run(async (transaction) => {
     if (!(await services.tokens.stillGood(transaction, token))) throw new RequestError('invalid-token');
+    await run.conditionalWrite?.check(transaction);
     const target = await targetState(run, transaction);
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });

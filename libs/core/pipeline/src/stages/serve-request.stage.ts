@@ -5,6 +5,7 @@ import { assert } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
+import { ConditionalWrite, IF_MATCH_HEADER, wantsEtag, withEtag } from '../serve/conditional-write.ts';
 import type { StageContext } from '../stage.ts';
 import { serveInDrill } from './drill.stage.ts';
 import { hold } from './hold.stage.ts';
@@ -23,6 +24,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   if (run.leadership.isPending && !isOneTransaction(run)) await run.leadership.confirm();
   if (run.idempotency.previous) return asBefore(run.idempotency.previous);
   run.idempotency.checkQuota(run);
+  if (IF_MATCH_HEADER in run.request.headers) run.conditionalWrite = new ConditionalWrite(run);
   if (run.path.login) return serveLogin(run);
   if (run.decision?.effect === 'conditional') {
     const { controlGroup, mfaMethods } = run.decision;
@@ -31,7 +33,10 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   }
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
-  const work = (): Promise<Outcome> => serve(run).then((outcome) => guardLongResponse(run, context, outcome));
+  const work = (): Promise<Outcome> =>
+    (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome, context.node)) : serve(run)).then((outcome) =>
+      guardLongResponse(run, context, outcome),
+    );
   const { inDrill } = run.path;
   return forOneUse(run, inDrill && context.node.isDrill?.() ? () => serveInDrill(inDrill, work) : work);
 }

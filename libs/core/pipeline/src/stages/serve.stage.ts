@@ -102,11 +102,12 @@ async function afterCommit(
 const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
 
 async function handle(run: ServingRun, transaction: Transaction, pass: number | undefined): Promise<Answered> {
-  const { declared, fields, reauthorization, effects, heldWrite } = run;
+  const { declared, fields, reauthorization, effects, conditionalWrite, heldWrite } = run;
   const { mount } = run.route;
   const warnings: string[] = [];
   const context = contextFor(run, transaction, warnings);
   if (run.request.operation !== 'read') await recheckCreateOrUpdate(run, context);
+  if (conditionalWrite && !reauthorization.hasWritten) await conditionalWrite.check(transaction);
   if (heldWrite && !reauthorization.hasWritten) await heldWrite.beforeWrite(transaction);
   const unwrapping = unwrapsByCubbyhole(run);
   const handled = unwrapping

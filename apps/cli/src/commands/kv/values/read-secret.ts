@@ -20,6 +20,8 @@ export interface StoredSecret {
   /** 0 if there is none yet; null in KV version 1. */
   readonly version: number | null;
   readonly values: Values;
+  /** For a write to KV version 1, if the server has conditional writes. */
+  readonly etag: string | undefined;
 }
 
 function rejectUnsupportedFlags({ client, print }: CommandContext): void {
@@ -57,14 +59,21 @@ export async function readSecret(
   const place = { path: at.path, apiPath: kvApiPath(at, 'data') };
   const failed = `Error reading ${place.apiPath}${use === 'write' ? ' for its current keys, so nothing was written' : ''}`;
   let response: ApiResponse | undefined;
+  let etag: string | undefined;
+  const withEtag = { headers: { 'X-Coffer-Details': 'true' }, onEtag: (value: string) => void (etag = value) };
   try {
     const query = wanted > 0 ? { version: String(wanted) } : {};
-    response = await context.client.send({ method: 'GET', path: place.apiPath, query });
+    response = await context.client.send({
+      method: 'GET',
+      path: place.apiPath,
+      query,
+      ...(use === 'write' && !isVersioned && withEtag),
+    });
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404 || !error.body || error.errors.length > 0)
       throw failure(failed, error);
     const version = isVersioned ? (versionOf(error.body) ?? 0) : null;
-    return { ...place, state: version ? 'deleted' : 'missing', version, values: {} };
+    return { ...place, state: version ? 'deleted' : 'missing', version, values: {}, etag };
   }
   if (response?.wrap_info)
     throw new CommandError(
@@ -74,7 +83,7 @@ export async function readSecret(
   const values = (isVersioned ? response?.data?.data : response?.data) as Values | null | undefined;
   const version = isVersioned ? versionOf(response) : null;
   if (!values || version === undefined) throw new CommandError(`${failed}: the response is not a KV secret`);
-  return { ...place, state: 'present', version, values };
+  return { ...place, state: 'present', version, values, etag };
 }
 
 /** A secret that must exist, narrowed by `-version` and `-keys`. @throws CommandError, UsageError */

@@ -19,13 +19,14 @@ function checkVersion({ path, version }: StoredSecret, cas: number | undefined):
 /** @returns the new version @throws CommandError unless the server confirms the write */
 async function write(
   context: CommandContext,
-  { apiPath, version }: StoredSecret,
+  { apiPath, version, etag }: StoredSecret,
   data: Values,
 ): Promise<number | null> {
   const { client, print, program } = context;
   const body = version === null ? data : { data, options: { cas: version } };
+  const headers = etag === undefined ? {} : { 'X-Coffer-If-Match': etag };
   const failed = `Error writing data to ${apiPath}`;
-  const answer = await withErrorPrefix(failed, client.transfer({ method: 'PUT', path: apiPath, body }));
+  const answer = await withErrorPrefix(failed, client.transfer({ method: 'PUT', path: apiPath, body, headers }));
   const response: ApiResponse | undefined = jsonObjectIn(answer.body.toString('utf8'));
   if (response?.wrap_info) {
     print.secret(response);
@@ -66,7 +67,7 @@ export async function updateSecret(context: CommandContext, argument: string, in
   const isChanged = keys.some(({ change }) => change !== 'unchanged');
   if (isChanged && stored.state === 'deleted')
     print.error(`WARNING! Version ${String(stored.version)} of ${path} is deleted, so its keys are not carried over.`);
-  if (isChanged && stored.version === null)
+  if (isChanged && stored.version === null && stored.etag === undefined)
     print.error('WARNING! KV version 1 has no check-and-set and no history: a concurrent change can be lost.');
   const written = isChanged && !flags.bool('dry-run');
   const version = written ? await write(context, stored, data) : stored.version;

@@ -1,0 +1,159 @@
+/* `X-Coffer-ETag` and `X-Coffer-If-Match`, for ordinary users of a namespace. */
+import { ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
+
+const server = await TestServer.start();
+afterAll(() => server.stop());
+
+const rule = (path: string, capabilities: string, more = '') =>
+  `path "${path}" {\ncapabilities = ${JSON.stringify(capabilities.split(' '))}\n${more}\n}\n`;
+const APPROVAL = 'control_group = { factor "f" {\nidentity { group_names = ["leads"] } } }';
+const CONFLICT = { status: 400, details: [{ type: 'cas-mismatch' }] };
+const INVENTED = 'A'.repeat(43);
+
+function client(token: string) {
+  const send = async (method: string, path: string, body?: object, more = {}) => {
+    const type = method === 'PATCH' && { 'content-type': 'application/merge-patch+json' };
+    const headers = { 'x-coffer-details': 'true', 'x-coffer-approval': 'request', ...type, ...more };
+    const reply = await server.call({ method, path: `team/${path}`, body, token, headers });
+    const parsed = JSON.parse(reply.text || '{}') as { data?: object; wrap_info?: { accessor: string } };
+    return { ...reply, ...parsed, etag: reply.headers['x-coffer-etag'] };
+  };
+  return {
+    send,
+    etagOf: async (path: string) => (await send('GET', path)).etag,
+    writeIf: (etag: unknown, path: string, body?: object, method = 'POST') =>
+      send(method, path, body, { 'x-coffer-if-match': String(etag) }),
+  };
+}
+
+async function user(name: string, policy: string) {
+  await server.write(`team/sys/policies/acl/${name}`, { policy });
+  const { auth } = await server.write('team/auth/token/create/user', { entity_alias: name, policies: [name] });
+  return { ...client(auth.client_token), entityId: auth.entity_id };
+}
+
+await server.write('sys/namespaces/team');
+await server.write('team/auth/token/roles/user', { allowed_entity_aliases: '*', orphan: true });
+await server.write('team/sys/auth/userpass', { type: 'userpass' });
+for (const [path, type] of Object.entries({ kv1: 'kv', kv2: 'kv-v2', pki: 'pki' }))
+  await server.write(`team/sys/mounts/${path}`, { type });
+const root = client(ROOT_TOKEN);
+const admin = await user('admin', rule('*', 'create read update patch delete list sudo'));
+const writer = await user('writer', rule('kv*', 'create update'));
+const requester = await user('requester', rule('kv*', 'create read update', APPROVAL));
+const lead = await user('lead', rule('sys/control-group/authorize', 'update'));
+await server.write('team/identity/group/name/leads', { member_entity_ids: [lead.entityId] });
+
+async function approved(held: ReturnType<typeof root.send>) {
+  const accessor = (await held).wrap_info?.accessor;
+  expect((await lead.send('POST', 'sys/control-group/authorize', { accessor })).status).toBe(200);
+  return requester.send('POST', 'sys/control-group/run', { accessor });
+}
+
+beforeEach(() => server.write('team/kv1/app', { a: 'old' }));
+
+it.each<[string, (index: number) => object]>([
+  ['kv1/app', (a) => ({ a })],
+  ['kv2/data/app', (a) => ({ data: { a } })],
+  ['kv2/metadata/app', (a) => ({ max_versions: a })],
+  ['pki/roles/web', (ttl) => ({ ttl })],
+  ['identity/entity/name/ann', (a) => ({ policies: `p${String(a)}` })],
+  ['sys/policies/acl/app', (a) => ({ policy: rule(String(a), 'read') })],
+  ['sys/mounts/pki/tune', (a) => ({ default_lease_ttl: a })],
+  ['auth/token/roles/app', (period) => ({ token_period: period })],
+])('lets one of concurrent writes to %s succeed', async (path, body) => {
+  await server.write(`team/${path}`, body(100));
+  const etag = await admin.etagOf(path);
+  const replies = await Promise.all(Array.from({ length: 10 }, (_, at) => admin.writeIf(etag, path, body(at + 1))));
+  expect(replies.filter(({ status }) => status >= 300)).toMatchObject(Array(9).fill(CONFLICT));
+});
+
+it('creates and deletes only what was read', async () => {
+  const absent = await admin.etagOf('kv1/new');
+  expect((await admin.writeIf(absent, 'kv1/new', { a: 1 })).status).toBe(204);
+  for (const method of ['POST', 'DELETE'])
+    expect(await admin.writeIf(absent, 'kv1/new', method === 'POST' ? { a: 2 } : undefined, method)).toMatchObject(
+      CONFLICT,
+    );
+  const { data, etag } = await admin.send('GET', 'kv1/new');
+  expect(data).toEqual({ a: 1 });
+  expect((await admin.writeIf(etag, 'kv1/new', undefined, 'DELETE')).status).toBe(204);
+});
+
+it('notices what cas does not: a deleted, undeleted or destroyed version', async () => {
+  await server.write('team/kv2/data/versions', { data: { a: 1 } });
+  for (const action of ['delete', 'undelete', 'destroy']) {
+    const etag = await admin.etagOf('kv2/data/versions');
+    await server.write(`team/kv2/${action}/versions`, { versions: [1] });
+    for (const method of ['POST', 'PATCH'])
+      expect(await admin.writeIf(etag, 'kv2/data/versions', { data: {}, options: { cas: 1 } }, method)).toMatchObject(
+        CONFLICT,
+      );
+  }
+});
+
+it("does not pass the write's fields to the read", async () => {
+  await server.write('team/kv2/data/fields', { data: { a: 1 } });
+  const etag = await admin.etagOf('kv2/data/fields');
+  await server.write('team/kv2/data/fields', { data: { a: 2 } });
+  expect(await admin.writeIf(etag, 'kv2/data/fields', { data: {}, version: 1 })).toMatchObject(CONFLICT);
+});
+
+it.each(['kv1/app', 'kv1/absent'])('joins an approved read of %s to an approved write', async (path) => {
+  const held = requester.send('GET', path);
+  expect((await held).etag).toBeUndefined();
+  const { etag } = await approved(held);
+  expect((await approved(requester.writeIf(etag, path, { a: 'new' }))).status).toBe(204);
+  expect(await requester.writeIf(etag, path, { a: 'stale' })).toMatchObject(CONFLICT);
+  expect((await root.send('GET', path)).data).toEqual({ a: 'new' });
+});
+
+describe('confirms no guess', () => {
+  it('by the ETag of another path with the same value', async () => {
+    await server.write('team/kv1/guess', { a: 'old' });
+    expect(await writer.etagOf('kv1/app')).toBeUndefined();
+    expect(await writer.writeIf(await root.etagOf('kv1/guess'), 'kv1/app', { a: 1 })).toMatchObject(CONFLICT);
+  });
+
+  it('of a field that reads omit', async () => {
+    await server.write('team/auth/userpass/users/ann', { password: 'old' });
+    const etag = await admin.etagOf('auth/userpass/users/ann');
+    expect((await admin.writeIf(etag, 'auth/userpass/users/ann', { password: 'new' })).status).toBe(204);
+    expect(await admin.etagOf('auth/userpass/users/ann')).toBe(etag);
+  });
+
+  it.each(['old', 'wrong'])('by the outcome of a held write, after writing "%s"', async (a) => {
+    const held = requester.send('POST', 'kv1/app', { a: 'new' });
+    await held;
+    await writer.send('POST', 'kv1/app', { a });
+    expect((await approved(held)).text).toContain('has changed since this request was made');
+  });
+
+  it('without the right to write', async () => {
+    for (const etag of [INVENTED, await root.etagOf('kv1/app')])
+      expect((await lead.writeIf(etag, 'kv1/app', { a: 1 })).status).toBe(403);
+  });
+});
+
+it.each<[string, object]>([
+  ['kv1/app', { 'x-coffer-details': 'false' }],
+  ['kv1/app', { 'x-vault-wrap-ttl': '1m' }],
+  ['kv1/app?version=1', {}],
+  ['kv1/?list=true', {}],
+  ['sys/mounts', {}],
+])('returns no ETag for %s with %j', async (path, headers) => {
+  expect(await admin.send('GET', path, undefined, headers)).toMatchObject({ status: 200, etag: undefined });
+});
+
+it.each([
+  ['POST', 'kv1/app', ''],
+  ['POST', 'kv1/app', '*'],
+  ['POST', 'kv1/app', `${INVENTED}, ${INVENTED}`],
+  ['GET', 'kv1/app', INVENTED],
+  ['POST', 'auth/token/create', INVENTED],
+  ['POST', 'auth/userpass/login/ann', INVENTED],
+])('rejects %s %s with the header "%s"', async (method, path, etag) => {
+  const { status, text } = await admin.writeIf(etag, path, method === 'GET' ? undefined : { password: 'p' }, method);
+  expect([status, text]).toEqual([400, expect.stringContaining('X-Coffer-If-Match: ')]);
+  expect((await root.send('GET', 'kv1/app')).data).toEqual({ a: 'old' });
+});
