@@ -89,6 +89,15 @@ describe('a role ID', () => {
     expect(await guess('w')).toContain('role ID');
   });
 
+  it('stays hidden in an alias that an operator made before the first login', async () => {
+    const { accessor } = (await server.must({ path: 'team/sys/auth/approle' })).data;
+    const alias = { name: 'unused-id', mount_accessor: accessor };
+    const { canonical_id: entity_id } = (await server.write('team/identity/entity-alias', alias)).data;
+    const { method_id } = (await server.write('team/identity/mfa/method/totp', { issuer: 'a' })).data;
+    const { url } = (await server.write('team/identity/mfa/method/totp/admin-generate', { method_id, entity_id })).data;
+    expect(url).not.toContain('unused-id');
+  });
+
   it('does not label a TOTP key', async () => {
     const { method_id } = (await server.write('team/identity/mfa/method/totp', { issuer: 'a' })).data;
     const { entity_id } = (await server.must({ path: 'team/auth/token/lookup-self', token: worker })).data;

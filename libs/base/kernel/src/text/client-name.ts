@@ -78,3 +78,6 @@ export function clientName(client: ClientFacts, seenFrom = client.namespace): st
   if (!namespace || namespace.path === seenFrom?.path) return name;
   return `${name} in ${literal(namespace.path) || 'the root namespace'}`;
 }
+
+/** Whether a mount names its aliases by a credential, AppRole's role ID. An accessor contains its mount's type. */
+export const hasSecretAliasNames = (mountAccessor: string): boolean => /^auth_approle_/.test(mountAccessor);
