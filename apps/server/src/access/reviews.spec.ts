@@ -154,6 +154,15 @@ describe('a review', () => {
     );
   });
 
+  it('says why a control group on all paths keeps a requester from running a request', async () => {
+    const who = await user(rule('*', 'update', approval()), { isLead: false });
+    const held = await who.hold(PUT);
+    await lead.act('authorize', held);
+    expect((await who.act('run', held)).text).toContain(
+      'matches sys/control-group/run denies it, or has a control group',
+    );
+  });
+
   it('shows only the sent keys to an approver who is denied the secret', async () => {
     const { data } = await (await user(APPROVE + rule('kv*', 'deny'))).act('review', await writer.hold(PUT));
     expect(data).toMatchObject({ fields: ['NEW', 'PORT', 'SAME'], changes: null, current_version: null });

@@ -33,8 +33,11 @@ function mfaAs(context: RequestContext, ...ordinary: readonly Access[]): Mfa {
 async function find(deps: ControlGroups, accessor: string | undefined, context: RequestContext): Promise<Found> {
   const { transaction, request } = coreContext(context);
   const principal = principalOf(context);
-  if (!mfaAs(context, { ...request, path: AUTHORIZE }) && !mfaAs(context, unwrapBy(principal)))
-    throw new RequestError('permission-denied');
+  if (!mfaAs(context, { ...request, path: AUTHORIZE }) && !mfaAs(context, unwrapBy(principal))) {
+    const restricted = `permission denied: a rule that matches ${request.path} denies it, or has a control group`;
+    const isRestricted = !mfaFor(coreContext(context), { ...request, only: 'restrictions' });
+    throw new RequestError('permission-denied', isRestricted ? restricted : undefined);
+  }
   const entry = await holderOf(deps.tokens, accessor, context);
   const closed = entry ? undefined : await deps.wrapping.history.find(transaction, accessor ?? '');
   if (closed?.outcome && (await isBoundTo(deps, closed.held, context))) {
