@@ -556,6 +556,7 @@ tasks:
   interface/api: { tier: core, seconds: 32 }
   interface/attacks: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
+  interface/concurrent-edits: { tier: rotating, seconds: 35, needs: [chromium, netns, oathtool] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/reviews: { tier: rotating, seconds: 30, needs: [chromium, netns] }

@@ -19,7 +19,7 @@ it.each([
   await checkedWrite(
     () => Promise.allSettled([notingEtag(resource, read)]).then(() => sent.push('read')),
     async () => {
-      const send = withPrecondition('role', (headers) =>
+      const send = withPrecondition('role', '', (headers) =>
         Promise.resolve(sent.push(['write', ...Object.values(headers)].join(' '))),
       );
       await send({});

@@ -1,6 +1,7 @@
 /* A write rests on a read, which grows old while a dialog is open. It carries that read's ETag, or reads again. */
-import { ApiError } from './api-error.ts';
-import { promptCount } from './prompts.ts';
+import { ApiError, Cancelled, detailOf } from './api-error.ts';
+import { promptCount, promptUser } from './prompts.ts';
+import { MFA_HEADER } from './step-up.ts';
 import type { Send } from './step-up.ts';
 
 interface Precondition {
@@ -8,7 +9,16 @@ interface Precondition {
   readonly check: () => Promise<unknown>;
   /** `promptCount` after the last check. */
   checkedAt: number;
+  /** The check itself takes an approval or an MFA code. */
+  readonly prompts: boolean;
 }
+
+const UNCHECKED = {
+  kind: 'confirm',
+  title: 'Write without checking again?',
+  action: 'Write anyway',
+  text: 'If somebody changed this object while you entered the MFA code, this may overwrite their change.',
+} as const;
 
 let current: Precondition | undefined;
 /** Of the last check's reads that took an approval or an MFA code, by resource. */
@@ -25,8 +35,9 @@ export const ifMatch = (etag: string): Readonly<Record<string, string>> => ({ 'x
 /** Runs `check` before the write, and again after each of its dialogs. @throws ApiError */
 export async function checkedWrite<T>(check: Precondition['check'], write: () => Promise<T>): Promise<T> {
   etags.clear();
+  const before = promptCount();
   await check();
-  current = { check, checkedAt: promptCount() };
+  current = { check, checkedAt: promptCount(), prompts: promptCount() > before };
   try {
     return await write();
   } finally {
@@ -44,15 +55,29 @@ export async function notingEtag(resource: string, read: () => Promise<Response>
 }
 
 /** Gives the precondition to the first write of `checkedWrite`. Later ones would find that write's own change. */
-export function withPrecondition<T>(resource: string, send: Send<T>): Send<T> {
+export function withPrecondition<T>(resource: string, subject: string, send: Send<T>): Send<T> {
   const precondition = current;
   current = undefined;
   if (!precondition) return send;
-  const etag = etags.get(resource);
-  if (etag !== undefined) return (headers) => send({ ...headers, ...ifMatch(etag) });
-  return async (headers) => {
-    if (promptCount() > precondition.checkedAt) await precondition.check();
+  let etag = etags.get(resource);
+  const sendChecked: Send<T> = async (headers) => {
+    // The write's code would expire during an approval, and a later code for the read would invalidate it.
+    if (precondition.prompts && MFA_HEADER in headers) {
+      if ((await promptUser({ ...UNCHECKED, subject })) === undefined) throw new Cancelled();
+    } else if (promptCount() > precondition.checkedAt) await precondition.check();
     precondition.checkedAt = promptCount();
     return send(headers);
+  };
+  return async (headers) => {
+    if (etag === undefined) return sendChecked(headers);
+    try {
+      return await send({ ...headers, ...ifMatch(etag) });
+    } catch (error) {
+      if (!detailOf(error, 'cas-mismatch')) throw error;
+    }
+    // Only the check can tell a conflict from a changed counter. The rejected write has spent its MFA code.
+    etag = undefined;
+    precondition.checkedAt = -1;
+    return sendChecked(Object.fromEntries(Object.entries(headers).filter(([name]) => name !== MFA_HEADER)));
   };
 }

@@ -2,6 +2,8 @@ import { Cancelled, detailOf } from './api-error.ts';
 import { promptUser } from './prompts.ts';
 import type { MfaDemand } from './prompts.ts';
 
+export const MFA_HEADER = 'x-vault-mfa';
+
 /** Sends a request with further headers. @throws ApiError */
 export type Send<T> = (headers: Readonly<Record<string, string>>) => Promise<T>;
 
@@ -29,6 +31,6 @@ export async function withStepUp<T>(subject: string, send: Send<T>): Promise<T> 
     }
     const codes = await promptUser({ kind: 'mfa', subject, ...demand });
     if (codes === undefined) throw new Cancelled('The request requires MFA, and was not run');
-    headers = { 'x-vault-mfa': utf8Bytes(codes) };
+    headers = { [MFA_HEADER]: utf8Bytes(codes) };
   }
 }

@@ -77,9 +77,9 @@ const outdated = (...sides: readonly Side[]): ApiError =>
   );
 
 /** @throws ApiError 409 if the secret is not the one that was compared */
-async function readAgain(side: Side): Promise<Stored> {
+async function readAgain(side: Side, options?: typeof FOR_DISPLAY): Promise<Stored> {
   try {
-    const latest = await readLatest(side.place, FOR_DISPLAY);
+    const latest = await readLatest(side.place, options);
     if (side.seen === 'values' && latest.version === side.version) return latest;
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
@@ -113,12 +113,13 @@ interface Promoted {
 export async function promotedValues(plan: Promotion): Promise<Promoted> {
   const { from, to, keys } = plan;
   const isVersioned = keepsVersions(to.place.mount);
+  // Never a kept response: the write's ETag covers only the target.
   const { selected, absent } = selectKeys((await readAgain(from)).values, writtenKeys(plan));
   if (absent.length > 0) throw outdated(from);
   if (writeOperation(to) === 'patch') return { values: patchOf(plan, selected) };
   // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
   const isRead = to.seen === 'values' || !isVersioned || (to.version !== 0 && to.access.may('read'));
-  const replaced = isRead ? await readAgain(to) : undefined;
+  const replaced = isRead ? await readAgain(to, FOR_DISPLAY) : undefined;
   const { data, changes } = mergeKeys(replaced?.values ?? {}, selected);
   // KV version 1 has nothing else to compare.
   const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));

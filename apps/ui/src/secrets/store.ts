@@ -47,8 +47,8 @@ export const destroyPath = ({ mount, path }: Place): string => `${mount.path}des
 export const subkeysPath = ({ mount, path }: Place): string => `${mount.path}subkeys/${path}`;
 
 /** @throws ApiError */
-export const readMetadata = (place: Place, signal: AbortSignal): Promise<Metadata> =>
-  askData('GET {kv}/metadata/{path}', versioned(place), { signal });
+export const readMetadata = (place: Place, signal?: AbortSignal): Promise<Metadata> =>
+  askData('GET {kv}/metadata/{path}', versioned(place), signal && { signal });
 
 export const metadataQuery = (place: Place) =>
   queryOptions({
@@ -160,7 +160,11 @@ function unlessChanged<T>(
   write: (condition: Pick<CallOptions, 'headers'>) => Promise<T>,
 ): Promise<T> {
   if (!replaced) return write({});
-  if (replaced.etag !== undefined) return write({ headers: ifMatch(replaced.etag) });
+  if (replaced.etag !== undefined)
+    return write({ headers: ifMatch(replaced.etag) }).catch((error: unknown) => {
+      const mismatch = detailOf(error, 'cas-mismatch');
+      throw mismatch ? new ApiError(400, 'Somebody else changed this secret in the meantime', [mismatch]) : error;
+    });
   return checkedWrite(
     async () => assertUnchanged(replaced.values, (await readIfPresent(place)).values),
     () => write({}),
@@ -197,11 +201,19 @@ export async function overwriteSecret(place: Place, data: string, replaced: Stor
   );
 }
 
-const readIfPresent = (place: Place): Promise<Stored & { readonly isAbsent?: true }> =>
-  readLatest(place).catch((error: unknown) => {
+const readIfPresent = (place: Place, options?: ReadOptions): Promise<Stored & { readonly isAbsent?: true }> =>
+  readLatest(place, options).catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 404) return { values: {}, etag: error.etag, isAbsent: true };
     throw error;
   });
+
+/** As `writeSecret`, if version `cas` is still deleted, or still not. @throws ApiError */
+export async function replaceSecret(place: Place, data: string, cas: number, wasDeleted: boolean): Promise<number> {
+  const stored = await readIfPresent(place, FOR_DISPLAY);
+  if ((stored.isAbsent ?? false) !== wasDeleted)
+    throw new ApiError(400, `Somebody else ${wasDeleted ? 'undeleted or replaced' : 'deleted'} version ${String(cas)}`);
+  return writeSecret(place, data, cas, stored);
+}
 
 /** Makes a secret where there is none yet. @param data JSON @throws ApiError */
 export async function makeSecret(place: Place, data: string): Promise<void> {

@@ -1,6 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
+import { readFailure } from '../../api/api-error.ts';
 import { Icon } from '../../parts/icon.tsx';
+import { say } from '../../parts/said.tsx';
+import type { Row } from './pages.tsx';
 
 /** Opens a dialog, which is rendered by the screen: it outlives the row that opened it. */
 export type Open = (dialog: (close: () => void) => ReactNode) => void;
@@ -29,6 +32,18 @@ export const RowAction = ({ verb, of, isDestructive = false, run }: RowActionPro
     {verb}
   </button>
 );
+
+interface EditActionProps<T> {
+  readonly row: Row<T>;
+  /** For a row that the list left empty, because reading it needs approval or MFA. */
+  readonly read: () => Promise<T>;
+  readonly edit: (stored: T) => void;
+}
+
+export function EditAction<T>({ row: { key, info }, read, edit }: EditActionProps<T>): ReactElement {
+  const run = (): void => (info ? edit(info) : void read().then(edit, (error: unknown) => say(readFailure(error))));
+  return <RowAction verb="Edit" of={key} run={run} />;
+}
 
 export const NewButton = ({ label, run }: { readonly label: string; readonly run: () => void }): ReactElement => (
   <button type="button" className="button" onClick={run}>

@@ -1,12 +1,13 @@
 import type { ReactElement } from 'react';
-import { ask } from '../../api/ask.ts';
+import { ask, askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
+import { Unread } from '../../parts/unread.tsx';
 import { count } from '../../words/time.ts';
-import { NewButton, RowAction, useDialog } from './actions.tsx';
+import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
 import { usePages } from './pages.tsx';
 import type { Row } from './pages.tsx';
@@ -71,10 +72,10 @@ const Limit = ({ quota }: { readonly quota: Quota }): ReactElement =>
     </span>
   );
 
-const COLUMNS: readonly Column<Row<Quota>>[] = [
+const columnsOf = (folder: string): readonly Column<Row<Quota>>[] => [
   { title: 'Name', cell: ({ key }) => key },
   { title: 'Applies to', cell: ({ info }) => info && <Scope quota={info} /> },
-  { title: 'Limit', cell: ({ info }) => (info ? <Limit quota={info} /> : 'No permission to read') },
+  { title: 'Limit', cell: ({ key, info }) => (info ? <Limit quota={info} /> : <Unread path={folder + key} />) },
 ];
 
 function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
@@ -99,11 +100,11 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
     ));
   const actions = ({ key, info }: Row<Quota>): ReactElement => (
     <>
-      {info && may(folder + key, 'update') && (
-        <RowAction
-          verb="Edit"
-          of={key}
-          run={() => open((close) => <QuotaForm type={type} quota={info} close={close} />)}
+      {may(folder + key, 'read') && may(folder + key, 'update') && (
+        <EditAction<Quota>
+          row={{ key, info }}
+          read={() => askData(`GET sys/quotas/${type}/{name}`, { name: key })}
+          edit={(quota) => open((close) => <QuotaForm type={type} quota={quota} close={close} />)}
         />
       )}
       {may(folder + key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}
@@ -112,7 +113,9 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
   return (
     <>
       <Loaded query={query} path={folder}>
-        {() => <Table rows={rows} keyOf={({ key }) => key} columns={COLUMNS} actions={actions} empty="None yet." />}
+        {() => (
+          <Table rows={rows} keyOf={({ key }) => key} columns={columnsOf(folder)} actions={actions} empty="None yet." />
+        )}
       </Loaded>
       {pager}
       {mayCreate && (

@@ -9,8 +9,9 @@ import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
+import { Unread } from '../../parts/unread.tsx';
 import { ago, count } from '../../words/time.ts';
-import { NewButton, RowAction, useDialog } from './actions.tsx';
+import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
 import { usePages } from './pages.tsx';
@@ -85,7 +86,7 @@ const COLUMNS: readonly Column<Row<Webhook>>[] = [
     ),
   },
   { title: 'Event types', isWide: true, cell: ({ info }) => <code>{info?.event_types.join(', ')}</code> },
-  { title: 'Status', cell: ({ info }) => (info ? <Status webhook={info} /> : 'No permission to read') },
+  { title: 'Status', cell: ({ key, info }) => (info ? <Status webhook={info} /> : <Unread path={FOLDER + key} />) },
 ];
 
 async function sendTest(name: string): Promise<void> {
@@ -134,11 +135,11 @@ function WebhookList({
         <RowAction verb="Deliveries" of={`of ${key}`} run={() => setChosen(key)} />
       )}
       {maySudo(`${key}/test`, 'update') && <RowAction verb="Test" of={key} run={() => void sendTest(key)} />}
-      {info && maySudo(key, 'update') && (
-        <RowAction
-          verb="Edit"
-          of={key}
-          run={() => open((close) => <WebhookForm webhook={info} show={show} close={close} />)}
+      {maySudo(key, 'read') && maySudo(key, 'update') && (
+        <EditAction<Webhook>
+          row={{ key, info }}
+          read={() => askData('GET sys/events/webhooks/{name}', { name: key })}
+          edit={(webhook) => open((close) => <WebhookForm webhook={webhook} show={show} close={close} />)}
         />
       )}
       {maySudo(key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}

@@ -160,7 +160,7 @@ export function verdictOf(
   namespace = '',
 ): { readonly title: string; readonly evidence: string } {
   const none = skipped.length === 0 ? 'Nothing needs attention.' : 'Some checks were skipped.';
-  const note = skipped.length === 0 ? '' : ` Not checked with this token: ${listed(skipped)}.`;
+  const note = skipped.length === 0 ? '' : ` Not checked: ${listed(skipped)}.`;
   const title = `Serving. ${needs.length === 0 ? none : `${words(needs.length)} ${needs.length === 1 ? 'issue needs' : 'issues need'} attention.`}`;
   if (namespace !== '') return { title, evidence: `This covers the namespace ${namespace}, not the cluster.${note}` };
   if (!raft)

@@ -4,7 +4,14 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { isInDoubt, notDone } from '../../parts/not-done.ts';
 import { say } from '../../parts/said.tsx';
-import { changedNames, forgetSecret, patchSecret, readMetadata, writeSecret } from '../../secrets/store.ts';
+import {
+  changedNames,
+  forgetSecret,
+  patchSecret,
+  readMetadata,
+  replaceSecret,
+  writeSecret,
+} from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import { listed } from '../../words/time.ts';
 import { conflictOf } from './draft.ts';
@@ -29,9 +36,12 @@ export function SaveBar({ place, secret, draft, version, isDeleted, close }: Sav
   const [state, setState] = useState<{ isBusy: boolean; failure?: string; conflict?: Conflict }>({ isBusy: false });
   const [wasInDoubt, setInDoubt] = useState(false);
   const write = (cas: number): Promise<number> => {
-    if (draft.kind === 'whole') return writeSecret(place, draft.json, cas);
+    // After a conflict, the user has chosen to replace the newer version.
+    const writeWhole = (json: string, wasDeleted: boolean): Promise<number> =>
+      secret.mayRead && cas === version ? replaceSecret(place, json, cas, wasDeleted) : writeSecret(place, json, cas);
+    if (draft.kind === 'whole') return writeWhole(draft.json, false);
     const changes = draft.kind === 'changes' ? draft.changes : new Map<string, string>();
-    if (isDeleted) return writeSecret(place, JSON.stringify(Object.fromEntries(changes)), cas);
+    if (isDeleted) return writeWhole(JSON.stringify(Object.fromEntries(changes)), true);
     return patchSecret(place, changes, cas, secret.mayPatch);
   };
   const save = async (cas: number): Promise<void> => {

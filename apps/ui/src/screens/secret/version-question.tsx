@@ -1,8 +1,19 @@
+import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
+import { ApiError } from '../../api/api-error.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
-import { deleteNewest, destroyVersion, forgetSecret, readValues, writeSecret } from '../../secrets/store.ts';
+import {
+  deleteNewest,
+  destroyVersion,
+  forgetSecret,
+  isGone,
+  readMetadata,
+  readValues,
+  writeSecret,
+} from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 
 /** What somebody wants to do with a version. */
@@ -19,17 +30,25 @@ interface VersionQuestionProps {
 }
 
 /** Says what becomes of a version before it is done. */
-export function VersionQuestion({ place, newest, asked, close }: VersionQuestionProps): ReactElement {
+export function VersionQuestion({ place, newest: shown, asked, close }: VersionQuestionProps): ReactElement {
+  const [newest] = useState(shown);
   const queries = useQueryClient();
   const { does, version } = asked;
   const name = `version ${String(version)}`;
+  const check = async (): Promise<void> => {
+    const { current_version: current, versions } = await readMetadata(place);
+    if (current !== newest) throw new ApiError(409, `Somebody else wrote version ${String(current)} in the meantime`);
+    const info = versions[version];
+    if (!info || isGone(info)) throw new ApiError(409, `Somebody else deleted ${name} in the meantime`);
+  };
   const acts = {
     Restore: async () => {
-      const written = await writeSecret(place, JSON.stringify(await readValues(place, version)), newest);
+      const json = JSON.stringify(await readValues(place, version));
+      const written = await checkedWrite(check, () => writeSecret(place, json, newest));
       return `Restored ${name} as version ${String(written)}.`;
     },
     Delete: async () => {
-      await deleteNewest(place);
+      await checkedWrite(check, () => deleteNewest(place));
       return `Deleted ${name}.`;
     },
     Destroy: async () => {

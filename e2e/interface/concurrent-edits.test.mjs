@@ -1,0 +1,143 @@
+/** Forms whose read and write both need MFA, while somebody else changes the object. */
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { codeOf } from '../harness/authenticator.mjs';
+import { openChromium, openPage } from '../harness/chromium.mjs';
+import { must, startDevServer } from '../harness/cluster.mjs';
+import { signInByToken } from './person.mjs';
+
+const ALL = 'capabilities = ["create", "read", "update", "delete", "list"]';
+const QUOTA = 'sys/quotas/lease-count/leases';
+const POLICY = [
+  `path "*" { ${ALL} }`,
+  ...['kv/app', 'kv/dev/api', 'secret/data/*', QUOTA].map(
+    (path) => `path "${path}" {\n${ALL}\nmfa_methods = ["phone"] }`,
+  ),
+].join('\n');
+
+describe('a change during an MFA dialog', () => {
+  let server;
+  let browser;
+  let page;
+  let enrolment;
+
+  const write = (path, body) => must(server, 'POST', path, body);
+  const read = async (path) => (await must(server, 'GET', path)).data;
+  const login = async () => (await write('auth/userpass/login/ann', { password: 'p' })).auth;
+  const open = (path) => page.goto(`${server.url}/ui/${path}`);
+  const press = (name) => page.getByRole('button', { name, exact: true }).last().click();
+  const see = (text) => page.getByText(text).first().waitFor();
+  const type = (text) => page.locator('main').getByRole('textbox').first().fill(text);
+
+  /** A code counts once, so each dialog gets a new key. */
+  async function passMfa(meanwhile) {
+    const input = await page.getByLabel(/^MFA code/).elementHandle();
+    await meanwhile?.();
+    await write('identity/mfa/method/totp/admin-destroy', enrolment);
+    await input.fill(codeOf((await write('identity/mfa/method/totp/admin-generate', enrolment)).data.url));
+    await press('Verify');
+    await input.waitForElementState('hidden');
+  }
+
+  before(async () => {
+    browser = await openChromium();
+    server = await startDevServer();
+    await write('sys/mounts/kv', { type: 'kv' });
+    await write('sys/auth/userpass', { type: 'userpass' });
+    const { method_id } = (await write('identity/mfa/method/totp', { issuer: 'Coffer', method_name: 'phone' })).data;
+    await write('sys/policies/acl/ann', { policy: POLICY });
+    await write('auth/userpass/users/ann', { password: 'p', token_policies: 'ann' });
+    const { client_token: token, entity_id } = await login();
+    enrolment = { method_id, entity_id };
+    ({ page } = await openPage(browser));
+    await signInByToken(page, `${server.url}/ui/`, token);
+  });
+  after(() => Promise.all([browser?.close(), server?.stop()]));
+
+  it('is kept by an edit in KV version 1', async () => {
+    await write('kv/app', { A: '1', B: '1' });
+    await open('secret/kv/app');
+    await press(/Show the keys/);
+    await passMfa();
+    await press('Edit');
+    await type('mine');
+    await press('Save');
+    await passMfa(() => write('kv/app', { A: '1', B: 'theirs' }));
+    await see('Somebody else changed this secret');
+    await press('Save');
+    await passMfa();
+    await passMfa();
+    await see(/^Saved\.$/);
+    assert.deepEqual(await read('kv/app'), { A: 'mine', B: 'theirs' });
+  });
+
+  it('stops an edit as JSON from bringing back a destroyed version', async () => {
+    await write('secret/data/destroyed', { data: { LEAKED: '1' } });
+    await open('secret/secret/destroyed');
+    await press('Edit');
+    await page.getByText('JSON (shows values)').click();
+    await passMfa();
+    await page.getByLabel('The secret as JSON').fill('{"LEAKED":"1","NEW":"2"}');
+    await press('Save');
+    await passMfa(() => write('secret/destroy/destroyed', { versions: [1] }));
+    await see('Somebody else changed this secret');
+    await press('Save');
+    await passMfa();
+    await see('Somebody else deleted version 1');
+    assert.equal((await read('secret/metadata/destroyed')).current_version, 1);
+  });
+
+  it('stops a new version from dropping undeleted keys', async () => {
+    await write('secret/data/undeleted', { data: { KEPT: '1' } });
+    await write('secret/delete/undeleted', { versions: [1] });
+    await open('secret/secret/undeleted');
+    await press(/new version/i);
+    await type('NEW');
+    await press('Add key');
+    await type('value');
+    await press('Save');
+    await passMfa();
+    await passMfa(() => write('secret/undelete/undeleted', { versions: [1] }));
+    await see('Somebody else changed this secret');
+    assert.deepEqual((await read('secret/data/undeleted')).data, { KEPT: '1' });
+  });
+
+  it('stops "Delete" from deleting another version than the one it names', async () => {
+    await write('secret/data/newer', { data: { A: '1' } });
+    await open('secret/secret/newer');
+    await press(/^Delete( version 1)?$/);
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+    await passMfa(() => write('secret/data/newer', { data: { A: '2' } }));
+    await see('Somebody else wrote version 2');
+    assert.deepEqual((await read('secret/data/newer')).data, { A: '2' });
+  });
+
+  it("reaches a promotion's target, if it is of the source", async () => {
+    await write('kv/dev/api', { NEW: 'old' });
+    await write('kv/prod/api', { OWN: '1' });
+    await open('secrets?folder=kv/');
+    for (const name of ['Compare keys of api', 'Read Development']) await press(name);
+    await passMfa();
+    for (const name of ['Promote NEW to Production', 'Promote']) await press(name);
+    await passMfa(() => write('kv/dev/api', { NEW: 'rotated' }));
+    await see('Promoted 1 key');
+    assert.deepEqual(await read('kv/prod/api'), { NEW: 'rotated', OWN: '1' });
+  });
+
+  it('does not block a form if it is only of a counter', async () => {
+    await write(QUOTA, { max_leases: 1000 });
+    await open('quotas');
+    await see('Reading needs MFA');
+    await press('Edit leases');
+    await passMfa();
+    await page.getByLabel('Maximum leases').fill('2000');
+    await press('Save');
+    // A read and a write with its ETag; then both without.
+    for (let dialog = 0; dialog < 4; dialog++) await passMfa(login);
+    await see('Write without checking again?');
+    assert.equal((await read(QUOTA)).max_leases, 1000);
+    await press('Write anyway');
+    await see(/^Saved/);
+    assert.equal((await read(QUOTA)).max_leases, 2000);
+  });
+});
