@@ -102,12 +102,12 @@ describe(`a store with ${100 * APPS} secrets`, () => {
 
   it('reads on as somebody scrolls, and keeps few rows in the page', async () => {
     const read = async () =>
-      Number(/of the ([\d,]+)/.exec(await page.locator('.foot').innerText())[1].replace(',', ''));
+      Number(/([\d,]+) secrets/.exec(await page.locator('.foot').innerText())[1].replace(',', ''));
     await page.getByText('search to find all').waitFor();
     const before = await read();
     await page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
     await page.waitForFunction(
-      (first) => Number(/of the ([\d,]+)/.exec(document.querySelector('.foot').innerText)[1].replace(',', '')) > first,
+      (first) => Number(/([\d,]+) secrets/.exec(document.querySelector('.foot').innerText)[1].replace(',', '')) > first,
       before,
     );
     assert.ok((await rows()) < ROWS_MAX);
