@@ -129,7 +129,7 @@ telemetry {
     await cluster.request(node, 'GET', 'auth/token/lookup-self', { token: body.auth.client_token });
     assert.match(await run('operator', 'usage'), /^Total +1 +0 +1$/m);
     assert.match(await run('token', 'list', '-never-expires'), / root +root +\S+ +never +\S/m);
-    assert.match(await run('token', 'list', '-owner=userpass-ann'), /userpass-ann +default/);
+    assert.match(await run('token', 'list', '-owner=userpass-ann'), /userpass-ann +default.* ann \(userpass\)$/m);
     assert.match(await run('token', 'list', '-policy=nobodys'), /^No tokens found$/m);
     const output = join(folder, 'bundle');
     const targets = ['-target=host', '-target=metrics', '-target=server-status'];

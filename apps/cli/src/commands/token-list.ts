@@ -120,13 +120,14 @@ const list: Command = {
     if (print.value(wanted)) return 0;
     const rows = wanted.map((token) => [
       String(token.accessor),
-      token.client_name ?? token.display_name,
+      token.display_name,
       policiesOf(token).join(', '),
       String(token.issue_time),
       String(token.expire_time ?? 'never'),
       String(token.last_used_time ?? 'unknown'),
+      token.client_name ?? token.display_name,
     ]);
-    const titles = ['Accessor', 'Owner', 'Policies', 'Issued', 'Expires', 'Last use'];
+    const titles = ['Accessor', 'Owner', 'Policies', 'Issued', 'Expires', 'Last use', 'Client'];
     print.line(rows.length === 0 ? 'No tokens found' : titledTable(titles, rows));
     return 0;
   },
