@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import { ask, askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import type { Access } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
-import { Unread } from '../../parts/unread.tsx';
 import { count } from '../../words/time.ts';
 import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
@@ -20,6 +20,7 @@ import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 import { TenantQuotas } from './tenant-quotas.tsx';
 import { TenantUsage } from './tenant-usage.tsx';
+import { unreadReason } from './unread-reason.ts';
 import { useDone } from './use-done.ts';
 
 export const Quotas = (): ReactElement => (namespace() === '' ? <AllQuotas /> : <NamespaceQuotas />);
@@ -72,10 +73,10 @@ const Limit = ({ quota }: { readonly quota: Quota }): ReactElement =>
     </span>
   );
 
-const columnsOf = (folder: string): readonly Column<Row<Quota>>[] => [
+const columnsOf = (folder: string, access: Access): readonly Column<Row<Quota>>[] => [
   { title: 'Name', cell: ({ key }) => key },
   { title: 'Applies to', cell: ({ info }) => info && <Scope quota={info} /> },
-  { title: 'Limit', cell: ({ key, info }) => (info ? <Limit quota={info} /> : <Unread path={folder + key} />) },
+  { title: 'Limit', cell: ({ key, info }) => (info ? <Limit quota={info} /> : unreadReason(access, folder + key)) },
 ];
 
 function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
@@ -85,7 +86,8 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
     list: (page, signal) => listQuotas(type, page, signal),
   });
   const mayCreate = useCapabilities([`${folder}*`]).may(`${folder}*`, 'update');
-  const { may } = useCapabilities(rows.map(({ key }) => folder + key));
+  const access = useCapabilities(rows.map(({ key }) => folder + key));
+  const { may } = access;
   const done = useDone('quotas');
   const [dialog, open] = useDialog();
   const remove = async (name: string): Promise<void> => {
@@ -114,7 +116,13 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
     <>
       <Loaded query={query} path={folder}>
         {() => (
-          <Table rows={rows} keyOf={({ key }) => key} columns={columnsOf(folder)} actions={actions} empty="None yet." />
+          <Table
+            rows={rows}
+            keyOf={({ key }) => key}
+            columns={columnsOf(folder, access)}
+            actions={actions}
+            empty="None yet."
+          />
         )}
       </Loaded>
       {pager}

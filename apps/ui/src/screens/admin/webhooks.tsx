@@ -3,13 +3,12 @@ import type { ReactElement } from 'react';
 import { sentenceOf } from '../../api/api-error.ts';
 import { ask, askData, askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import type { Capability } from '../../api/capabilities.ts';
+import type { Access, Capability } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
-import { Unread } from '../../parts/unread.tsx';
 import { ago, count } from '../../words/time.ts';
 import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
@@ -21,6 +20,7 @@ import { useShownOnce } from './shown-once.tsx';
 import type { OneTimeSecret } from './shown-once.tsx';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
+import { unreadReason } from './unread-reason.ts';
 import { useDone } from './use-done.ts';
 import { WebhookDeliveries } from './webhook-deliveries.tsx';
 import { WebhookForm } from './webhook-form.tsx';
@@ -75,7 +75,7 @@ const Status = ({
   </>
 );
 
-const COLUMNS: readonly Column<Row<Webhook>>[] = [
+const columnsOf = (access: Access): readonly Column<Row<Webhook>>[] => [
   {
     title: 'Webhook',
     cell: ({ key, info }) => (
@@ -86,7 +86,7 @@ const COLUMNS: readonly Column<Row<Webhook>>[] = [
     ),
   },
   { title: 'Event types', isWide: true, cell: ({ info }) => <code>{info?.event_types.join(', ')}</code> },
-  { title: 'Status', cell: ({ key, info }) => (info ? <Status webhook={info} /> : <Unread path={FOLDER + key} />) },
+  { title: 'Status', cell: ({ key, info }) => (info ? <Status webhook={info} /> : unreadReason(access, FOLDER + key)) },
 ];
 
 async function sendTest(name: string): Promise<void> {
@@ -111,11 +111,11 @@ function WebhookList({
     list: (page, signal) => askList('LIST sys/events/webhooks', { ...page, detailed: true }, { signal }),
     refreshMs: () => REFRESH_MS,
   });
-  const { may } = useCapabilities(
+  const access = useCapabilities(
     rows.flatMap(({ key }) => ['', '/test', '/deliveries'].map((end) => FOLDER + key + end)),
   );
   const maySudo = (path: string, capability: Capability): boolean =>
-    may(FOLDER + path, capability) && may(FOLDER + path, 'sudo');
+    access.may(FOLDER + path, capability) && access.may(FOLDER + path, 'sudo');
   const done = useDone('webhooks');
   const [chosen, setChosen] = useState('');
   const remove = async (name: string): Promise<void> => {
@@ -149,7 +149,13 @@ function WebhookList({
     <>
       <Loaded query={query} path={FOLDER}>
         {() => (
-          <Table rows={rows} keyOf={({ key }) => key} columns={COLUMNS} actions={actions} empty="No webhooks yet." />
+          <Table
+            rows={rows}
+            keyOf={({ key }) => key}
+            columns={columnsOf(access)}
+            actions={actions}
+            empty="No webhooks yet."
+          />
         )}
       </Loaded>
       {pager}

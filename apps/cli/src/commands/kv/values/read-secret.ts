@@ -5,6 +5,7 @@ import { displayJson, selectKeys } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, failure } from '../../../command-error.ts';
+import { DETAILS_HEADERS } from '../../../details.ts';
 import { DryClient } from '../../../dry-run.ts';
 import { UsageError } from '../../../flags.ts';
 import { kvApiPath, locateKv } from '../kv-mount.ts';
@@ -60,7 +61,7 @@ export async function readSecret(
   const failed = `Error reading ${place.apiPath}${use === 'write' ? ' for its current keys, so nothing was written' : ''}`;
   let response: ApiResponse | undefined;
   let etag: string | undefined;
-  const withEtag = { headers: { 'X-Coffer-Details': 'true' }, onEtag: (value: string) => void (etag = value) };
+  const withEtag = { headers: DETAILS_HEADERS, onEtag: (value: string) => void (etag = value) };
   try {
     const query = wanted > 0 ? { version: String(wanted) } : {};
     response = await context.client.send({
