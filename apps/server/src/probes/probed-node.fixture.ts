@@ -100,6 +100,7 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
   const plugins: PluginSource = {
     info: (kind, name) => find(kind, name)?.info,
     engine: (kind, name) => find(kind, name)?.type,
+    syncDestination: () => undefined,
     auditDevice: (name) => (name === 'memory' ? memoryDevice(audit) : undefined),
     list: (kind) => types.map(({ info }) => info).filter((info) => info.kind === kind),
   };

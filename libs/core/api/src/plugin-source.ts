@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { AuditDeviceType, EngineType, PluginInfo } from '@coffer/sdk';
+import type { AuditDeviceType, EngineType, PluginInfo, SyncDestinationType } from '@coffer/sdk';
 
 /**
  * What can be mounted, by any of its names. What a type is called is known at once; its code is loaded when it is first
@@ -11,5 +11,7 @@ export interface PluginSource {
   engine(kind: 'secret' | 'auth', name: string): MaybePromise<EngineType | undefined>;
   /** As `engine`. */
   auditDevice(name: string): MaybePromise<AuditDeviceType | undefined>;
+  /** As `engine`. */
+  syncDestination(name: string): MaybePromise<SyncDestinationType | undefined>;
   list(kind: 'secret' | 'auth' | 'audit'): readonly PluginInfo[];
 }

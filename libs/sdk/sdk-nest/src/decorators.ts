@@ -18,3 +18,6 @@ export const AuthMethod = (): ClassDecorator => plugin('auth');
 
 /** Marks a provider that implements `AuditDeviceType`. */
 export const AuditDevice = (): ClassDecorator => plugin('audit');
+
+/** Marks a provider that implements `SyncDestinationType`. */
+export const SyncDestination = (): ClassDecorator => plugin('sync');

@@ -4,18 +4,18 @@ import type { LazyModuleLoader } from '@nestjs/core';
 import { assert, ownTurn } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { PathTable } from '@coffer/sdk';
-import type { AuditDeviceType, EngineType, PluginInfo } from '@coffer/sdk';
+import type { AuditDeviceType, EngineType, PluginInfo, SyncDestinationType } from '@coffer/sdk';
 import { PLUGIN_KIND } from './decorators.ts';
 
 /**
- * What can be mounted, and where its code is: a module with one provider that `SecretsEngine`, `AuthMethod` or
- * `AuditDevice` marks.
+ * What can be mounted, and where its code is: a module with one provider that `SecretsEngine`, `AuthMethod`,
+ * `AuditDevice` or `SyncDestination` marks.
  */
 export interface ListedPlugin extends PluginInfo {
   readonly load: () => Promise<Type>;
 }
 
-type PluginType = EngineType | AuditDeviceType;
+type PluginType = EngineType | AuditDeviceType | SyncDestinationType;
 
 const reflector = new Reflector();
 
@@ -63,6 +63,11 @@ export class PluginRegistry {
     return this.#type('audit', name) as MaybePromise<AuditDeviceType | undefined>;
   }
 
+  /** @throws as `engine` */
+  syncDestination(name: string): MaybePromise<SyncDestinationType | undefined> {
+    return this.#type('sync', name) as MaybePromise<SyncDestinationType | undefined>;
+  }
+
   #type(kind: PluginInfo['kind'], name: string): MaybePromise<PluginType | undefined> {
     const plugin = this.#byName.get(`${kind}/${name}`);
     if (!plugin) return undefined;
@@ -87,7 +92,7 @@ export class PluginRegistry {
     const [provider, ...others] = providers.filter(isOfKind);
     assert(provider !== undefined && others.length === 0, `the module of ${labelOf(plugin)} provides one of that kind`);
     const type = (await this.#loader.load(() => module)).get(provider);
-    if (plugin.kind !== 'audit') checkEngine(labelOf(plugin), type as EngineType);
+    if (plugin.kind === 'secret' || plugin.kind === 'auth') checkEngine(labelOf(plugin), type as EngineType);
     return type;
   }
 }

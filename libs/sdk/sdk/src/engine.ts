@@ -11,6 +11,7 @@ import type { PathDeclaration } from './paths/path.ts';
 import type { RequestContext } from './context.ts';
 import type { SecretTree } from './secret-tree.ts';
 import type { SecretType } from './secret-type.ts';
+import type { SyncSource } from './sync-source.ts';
 import type { TaskType } from './work/task.ts';
 import type { ReadableView, StorageView } from './storage-view.ts';
 
@@ -199,6 +200,8 @@ export interface EngineType<E = unknown> {
   readonly lostWrites?: LostWritesDeclaration;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
+  /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */
+  readonly syncSource?: SyncSource;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */
   forOptions?(options: Readonly<Record<string, string>>): EngineType;
   /** Before a mount comes to be. @throws RequestError for options that nothing of this type serves */
@@ -287,7 +290,7 @@ export interface SingletonMount {
 
 /** Where a plugin may be mounted and under which names. */
 export interface PluginInfo {
-  readonly kind: 'secret' | 'auth' | 'audit';
+  readonly kind: 'secret' | 'auth' | 'audit' | 'sync';
   /** The first is the type's own name, the others are aliases (`kv`, `kv-v1`, `kv-v2`, `generic`). */
   readonly names: readonly string[];
   /** Options that a name implies: `kv-v2` → { version: '2' }. */

@@ -75,3 +75,5 @@ export * from './fields/older-token-fields.ts';
 export * from './written-data.ts';
 export * from './paths/write-effect.ts';
 export * from './paths/write-preview.ts';
+export type * from './sync-destination.ts';
+export type * from './sync-source.ts';

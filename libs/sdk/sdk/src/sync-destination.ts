@@ -1,0 +1,72 @@
+import type { NodeIdentity } from './engine.ts';
+import type { JsonObject } from './request.ts';
+
+/** What an external store tells of a secret without its value. */
+export interface RemoteSecret {
+  /** Changes with each new value, and when the secret is created again. Empty if it has no value. */
+  readonly version: string;
+  /** The `owner` of the last `put`, from its tag. */
+  readonly owner?: string | undefined;
+  /** Set by stores without tags, where nothing else identifies a secret. In milliseconds since 1970. */
+  readonly createdMs?: number | undefined;
+  /** It is deleted, but can be recovered, and its name is reserved. */
+  readonly isDeleted?: boolean | undefined;
+}
+
+export interface SecretWrite {
+  readonly value: string;
+  /** Up to 63 lower-case letters, digits and `-`. A store with tags never holds the value without it. */
+  readonly owner: string;
+  readonly tags: Readonly<Record<string, string>>;
+  /** Keys of tags to remove. All others stay. */
+  readonly removedTags: readonly string[];
+}
+
+/**
+ * A client of an external secret store. It decides nothing about ownership. Its methods throw a RequestError that
+ * names the remedy, and quotes no value or credential:
+ *
+ * - `bad-request`: the store or the network rules rejected the request. `put` has not written the value.
+ * - `quota-exceeded`: a rate limit, with `retryAfterSeconds` if the store named it. `put` has not written the value.
+ * - `outside-failed`: the outcome is unknown.
+ */
+export interface SecretStore {
+  /** @returns undefined only if the store is accessible and has no such secret */
+  describe(name: string, signal: AbortSignal): Promise<RemoteSecret | undefined>;
+  /**
+   * Recovers a deleted secret first.
+   *
+   * @param existing the result of `describe`. If undefined, a store that can do so refuses to overwrite
+   */
+  put(name: string, write: SecretWrite, existing: RemoteSecret | undefined, signal: AbortSignal): Promise<RemoteSecret>;
+  /** Recoverably where the store allows it. Succeeds if the secret is gone already. */
+  remove(name: string, signal: AbortSignal): Promise<void>;
+  close(): void;
+}
+
+/** What a client may use besides its settings. */
+export interface StoreAccess {
+  /** CIDR blocks of the private addresses that it may call. */
+  readonly allowedAddresses: readonly string[];
+  /** Undefined: any port. */
+  readonly allowedPorts: readonly number[] | undefined;
+  readonly nodeIdentity: NodeIdentity;
+  /** Signs a token for workload identity federation. Set if the destination has `identity_token_audience`. */
+  readonly identityToken?: (() => Promise<string>) | undefined;
+  /** Set if the destination has `app_name`. */
+  readonly app?: { readonly id: number; readonly privateKey: string } | undefined;
+}
+
+/** A type of sync destination. `S` holds the fields of its path that are set. */
+export interface SyncDestinationType<S = JsonObject> {
+  /**
+   * The name under which the store keeps a secret. Names that the store treats as one get the same result.
+   *
+   * @throws RequestError `bad-request` if no valid name results
+   */
+  normalizeName(name: string): string;
+  /** @throws RequestError `bad-request` if the store cannot hold the value, for example because of its size */
+  checkValue(value: string): void;
+  /** Sends nothing yet. @throws RequestError `bad-request` that names an invalid or missing field */
+  connect(settings: S, access: StoreAccess): SecretStore;
+}
