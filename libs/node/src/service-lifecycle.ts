@@ -18,7 +18,7 @@ import { PeerFormats } from './peer-formats.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
 import { knownSites } from './replication/known-sites.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
-import { isRestoreMark, notifyRestored, rotateRestored } from './snapshots/restoring.ts';
+import { isRestoreMark, mayLackWrites, notifyRestored, rotateRestored } from './snapshots/restoring.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
 
@@ -194,7 +194,9 @@ export class ServiceLifecycle {
       // First: the rotation removes the mark of the restore.
       await this.compatibility.update();
       await notifyRestored(this.#deps.parts.backend, services.events, log);
-      if (isRestoreMark(await this.#deps.parts.backend.get(RESTORED_KEY))) await services.audit.recordRestore();
+      const mark = await this.#deps.parts.backend.get(RESTORED_KEY);
+      if (isRestoreMark(mark)) await services.audit.recordRestore();
+      if (mayLackWrites(mark)) await services.sync.pauseAfter(isRestoreMark(mark) ? 'restore' : 'promotion');
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(isPaused);
       await this.formats.start();

@@ -78,6 +78,9 @@ export const GAUGES = {
   'events.subscriptions': { help: 'Event subscribers connected to this node.' },
   'events.webhooks_failing': { help: 'Webhooks whose last delivery failed; on the active node.' },
   'events.webhooks_waiting': { help: 'Events queued for webhooks; on the active node.' },
+  'secrets_sync.pending': { help: 'Sync associations with a change that is not sent yet; on the active node.' },
+  'secrets_sync.failing': { help: 'Sync associations whose last attempt failed; on the active node.' },
+  'secrets_sync.paused': { help: '1 while secrets sync is disabled or waits to be resumed; on the active node.' },
   'barrier.undecryptable_records': { help: "Records that failed the leader's check after an upgrade or a restore." },
   'autosnapshots.schedules': { help: 'Automated snapshot schedules; on the active node.' },
   'autosnapshots.failing': { help: 'Snapshot schedules whose last run failed.' },
@@ -255,6 +258,11 @@ export const GAUGES = {
 
 /** Counts since the start of the process. All without labels are there from the start, at 0. */
 export const COUNTERS = {
+  'secrets_sync.operations': {
+    help: 'Writes and deletions at sync destinations.',
+    labels: ['type', 'operation', 'result'],
+  },
+  'secrets_sync.drift': { help: 'Synced secrets that were changed or deleted at the destination.', labels: ['type'] },
   'core.response_status_code': { help: 'Responses by HTTP status code.', labels: ['code', 'type'] },
   'replication.dr.unconfirmed_writes': { help: 'Writes that were to wait for a secondary, and that none confirmed.' },
   'replication.performance.forwarded': { help: 'Requests that this secondary had the primary serve.' },

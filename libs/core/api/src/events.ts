@@ -16,6 +16,8 @@ export interface EventSender {
    * where somebody begins to listen meanwhile.
    */
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void>;
+  /** From this transaction on, secrets sync gets the events too. */
+  enableSync(tx: Transaction): Promise<void>;
   /** Removes the webhooks of a namespace that is gone. */
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
 }

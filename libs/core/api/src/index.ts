@@ -34,3 +34,4 @@ export * from './receipts.ts';
 export type * from './replication.ts';
 export * from './tenant-quotas.ts';
 export * from './managed-keys.ts';
+export * from './sync.ts';

@@ -1,5 +1,5 @@
 import type { AuditUsage } from './audit-usage.ts';
-import type { AuditLogs } from './audit.ts';
+import type { AuditBroker, AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorization.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
@@ -10,6 +10,7 @@ import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
 import type { StepUpMfa } from './step-up-mfa.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
+import type { SecretsSync } from './sync.ts';
 import type { TenantQuotas } from './tenant-quotas.ts';
 import type { TokenBelongings, TokenLineage, TokenRenewer, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
 import type { ManagedKeyRegistry } from './managed-keys.ts';
@@ -17,7 +18,7 @@ import type { ManagedKeyRegistry } from './managed-keys.ts';
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
 export interface KnownParts {
   readonly activity: Activity & TokenBelongings;
-  readonly audit: AuditLogs;
+  readonly audit: AuditLogs & AuditBroker;
   readonly auditUsage: AuditUsage;
   readonly authorizer: Authorizer;
   readonly router: RoutingTable;
@@ -32,6 +33,7 @@ export interface KnownParts {
   readonly quotas: Quotas;
   readonly mounts: Mounts;
   readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases;
+  readonly sync: SecretsSync;
   readonly tenantQuotas: TenantQuotas;
   readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;

@@ -2,7 +2,6 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { AliasClaim, EntityView, NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
-import type { MountEntry } from './mount-table.ts';
 import type { PartVerdict, RoutedRequest } from './part-stage.ts';
 import type { ShownBy, TokenEntry } from './tokens.ts';
 
@@ -63,11 +62,14 @@ export interface Identity {
     groupAliases: readonly string[],
   ): MaybePromise<void>;
   /**
-   * Signs a plugin identity token for a mount, on the active node.
+   * Signs an identity token for a mount or a sync destination, on the active node.
    *
-   * @throws RequestError `bad-request` if the mount's key is missing or does not allow the audience
+   * @throws RequestError `bad-request` if the key is missing or does not allow the audience
    */
-  pluginToken(mount: MountEntry, wanted: { audience: string; ttlSeconds: number; apiAddress: string }): Promise<string>;
+  pluginToken(
+    workload: Workload,
+    wanted: { audience: string; ttlSeconds: number; apiAddress: string },
+  ): Promise<string>;
   /** @throws RequestError `bad-request` unless the namespace has this key for plugin identity tokens */
   requireTokenKey(namespace: NamespaceRef, name: string): Promise<void>;
   /** Removes, soon after the transaction, all aliases on a mount that is gone. */
@@ -210,4 +212,13 @@ export interface NamespacePolicies {
   readonly namespace: NamespaceRef;
   readonly policies: readonly string[];
   readonly groups: readonly { readonly name: string; readonly policies: readonly string[] | null }[];
+}
+
+/** Whom a plugin identity token names. */
+export interface Workload {
+  readonly namespace: NamespaceRef;
+  readonly childIssuer: 'plugins' | 'secrets-sync';
+  readonly subject: string;
+  /** Empty or undefined for the default key. */
+  readonly keyName: string | undefined;
 }

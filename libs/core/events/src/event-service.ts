@@ -1,7 +1,7 @@
 import { isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-records';
-import type { ActiveNode, EventSender, EventOrigin } from '@coffer/core-api';
+import type { ActiveNode, EventSender, EventOrigin, SecretsSync } from '@coffer/core-api';
 import type { MountEvent } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { Audience } from './audience.ts';
@@ -9,6 +9,7 @@ import { EventLog } from './event-log.ts';
 import { eventRecord } from './event-record.ts';
 import type { EventRecord } from './event-record.ts';
 import { changeListeners, readListeners } from './listeners.ts';
+import type { Listeners } from './listeners.ts';
 import { LiveEvent } from './live-event.ts';
 import { missedEvent } from './notice.ts';
 import { Subscribers } from './subscribers.ts';
@@ -20,6 +21,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly activeNode: ActiveNode;
+  readonly sync: () => Pick<SecretsSync, 'markChanged'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -33,7 +35,7 @@ export interface EventServiceDeps extends SubscribersDeps {
 
 /**
  * Events of mounts, from the transaction that does what they are about to those who listen: subscribers of any node,
- * and webhooks.
+ * webhooks and secrets sync.
  */
 export class EventService implements EventSender {
   readonly webhooks: WebhookService;
@@ -91,18 +93,31 @@ export class EventService implements EventSender {
   }
 
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void> {
-    return whenReady(readListeners(tx), ({ subscribedUntilMs, webhooks, selections }) => {
-      const nowMs = this.#deps.clock.nowMs();
-      const hasSubscribers = subscribedUntilMs > nowMs;
-      if (!hasSubscribers && webhooks.length === 0) return undefined;
-      const record = eventRecord(this.#deps.random.uuid(), nowMs, from, event);
-      const bytes = encodeJson(record);
-      if (hasSubscribers) this.#log.write(tx, bytes);
-      const added = webhooks
-        .filter(({ id }) => selections.get(id)?.has(record))
-        .map((webhook) => this.webhooks.queue.add(tx, webhook, bytes));
-      return added.some(isPromise) ? Promise.all(added).then(() => undefined) : undefined;
+    return whenReady(readListeners(tx), (listeners) => {
+      if (!listeners.hasSync || !event.modified) return this.#publish(tx, from, event, listeners);
+      return this.#deps
+        .sync()
+        .markChanged(tx, from, event)
+        .then(() => this.#publish(tx, from, event, listeners));
     });
+  }
+
+  async enableSync(tx: Transaction): Promise<void> {
+    if (!(await readListeners(tx)).hasSync) await changeListeners(tx, () => ({ hasSync: true }));
+  }
+
+  #publish(tx: Transaction, from: EventOrigin, event: MountEvent, listeners: Listeners): MaybePromise<void> {
+    const { subscribedUntilMs, webhooks, selections } = listeners;
+    const nowMs = this.#deps.clock.nowMs();
+    const hasSubscribers = subscribedUntilMs > nowMs;
+    if (!hasSubscribers && webhooks.length === 0) return undefined;
+    const record = eventRecord(this.#deps.random.uuid(), nowMs, from, event);
+    const bytes = encodeJson(record);
+    if (hasSubscribers) this.#log.write(tx, bytes);
+    const added = webhooks
+      .filter(({ id }) => selections.get(id)?.has(record))
+      .map((webhook) => this.webhooks.queue.add(tx, webhook, bytes));
+    return added.some(isPromise) ? Promise.all(added).then(() => undefined) : undefined;
   }
 
   /** Queues `events/missed` for every webhook, after changes that had no events. @throws StorageError */

@@ -7,7 +7,7 @@ import { webhookPaths } from './webhooks/webhooks.path.ts';
 export const events = definePart({
   name: 'events',
   needs: [],
-  uses: ['authorizer', 'tokens'],
+  uses: ['authorizer', 'sync', 'tokens'],
   create: ({ barrier, log, ...context }) =>
     new EventService({ ...context, backend: barrier, log: log.named('core').named('events') }),
   start: (service) => service.start(),

@@ -18,6 +18,8 @@ export interface StoredListeners {
   readonly webhooks: readonly Webhook[];
   /** Blocks of private addresses that webhooks may be at. */
   readonly allowedAddresses: readonly string[];
+  /** A secret has been associated with a sync destination. Since data format 6. */
+  readonly hasSync?: true | undefined;
 }
 
 export interface Listeners extends StoredListeners {
@@ -57,7 +59,7 @@ export async function changeListeners(
   change: (before: Listeners) => Partial<StoredListeners>,
 ): Promise<void> {
   const before = await readListeners(tx);
-  const { subscribedUntilMs, webhooks, allowedAddresses } = before;
-  const after: StoredListeners = { subscribedUntilMs, webhooks, allowedAddresses, ...change(before) };
+  const { subscribedUntilMs, webhooks, allowedAddresses, hasSync } = before;
+  const after: StoredListeners = { subscribedUntilMs, webhooks, allowedAddresses, hasSync, ...change(before) };
   tx.put(LISTENERS, encodeJson(after));
 }

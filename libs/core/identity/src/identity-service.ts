@@ -9,7 +9,6 @@ import type {
   Identity,
   LoginEntity,
   Meter,
-  MountEntry,
   OffLoop,
   ResolvedEntity,
   Router,
@@ -224,8 +223,8 @@ export class IdentityService implements Identity {
     return followLogin(tx, entityId, mountAccessor, groups);
   }
 
-  pluginToken(mount: MountEntry, wanted: Parameters<Identity['pluginToken']>[1]): Promise<string> {
-    return pluginToken(this.#deps, mount, wanted);
+  pluginToken(...[workload, wanted]: Parameters<Identity['pluginToken']>): Promise<string> {
+    return pluginToken(this.#deps, workload, wanted);
   }
 
   requireTokenKey(namespace: NamespaceRef, name: string): Promise<void> {

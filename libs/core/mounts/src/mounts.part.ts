@@ -21,7 +21,7 @@ import { claimWellKnown } from './well-known.ts';
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: ['events', 'leases', 'namespaces', 'quotas', 'tenantQuotas'],
+  uses: ['events', 'leases', 'namespaces', 'quotas', 'sync', 'tenantQuotas'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
@@ -50,6 +50,7 @@ export const mounts = definePart({
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),
       revokeLeases: (namespace, prefix) =>
         leases().revokePrefix(namespace, prefix, { sync: true, force: false, dropHeld: true }),
+      syncWarnings: ({ namespace, accessor }) => context.sync().warningsOfRemoval(namespace, accessor),
       resumeLeases: () => leases().resumeDue(),
     }),
   start: (service) => service.start(),
@@ -84,7 +85,12 @@ function systemView(
       if (entry().namespace.id === ROOT_NAMESPACE.id) return 'anywhere';
       return settings.namespacesUseNodeIdentity ? 'own-places' : 'never';
     },
-    identityToken: (audience, ttlSeconds) => identity.pluginToken(entry(), { audience, ttlSeconds, apiAddress }),
+    identityToken: (audience, ttlSeconds) => {
+      const { namespace, table, accessor, tuning } = entry();
+      const subject = `plugin-identity:${namespace.id}:${table}:${accessor}`;
+      const workload = { namespace, childIssuer: 'plugins', subject, keyName: tuning.identityTokenKey } as const;
+      return identity.pluginToken(workload, { audience, ttlSeconds, apiAddress });
+    },
     isDrill: () => effects?.pause() === 'drill',
     connectionRefusal: () => {
       // An auth method needs its provider to check a login, which changes nothing there.

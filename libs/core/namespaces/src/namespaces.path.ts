@@ -82,7 +82,9 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     response: deletionResponse,
     handler: async (namespaces: NamespaceService, fields, context) => {
       const { request, nowMs } = context;
-      const status = await namespaces.end(request.namespace, await auditedName(context, fields.path), nowMs);
+      const name = await auditedName(context, fields.path);
+      for (const warning of await namespaces.deletionWarnings(request.namespace, name)) context.warn(warning);
+      const status = await namespaces.end(request.namespace, name, nowMs);
       return status ? { data: { status } } : { warnings: ['requested namespace does not exist'] };
     },
   },

@@ -23,6 +23,7 @@ import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
 import { secrets } from '@coffer/core-secrets';
+import { sync } from '@coffer/core-sync';
 import { tokens } from '@coffer/core-tokens';
 import { controlGroups, wrapping } from '@coffer/core-wrapping';
 
@@ -59,6 +60,7 @@ export const CORE_PARTS = [
   receipts,
   router,
   secrets,
+  sync,
   tenantQuotas,
   tokens,
   wrapping,

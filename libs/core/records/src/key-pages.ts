@@ -6,14 +6,16 @@ import type { Reader } from '@coffer/storage';
  * the way does no harm.
  *
  * @param limit keys in a page
+ * @param start where to begin, after the prefix
  */
 export async function* keyPages(
   reader: Pick<Reader, 'keys'>,
   prefix: string,
   limit: number,
+  start = '',
 ): AsyncGenerator<readonly string[]> {
   const to = `${prefix}\u{10ffff}`;
-  for (let from = prefix; ;) {
+  for (let from = prefix + start; ;) {
     const keys = await reader.keys({ from, to, limit });
     const last = keys.at(-1);
     if (last === undefined) return;

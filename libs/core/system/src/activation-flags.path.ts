@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 
 /** What Vault Enterprise has to be told to use. Here it is always there; guides begin with the request all the same. */
-const FEATURES = ['enable-scim', 'oauth-resource-server'];
+const FEATURES = ['enable-scim', 'oauth-resource-server', 'secrets-import', 'secrets-sync'];
 
 const flags = (): Response => ({ data: { activated: FEATURES, unactivated: [] } });
 

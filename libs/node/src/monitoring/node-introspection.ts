@@ -78,6 +78,7 @@ export class NodeIntrospection implements Introspection {
       audit: services?.audit.figures,
       subscriptions: services?.events.subscriptions ?? 0,
       webhooks: services?.events.webhooks.figures,
+      sync: services?.sync.figures,
       snapshots: this.#snapshots?.schedules.figures,
       undecryptableRecords: this.#life.decryptionCheck?.status?.counts?.failed,
     });

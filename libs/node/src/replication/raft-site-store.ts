@@ -5,6 +5,7 @@ import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY, enabledSite } from '
 import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, StagedCopy } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
+import { promotionMark } from '../snapshots/restoring.ts';
 import { decryptRecords, requireIntact } from '../integrity/decrypt-records.ts';
 import { decryptState } from '../integrity/decrypt-state.ts';
 import { recordsOf } from '../snapshots/state-layouts.ts';
@@ -63,7 +64,15 @@ export class RaftSiteStore implements SiteStore {
     return this.#deps.barrier.subscribe(listener);
   }
 
-  async commit({ site, set, position, ops = [], rotatesKey, raisesFormat }: Change): Promise<number> {
+  async commit({
+    site,
+    set,
+    position,
+    ops = [],
+    rotatesKey,
+    isLossless = false,
+    raisesFormat,
+  }: Change): Promise<number> {
     if (this.#host.isReplacing())
       throw new ReplicationError('unreachable', 'a snapshot is being installed: try again when that is done');
     if (position && ops.length > 0 && lacksSpace(this.#deps.raft))
@@ -74,7 +83,7 @@ export class RaftSiteStore implements SiteStore {
     if (set !== undefined) all.push(set ? barrier.ownOp(SET_KEY, encodeJson(set)) : { kind: 'delete', key: SET_KEY });
     if (position) all.push({ kind: 'put', key: POSITION_KEY, value: encodeJson(position) });
     if (position === null) all.push({ kind: 'delete', key: POSITION_KEY });
-    if (rotatesKey) all.push({ kind: 'put', key: RESTORED_KEY, value: Uint8Array.of(1) });
+    if (rotatesKey) all.push({ kind: 'put', key: RESTORED_KEY, value: promotionMark(isLossless) });
     if (raisesFormat) all.push(barrier.ownOp(DATA_FORMAT_RECORD, encodeDataFormat(this.format())));
     return this.#write(all);
   }

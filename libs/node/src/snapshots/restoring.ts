@@ -11,8 +11,15 @@ export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecor
   return [RESTORED_KEY, Uint8Array.of(1, Layout === undefined ? 1 : 0)];
 }
 
+const LOSSLESS = 2;
+
 /** A promotion asks for a key rotation under the same storage key, with one byte. */
+export const promotionMark = (isLossless: boolean): Uint8Array => Uint8Array.of(isLossless ? LOSSLESS : 1);
+
 export const isRestoreMark = (mark: Uint8Array | undefined): boolean => mark?.[1] !== undefined;
+
+/** Whether the state may lack writes that were acknowledged: after a restore, or a promotion without a handover. */
+export const mayLackWrites = (mark: Uint8Array | undefined): boolean => mark !== undefined && mark[0] !== LOSSLESS;
 
 /** Reads the value of `restoreMark`. Undefined without a restore, and after one by a release before 0.4.0. */
 export function wasSavedByLegacyRelease(mark: Uint8Array | undefined): boolean | undefined {

@@ -38,7 +38,7 @@ export * from './fields/cidr.ts';
 export * from './work/fair-turns.ts';
 export * from './fields/coerce.ts';
 export { isLeftOut, unknownMembers, unknownParameters } from './fields/unused-input.ts';
-export { valueOfNull } from './fields/zero-value.ts';
+export { isZeroValue, valueOfNull } from './fields/zero-value.ts';
 export * from './collection.ts';
 export * from './compatibility.ts';
 export * from './work/dear-key.ts';

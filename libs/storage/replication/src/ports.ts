@@ -23,6 +23,8 @@ export interface Change {
   readonly ops?: readonly WriteOp[];
   /** The site must rotate its encryption key before it writes: another one has used the newest, and may go on. */
   readonly rotatesKey?: true;
+  /** Beside `rotatesKey`: it has all writes of that site. */
+  readonly isLossless?: boolean;
   /** Releases that do not know replication must stay out of the cluster from now on. */
   readonly raisesFormat?: true;
 }

@@ -149,6 +149,7 @@ export function promoted(site: SiteRecord, set: ReplicationSet, takeover: Takeov
     set: withSelf({ ...set, sites, config, lineage, history: withTimeline(set.history, timeline) }, site, addresses),
     position: null,
     rotatesKey: true,
+    isLossless,
   };
 }
 

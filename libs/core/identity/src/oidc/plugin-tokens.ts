@@ -1,4 +1,4 @@
-import type { MountEntry, OffLoop } from '@coffer/core-api';
+import type { OffLoop, Workload } from '@coffer/core-api';
 import type { Clock, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef, RequestError } from '@coffer/sdk';
@@ -8,10 +8,10 @@ import { NamedRecords } from '../named-records.ts';
 import { issuerOf } from './issuer.ts';
 import { DEFAULT_KEY, keySettings, newNamedKey, usableKey } from './named-key-store.ts';
 
-/** The child issuer of plugin identity tokens: a cloud that trusts it trusts no token of an entity. */
-export const PLUGIN_ISSUER = 'plugins';
+/** The child issuers of plugin identity tokens: a cloud that trusts one trusts no token of an entity. */
+export const CHILD_ISSUERS: readonly string[] = ['plugins', 'secrets-sync'] satisfies Workload['childIssuer'][];
 
-/** Names of the keys that have signed plugin identity tokens. The child issuer publishes these. */
+/** Names of the keys that have signed plugin identity tokens. The child issuers publish these. */
 export const pluginKeys = new NamedRecords<object>('oidc/plugin-key');
 
 interface Deps {
@@ -34,10 +34,10 @@ export async function requireTokenKey({ transactor }: Deps, namespace: Namespace
 /** See `Identity.pluginToken`. */
 export async function pluginToken(
   { transactor, clock, random, offLoop }: Deps,
-  { namespace, table, accessor, tuning }: MountEntry,
+  { namespace, childIssuer, subject, keyName }: Workload,
   { audience, ttlSeconds, apiAddress }: { audience: string; ttlSeconds: number; apiAddress: string },
 ): Promise<string> {
-  const name = tuning.identityTokenKey || DEFAULT_KEY;
+  const name = keyName || DEFAULT_KEY;
   const nowMs = clock.nowMs();
   const { key, issuer } = await transactor.run(async (tx) => {
     const found = await usableKey(tx, namespace.id, name, (settings) =>
@@ -51,8 +51,8 @@ export async function pluginToken(
   });
   const nowSeconds = Math.floor(nowMs / 1000);
   return signClaims(key, {
-    iss: `${issuer}/${PLUGIN_ISSUER}`,
-    sub: `plugin-identity:${namespace.id}:${table}:${accessor}`,
+    iss: `${issuer}/${childIssuer}`,
+    sub: subject,
     aud: [audience],
     iat: nowSeconds,
     nbf: nowSeconds,

@@ -6,7 +6,7 @@ import type { IdentityPathDeps } from '../identity-paths.ts';
 import type { IndexReader } from '../reader.ts';
 import { CONFIG, ONE_ISSUER, checkIssuer, issuerOf } from './issuer.ts';
 import { ALGORITHMS, publicKeys } from '@coffer/signed-claims';
-import { PLUGIN_ISSUER, pluginKeys } from './plugin-tokens.ts';
+import { CHILD_ISSUERS, pluginKeys } from './plugin-tokens.ts';
 import { namedKeys, oidcConfig } from './records.ts';
 
 const DISCOVERY_AGE_SECONDS = 3600;
@@ -104,29 +104,29 @@ export function wellKnownPaths(deps: IdentityPathDeps): readonly PathDeclaration
         handler: async (_: null, _fields, context) => keySetAnswer(await rolesKeySet(deps, context)),
       },
     }),
-    childIssuerPath('openid-configuration', 'discovery document', (context) =>
-      discovery(deps, context, `/${PLUGIN_ISSUER}`),
+    childIssuerPath('openid-configuration', 'discovery document', (context, child) =>
+      discovery(deps, context, `/${child}`),
     ),
     childIssuerPath('keys', 'public keys', pluginKeySet),
   ];
 }
 
-/** The only child issuer signs plugin identity tokens. */
+/** The child issuers sign plugin identity tokens. */
 const childIssuerPath = (
   document: string,
   what: string,
-  read: (context: RequestContext) => Promise<Response>,
+  read: (context: RequestContext, child: string) => Promise<Response>,
 ): PathDeclaration<null> =>
   definePath(`oidc/:child/.well-known/${document}`, {
-    fields: { child: field.name(`Name of the child issuer: '${PLUGIN_ISSUER}'.`) },
+    fields: { child: field.name(`Name of the child issuer: ${CHILD_ISSUERS.join(' or ')}.`) },
     help: { synopsis: `Returns the ${what} for plugin identity tokens. Unauthenticated.` },
     unauthenticated: true,
     read: {
       summary: `Read the ${what} of a child issuer`,
       ...ONE_ISSUER,
       handler: (_: null, { child }, context) => {
-        if (child !== PLUGIN_ISSUER) throw badRequest(`invalid child issuer "${child}"`);
-        return read(context);
+        if (!CHILD_ISSUERS.includes(child)) throw badRequest(`invalid child issuer "${child}"`);
+        return read(context, child);
       },
     },
   });

@@ -5,6 +5,7 @@ import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
 import { EXPIRY_INDEXED_RECORD } from '@coffer/core-secrets';
+import { lostSyncRecords } from '@coffer/core-sync';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import type { Comparison } from './comparison.ts';
@@ -77,6 +78,7 @@ export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers =>
   ...lostIdentityRecords,
   ...lostPolicyRecords,
   ...lostManagedKeyRecords,
+  ...lostSyncRecords,
   'core/mounts/': (record) => lostMount(record, comparison),
   'core/duties/': (record) => lostDuty(record, comparison),
 });

@@ -13,6 +13,7 @@ import { rotateRolePath, rotateRootPath } from './rotate.path.ts';
 import { staticCredsPath } from './static-creds.path.ts';
 import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
+import { syncSource } from './sync-source.ts';
 import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -27,6 +28,7 @@ export class DatabaseEngine implements EngineType<Database> {
       'static-roles/<name> rotates the password of an existing user.',
   };
   readonly lostWrites = lostWrites;
+  readonly syncSource = syncSource;
   readonly paths = [
     connectionsPath,
     connectionPath,

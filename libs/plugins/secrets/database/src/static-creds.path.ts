@@ -1,9 +1,18 @@
 import { describeRotation, nextChangeOf } from '@coffer/schedule';
 import { badRequest, definePath, field } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import { connectionForRole } from './connection.ts';
 import type { Database } from './database.ts';
 import { staticRoles } from './static-role.ts';
+import type { StaticRole } from './static-role.ts';
 import { staticCredsResponse } from './responses.ts';
+
+/** @throws RequestError `bad-request` if the role's credentials cannot be returned */
+export async function requireReadable(view: ReadableView, name: string, role: StaticRole): Promise<void> {
+  await connectionForRole(view, role.dbName, name);
+  if (role.password === '')
+    throw badRequest(`the password of "${name}" is not known until its first rotation: write rotate-role/${name}`);
+}
 
 export const staticCredsPath = definePath('static-creds/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
@@ -14,10 +23,8 @@ export const staticCredsPath = definePath('static-creds/:name', {
     handler: async (_: Database, { name }, { view, nowMs }) => {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
-      await connectionForRole(view, role.dbName, name);
+      await requireReadable(view, name, role);
       const { username, password, changedMs, rotation } = role;
-      if (password === '')
-        throw badRequest(`the password of "${name}" is not known until its first rotation: write rotate-role/${name}`);
       return {
         data: {
           username,

@@ -7,6 +7,7 @@ import { importPath } from './import.path.ts';
 import { detailedMetadataPath, metadataPath } from './metadata.path.ts';
 import { kv2Secrets } from './secret-tree.ts';
 import { subkeysPath } from './subkeys.path.ts';
+import { syncSource } from './sync-source.ts';
 import { upgradeToVersion2 } from './upgrade.ts';
 import { deletePath, destroyPath, undeletePath } from './versions.path.ts';
 import { lostWrites } from '../lost-writes.ts';
@@ -87,6 +88,7 @@ export const kv2Type: EngineType<Kv2> = {
     invalidPath,
   ],
   secrets: kv2Secrets,
+  syncSource,
   create: (mount) => ({ mount }),
   dataVersion: 2,
   upgrade: ({ mount }, signal) => upgradeToVersion2(mount, signal),

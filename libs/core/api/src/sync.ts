@@ -1,0 +1,35 @@
+import { schema } from '@coffer/sdk';
+import type { Infer, MountEvent, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { EventOrigin } from './events.ts';
+import type { LiveMount } from './mount-table.ts';
+
+/** Vault's statuses of an association. */
+export const SYNC_STATUS = schema.enum('Outcome of the last sync.', [
+  'PENDING',
+  'SYNCED',
+  'UNSYNCED',
+  'UNKNOWN',
+  'CLIENT_SIDE_ERROR',
+  'EXTERNAL_SERVICE_ERROR',
+  'INTERNAL_VAULT_ERROR',
+]);
+
+/** The copies of a secret at one sync destination, as reports show them. */
+export const SYNCED_COPY = {
+  destination: schema.string('Type and name of the destination, such as aws-sm/prod.'),
+  external_names: schema.strings('Names of the copies there.'),
+  sync_status: SYNC_STATUS,
+};
+
+export type SyncedCopy = Infer<typeof SYNCED_COPY>;
+
+/** Copies secrets to external stores. */
+export interface SecretsSync {
+  /** Makes the associations of the event's secret due, in the transaction that changes it. */
+  markChanged(tx: Transaction, from: EventOrigin, event: MountEvent): Promise<void>;
+  /** @param name the `secret_name` of its associations. The caller decides who may know of that secret */
+  copiesOf(mount: LiveMount, name: string): Promise<readonly SyncedCopy[]>;
+  /** A warning if deleting the namespace, or only that mount, leaves copies behind. */
+  warningsOfRemoval(namespace: NamespaceRef, accessor?: string): Promise<readonly string[]>;
+}

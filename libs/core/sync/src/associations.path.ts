@@ -1,0 +1,214 @@
+import type { CoreRequestContext } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { backoffMs, sleep, trustedMs } from '@coffer/kernel';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { FieldValues, Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
+import { forget, markPending, readAssociation, readConfig } from './association-store.ts';
+import type { SyncDeps } from './deps.ts';
+import { namingOf } from './destination-settings.ts';
+import { ACTIONS } from './ownership.ts';
+import { awaitsReplacement, itemsOf, keysOf, stepOf } from './plan.ts';
+import type { Item, PlanInput } from './plan.ts';
+import { DEFAULT_CONFIG, config, destinations, readerIn, sourceId, sources, viewIn } from './records.ts';
+import type { Association, Destination, Target } from './records.ts';
+import { checkType, destinationFields, sourceFields, viewOf } from './route-fields.ts';
+import { authorizeSource, mountOf, readSource, sentAccessor } from './source.ts';
+import { ASSOCIATIONS, addRows } from './status.ts';
+import type { Rows } from './status.ts';
+import type { SyncService } from './sync-service.ts';
+
+/** How long a response waits for the result of the attempt. */
+const WAIT_MS_MAX = 5000;
+/** Each write of the secret marks them all. */
+const DESTINATIONS_OF_SECRET_MAX = 200;
+
+const UNSYNCED = { isPending: false, failedAttempts: 0, failures: [], copies: [] };
+
+const response = returns.data(ASSOCIATIONS);
+const traits = { rootNamespaceOnly: false, sinceFormat: 6, auditPublicFields: ['mount', 'secret_name'] };
+
+const setFields = {
+  ...destinationFields,
+  ...sourceFields,
+  adopt: field.bool('Overwrite existing secrets of the same names, and manage them from then on.', { default: false }),
+};
+
+type Proposal = Omit<PlanInput, 'connection' | 'mayBeStale'>;
+
+async function destinationOf(context: CoreRequestContext, type: string, name: string): Promise<Destination> {
+  const found = await destinations.get(viewOf(context), `${checkType(type)}/${name}`);
+  if (!found) throw badRequest(`the destination ${type}/${name} does not exist`);
+  return found;
+}
+
+/** The association as `set` stores it. */
+async function propose(
+  deps: SyncDeps,
+  fields: FieldValues<typeof setFields>,
+  context: CoreRequestContext,
+): Promise<Proposal> {
+  const [{ transaction, nowMs }, { namespace }] = [context, context.request];
+  const { type, name, secret_name: secretName } = fields;
+  const destination = await destinationOf(context, type, name);
+  if (destination.purge) throw badRequest(`the destination ${type}/${name} is being deleted`);
+  const mount = await authorizeSource(deps, context, fields);
+  const { accessor, uuid: mountUuid } = mount.entry;
+  const target = { namespaceId: namespace.id, destination: `${type}/${name}`, accessor, secretName };
+  const before = await readAssociation(transaction, target);
+  const value = await readSource(deps, transaction, mount, secretName);
+  if (!value && !before) throw badRequest(`secret_name: there is no secret "${secretName}" in ${mount.prefix}`);
+  const naming = namingOf(destination);
+  const association: Association = {
+    ...(before ?? { ...UNSYNCED, id: deps.random.uuid(), revision: 0, dueKey: '', updatedMs: nowMs }),
+    ...naming,
+    mountUuid,
+    mountPath: mount.prefix,
+    adopt: fields.adopt ? keysOf(naming, value) : [],
+    isRemoving: false,
+    checkMs: 0,
+    verifiedMs: nowMs,
+  };
+  return { namespace, target, destination, association, value };
+}
+
+async function store(deps: SyncDeps, context: CoreRequestContext, { target, association }: Proposal): Promise<void> {
+  const [{ transaction }, view] = [context, viewOf(context)];
+  const ids = (await sources.get(view, sourceId(target))) ?? [];
+  if (!ids.includes(target.destination)) {
+    if (ids.length >= DESTINATIONS_OF_SECRET_MAX)
+      throw badRequest(`a secret can have at most ${String(DESTINATIONS_OF_SECRET_MAX)} destinations`);
+    sources.put(view, sourceId(target), [...ids, target.destination]);
+  }
+  markPending(transaction, target, association, trustedMs(deps.clock));
+  const root = viewIn(transaction, ROOT_NAMESPACE.id);
+  if (!(await config.get(root))) config.put(root, DEFAULT_CONFIG);
+  await deps.events().enableSync(transaction);
+}
+
+/** Waits a moment for the attempt. Anything but success is also a warning. */
+async function outcome(
+  service: SyncService,
+  context: CoreRequestContext,
+  { target, destination, association }: Pick<Proposal, 'target' | 'destination' | 'association'>,
+): Promise<ResponseOf<typeof response>> {
+  const { barrier, clock } = service.deps;
+  const stored = await readConfig(barrier);
+  const paused = service.pauseReason(stored);
+  const untilMs = clock.monotonicMs() + (paused ? 0 : WAIT_MS_MAX);
+  let current = await readAssociation(barrier, target);
+  for (let polls = 0; current?.isPending && clock.monotonicMs() < untilMs; polls++) {
+    await sleep(clock, backoffMs(polls, 10, 100));
+    current = await readAssociation(barrier, target);
+  }
+  const nowMs = clock.nowMs();
+  current ??= { ...association, ...UNSYNCED, isRemoving: true, updatedMs: nowMs, verifiedMs: nowMs };
+  const rows: Rows = {};
+  addRows(rows, { target, association: current, mount: mountOf(service.deps, target), config: stored });
+  if (current.isPending) context.warn(paused ?? 'the destination has not been updated yet: sync continues');
+  else for (const message of new Set(current.failures.map((failure) => failure.message))) context.warn(message);
+  return { data: { store_type: destination.type, store_name: destination.name, associated_secrets: rows } };
+}
+
+const CHANGE = {
+  sub_key: schema.string('The key, with granularity secret-key.'),
+  external_name: schema.string('Name of the copy at the destination.'),
+  action: schema.enum('What setting the association would do.', [...ACTIONS, 'error']),
+  error: schema.string('Why it would fail, and what to do.'),
+};
+
+async function preview(
+  { deps, connections }: SyncService,
+  proposal: Proposal,
+  signal: AbortSignal,
+): Promise<Infer<typeof CHANGE>[]> {
+  const { namespace, destination } = proposal;
+  const input = { ...proposal, mayBeStale: false, connection: await connections.get(namespace, destination) };
+  const [changes, failed]: [Infer<typeof CHANGE>[], Item[]] = [[], []];
+  for (const item of await itemsOf(input)) {
+    if (awaitsReplacement(item, failed)) continue;
+    const row = { sub_key: item.key ?? '', external_name: item.name };
+    try {
+      const { action } = await stepOf(input, item, readerIn(deps.barrier, namespace.id), signal);
+      changes.push({ ...row, action, error: '' });
+    } catch (error) {
+      if (!(error instanceof RequestError && error.code === 'bad-request')) throw error;
+      failed.push(item);
+      changes.push({ ...row, action: 'error', error: error.message });
+    }
+  }
+  return changes;
+}
+
+/** The routes that set, preview and remove an association. */
+export const associationPaths: readonly PathDeclaration<SyncService>[] = [
+  definePath('sync/destinations/:type/:name/associations/set', {
+    ...traits,
+    fields: setFields,
+    help: {
+      synopsis: 'Syncs a secret to a destination, now and whenever it changes.',
+      description: 'Also requires read on the secret. Repeat it to retry at once, or to apply a new name template.',
+    },
+    effect: 'ordinary',
+    update: {
+      summary: 'Associate a secret with a destination',
+      response,
+      handler: async (service: SyncService, fields, context) => {
+        const core = coreContext(context);
+        const proposal = await propose(service.deps, fields, core);
+        await store(service.deps, core, proposal);
+        return { afterCommit: () => outcome(service, core, proposal) };
+      },
+    },
+  }),
+  definePath('sync/destinations/:type/:name/associations/preview', {
+    ...traits,
+    fields: setFields,
+    help: {
+      synopsis: 'Shows what setting an association would change at the destination.',
+      description: 'Also requires read on the secret.',
+    },
+    effect: 'ordinary',
+    update: {
+      summary: 'Preview an association',
+      response: returns.data({ changes: schema.array('One entry for each name at the destination.', CHANGE) }),
+      handler: async (service: SyncService, fields, context) => {
+        if (service.deps.effects?.pause() === 'drill')
+          throw badRequest('this cluster is in a disaster recovery drill, so it connects to no sync destination');
+        const proposal = await propose(service.deps, fields, coreContext(context));
+        const { signal } = context.request;
+        return { afterCommit: async () => ({ data: { changes: await preview(service, proposal, signal) } }) };
+      },
+    },
+  }),
+  definePath('sync/destinations/:type/:name/associations/remove', {
+    ...traits,
+    fields: {
+      ...destinationFields,
+      ...sourceFields,
+      keep_remote: field.bool('Leave the copies at the destination.', { default: false }),
+    },
+    help: {
+      synopsis: 'Stops syncing a secret to a destination, and deletes its copies.',
+      description: 'If the mount is gone, send its accessor as mount.',
+    },
+    update: {
+      summary: 'Remove an association',
+      response,
+      handler: async (service: SyncService, fields, context) => {
+        const [core, { deps }, { type, name, secret_name: secretName }] = [coreContext(context), service, fields];
+        const destination = await destinationOf(core, type, name);
+        const namespaceId = context.request.namespace.id;
+        const accessor = sentAccessor(deps, core, fields);
+        const target: Target = { namespaceId, destination: `${type}/${name}`, accessor, secretName };
+        const association = await readAssociation(core.transaction, target);
+        if (!association) {
+          const warnings = ['there is no such association; if its mount is gone, send the accessor as mount'];
+          return { data: { store_type: type, store_name: name, associated_secrets: {} }, warnings };
+        }
+        if (fields.keep_remote || association.copies.length === 0) await forget(core.transaction, target, association);
+        else markPending(core.transaction, target, { ...association, isRemoving: true }, trustedMs(deps.clock));
+        return { afterCommit: () => outcome(service, core, { target, destination, association }) };
+      },
+    },
+  }),
+];

@@ -1,0 +1,164 @@
+/* What secrets sync stores, since data format 6. No record holds the value of a synced secret. */
+import type { SyncedCopy } from '@coffer/core-api';
+import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
+import type { ParsingReader } from '@coffer/core-records';
+import { collection, singleton } from '@coffer/sdk';
+import type { JsonObject, ReadableView, StorageView } from '@coffer/sdk';
+import type { Granularity } from '@coffer/secret-store';
+import type { Transaction } from '@coffer/storage';
+
+/** Within a namespace. */
+export const SYNC_PREFIX = 'sys/sync/';
+
+export const viewIn = (tx: Transaction, namespaceId: string): StorageView =>
+  new MountView(tx, placeOf(namespaceId) + SYNC_PREFIX);
+
+export const readerIn = (reader: ParsingReader, namespaceId: string): ReadableView =>
+  new ReadOnlyMountView(reader, placeOf(namespaceId) + SYNC_PREFIX);
+
+export interface Config {
+  readonly disabled: boolean;
+  readonly queueCapacity: number;
+  /** Set until an operator resumes. */
+  readonly pausedBy?: 'restore' | 'promotion' | undefined;
+  /** When the state last went back in time. Until a copy is verified again, it may be newer than its source. */
+  readonly rolledBackMs: number;
+}
+
+export const DEFAULT_CONFIG: Config = { disabled: false, queueCapacity: 1_000_000, rolledBackMs: 0 };
+
+/** In the root namespace. Absent in a cluster that has never used sync. */
+export const config = singleton<Config>('config');
+
+/** How a secret becomes copies. An association keeps that of the time when it was set. */
+export interface Naming {
+  readonly template: string;
+  readonly granularity: Granularity;
+}
+
+/** The fields of a destination that are set, by their names in the API. */
+export interface Settings extends JsonObject {
+  readonly secret_name_template?: string;
+  readonly granularity?: Granularity;
+  readonly custom_tags?: Readonly<Record<string, string>>;
+  readonly allowed_ipv4_addresses?: readonly string[];
+  readonly allowed_ipv6_addresses?: readonly string[];
+  readonly allowed_ports?: readonly number[];
+  readonly disable_strict_networking?: boolean;
+  readonly identity_token_audience?: string;
+  readonly identity_token_key?: string;
+  readonly identity_token_ttl?: number;
+  readonly app_name?: string;
+  readonly enterprise_url?: string;
+}
+
+export interface Destination {
+  readonly type: string;
+  readonly name: string;
+  /** Changes with each write. */
+  readonly revision: string;
+  /** Begins the owner tag of its copies. The same again if the destination is deleted and created again. */
+  readonly owner: string;
+  readonly settings: Settings;
+  /** Keys that `custom_tags` had before. */
+  readonly removedTags: readonly string[];
+  /**
+   * It is deleted with its last association. `retry` deletes all copies first, `force` tries each once, and `keep`
+   * leaves them.
+   */
+  readonly purge?: 'retry' | 'force' | 'keep' | undefined;
+}
+
+/** By `<type>/<name>`, the ID of a destination. */
+export const destinations = collection<Destination>('destination/');
+
+export interface GithubApp {
+  readonly id: number;
+  readonly privateKey: string;
+  readonly fingerprint: string;
+  /** Empty for github.com. */
+  readonly enterpriseUrl: string;
+}
+
+export const githubApps = collection<GithubApp>('github-app/');
+
+/** A key of a secret, or null for the whole secret. */
+export type SubKey = string | null;
+
+/** A name at the destination that an association has written, or was about to. */
+export interface Copy {
+  readonly key: SubKey;
+  readonly name: string;
+  /** As the store reported them after the last write. */
+  readonly version?: string | undefined;
+  readonly createdMs?: number | undefined;
+  /** Of what was written. Undefined if that is in doubt. */
+  readonly digest?: string | undefined;
+  /** Stored before the request is sent, and kept while its outcome is unknown. */
+  readonly inFlight?: 'write' | 'delete' | undefined;
+  /** When that write began, if the name was free. */
+  readonly creatingMs?: number | undefined;
+  /** During an adoption: the version that someone else wrote. */
+  readonly foreignVersion?: string | undefined;
+  /** When a change at the destination was last found. */
+  readonly driftMs?: number | undefined;
+}
+
+export type SyncStatus = SyncedCopy['sync_status'];
+
+export interface Failure {
+  /** Undefined if it concerns all copies. */
+  readonly key?: SubKey | undefined;
+  readonly status: SyncStatus;
+  readonly message: string;
+}
+
+export interface Association extends Naming {
+  /** Differs from that of an earlier association of the same secret and destination. */
+  readonly id: string;
+  readonly mountUuid: string;
+  /** When it was set: moving the mount renames no copy. */
+  readonly mountPath: string;
+  /** Keys whose next write may replace someone else's secret. */
+  readonly adopt: readonly SubKey[];
+  readonly isRemoving: boolean;
+  /** Counts changes, so that an attempt clears `isPending` only if there was none meanwhile. */
+  readonly revision: number;
+  readonly isPending: boolean;
+  /** Its one entry in the due indexes. */
+  readonly dueKey: string;
+  /** From then on, an attempt also checks the copies whose values have not changed. */
+  readonly checkMs: number;
+  /** When it was last set, or all its copies were found or made current. */
+  readonly verifiedMs: number;
+  readonly updatedMs: number;
+  readonly failedAttempts: number;
+  readonly failures: readonly Failure[];
+  readonly copies: readonly Copy[];
+}
+
+/** Names an association. */
+export interface Target {
+  readonly namespaceId: string;
+  /** `<type>/<name>`. */
+  readonly destination: string;
+  readonly accessor: string;
+  readonly secretName: string;
+}
+
+export const sourceId = ({ accessor, secretName }: Pick<Target, 'accessor' | 'secretName'>): string =>
+  `${accessor}/${secretName}`;
+
+export const associationId = (target: Target): string => `${target.destination}/${sourceId(target)}`;
+
+export function parseSourceId(id: string): Pick<Target, 'accessor' | 'secretName'> {
+  const slash = id.indexOf('/');
+  return { accessor: id.slice(0, slash), secretName: id.slice(slash + 1) };
+}
+
+/** By `associationId`. */
+export const associations = collection<Association>('association/');
+/** By `sourceId`: the IDs of a secret's destinations. Unlike associations, no attempt changes them. */
+export const sources = collection<readonly string[]>('source/');
+/** By `<destination>/<name of the copy>`: the `sourceId` of the association that has the name. */
+export const names = collection<string>('name/');

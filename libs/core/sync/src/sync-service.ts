@@ -1,0 +1,148 @@
+import type { EventOrigin, LiveMount, SecretsSync, SyncedCopy } from '@coffer/core-api';
+import { countKeys } from '@coffer/core-records';
+import type { ParsingReader } from '@coffer/core-records';
+import { SerialQueue, trustedMs } from '@coffer/kernel';
+import type { CancelTimer } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { MountEvent, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { DUE, DUE_PREFIX, hasAny, markPending, readAssociation, readConfig } from './association-store.ts';
+import { Connections } from './connections.ts';
+import type { SyncDeps } from './deps.ts';
+import { Reconciler } from './reconciler.ts';
+import { SYNC_PREFIX, config, readerIn, sourceId, sources, viewIn } from './records.ts';
+import type { Association, Config, Target } from './records.ts';
+import { mountOf } from './source.ts';
+import { externalNames, outcomeOf } from './status.ts';
+import type { Shown } from './status.ts';
+
+const CONFIG_KEY = SYNC_PREFIX + config.key;
+const FIGURES_MS = 10_000;
+
+const RESUME = 'its secrets may be older than their copies: check them, then write sys/sync/resume';
+const PAUSES = {
+  disabled: 'secrets sync is disabled in sys/sync/config',
+  restore: `secrets sync is paused because this cluster was restored from a snapshot, so ${RESUME}`,
+  promotion: `secrets sync is paused because this cluster took over without a handover, so ${RESUME}`,
+  drill: 'secrets sync is paused during a disaster recovery drill or a restore hold',
+  unverified: 'secrets sync is paused until this cluster has confirmed that it is still the primary',
+};
+
+type Source = Omit<Target, 'destination'>;
+
+/** Secrets sync on one unsealed node. Until a cluster uses sync, it runs no queue and no timer. */
+export class SyncService implements SecretsSync {
+  readonly deps: SyncDeps;
+  readonly connections: Connections;
+  /** For metrics, on the active node. */
+  figures: { readonly pending: number; readonly failing: number; readonly isPaused: boolean } | undefined;
+  readonly #turns = new SerialQueue();
+  #reconciler: Reconciler | undefined;
+  #unsubscribe: (() => void) | undefined;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(deps: SyncDeps) {
+    this.deps = deps;
+    this.connections = new Connections(deps);
+  }
+
+  activate(): void {
+    this.deactivate();
+    this.#unsubscribe = this.deps.barrier.subscribe((batch) => {
+      if (batch.everything || batch.keys.includes(CONFIG_KEY)) this.#follow();
+      this.#reconciler?.applied(batch);
+    });
+    this.#follow();
+  }
+
+  deactivate(): void {
+    this.#unsubscribe?.();
+    this.#cancelTimer?.();
+    this.#reconciler?.end();
+    this.#unsubscribe = this.#reconciler = this.figures = undefined;
+    this.connections.closeAll();
+  }
+
+  /** Starts or pauses the reconciler as the configuration says, and counts for the metrics. */
+  #follow(): void {
+    const { barrier, clock, log } = this.deps;
+    const term = this.#unsubscribe;
+    this.#cancelTimer?.();
+    const cancel = (this.#cancelTimer = clock.after(FIGURES_MS, () => this.#follow()));
+    this.#turns
+      .take(async () => {
+        const stored = await config.get(readerIn(barrier, ROOT_NAMESPACE.id));
+        if (!stored || term !== this.#unsubscribe) return cancel();
+        const isPaused = this.pauseReason(stored) !== undefined;
+        this.#reconciler ??= new Reconciler(this.deps, this.connections);
+        if (isPaused) this.#reconciler.pause();
+        else this.#reconciler.start();
+        const pending = await countKeys(barrier, DUE.pending.prefix);
+        const failing = await countKeys(barrier, DUE.retry.prefix);
+        if (term === this.#unsubscribe) this.figures = { pending, failing, isPaused };
+      })
+      .catch((error: unknown) => {
+        if (term === this.#unsubscribe) log.warn('failed to read the state of secrets sync; retrying', { error });
+      });
+  }
+
+  /** Why nothing is sent, if so. */
+  pauseReason({ disabled, pausedBy }: Config): string | undefined {
+    const cause = this.deps.effects?.pause() ?? pausedBy ?? (disabled ? 'disabled' : undefined);
+    return cause && PAUSES[cause];
+  }
+
+  /** Call it before `activate`, if the state may lack writes that were synced. @throws StorageError */
+  async pauseAfter(pausedBy: NonNullable<Config['pausedBy']>): Promise<void> {
+    const { barrier, transactor, clock, log } = this.deps;
+    if ((await barrier.list(DUE_PREFIX, { limit: 1 })).length === 0) return;
+    await transactor.run(async (tx) =>
+      config.put(viewIn(tx, ROOT_NAMESPACE.id), { ...(await readConfig(tx)), pausedBy, rolledBackMs: clock.nowMs() }),
+    );
+    log.warn(PAUSES[pausedBy]);
+  }
+
+  async markChanged(tx: Transaction, { namespace, accessor }: EventOrigin, event: MountEvent): Promise<void> {
+    const secretName = this.deps.router.byAccessor(accessor)?.type.syncSource?.nameOf(event);
+    if (secretName === undefined) return;
+    for (const [target, association] of await associationsOf(tx, { namespaceId: namespace.id, accessor, secretName }))
+      markPending(tx, target, association, trustedMs(this.deps.clock));
+  }
+
+  /** The associations of one secret. */
+  async shownOf(source: Source): Promise<readonly Shown[]> {
+    const stored = await readConfig(this.deps.barrier);
+    return (await associationsOf(this.deps.barrier, source)).map(([target, association]) => ({
+      target,
+      association,
+      mount: mountOf(this.deps, target, association),
+      config: stored,
+    }));
+  }
+
+  async copiesOf({ entry }: LiveMount, secretName: string): Promise<readonly SyncedCopy[]> {
+    const all = await this.shownOf({ namespaceId: entry.namespace.id, accessor: entry.accessor, secretName });
+    return all.map((shown) => ({
+      destination: shown.target.destination,
+      external_names: externalNames(shown.association),
+      sync_status: outcomeOf(shown).sync_status,
+    }));
+  }
+
+  async warningsOfRemoval(namespace: NamespaceRef, accessor?: string): Promise<readonly string[]> {
+    if (!(await hasAny(readerIn(this.deps.barrier, namespace.id), sources.key(accessor ? `${accessor}/` : ''))))
+      return [];
+    const remedy = accessor ? `remove their associations with mount=${accessor} to delete them` : 'delete them there';
+    return [`copies of its secrets remain at sync destinations, and are no longer updated: ${remedy}`];
+  }
+}
+
+async function associationsOf(reader: ParsingReader, source: Source): Promise<readonly [Target, Association][]> {
+  const found: [Target, Association][] = [];
+  for (const destination of (await sources.get(readerIn(reader, source.namespaceId), sourceId(source))) ?? []) {
+    const target = { ...source, destination };
+    const association = await readAssociation(reader, target);
+    if (association) found.push([target, association]);
+  }
+  return found;
+}

@@ -1,0 +1,20 @@
+import { definePart } from '@coffer/core-define-part';
+import { associationPaths } from './associations.path.ts';
+import { configPaths } from './config.path.ts';
+import { NEEDS } from './deps.ts';
+import { destinationPaths } from './destinations.path.ts';
+import { githubAppPaths } from './github-apps.path.ts';
+import { statusPaths } from './status.path.ts';
+import { SyncService } from './sync-service.ts';
+
+/** Copies secrets to external stores, and keeps the copies current. */
+export const sync = definePart({
+  name: 'sync',
+  needs: NEEDS,
+  uses: ['events'],
+  create: (deps) => new SyncService({ ...deps, log: deps.log.named('core').named('sync') }),
+  resume: (service) => service.activate(),
+  deactivate: (service) => service.deactivate(),
+  stop: (service) => service.deactivate(),
+  paths: [...configPaths, ...destinationPaths, ...associationPaths, ...statusPaths, ...githubAppPaths],
+});
