@@ -144,8 +144,9 @@ const urlParser = {
 
 /** A plugin's code for the server, which would make the command line start slower. */
 const wholePlugin = {
-  selector: ':matches(ImportDeclaration, ImportExpression)[source.value=/^@coffer.(auth|engine|audit)-[\\w-]+$/]',
-  message: "The command line imports no more of a plugin than its part of the command line: '@coffer/auth-…/login'.",
+  selector: ':matches(ImportDeclaration, ImportExpression)[source.value=/^@coffer.(auth|engine|audit|sync)-[\\w-]+$/]',
+  message:
+    "The command line imports no more of a plugin than its part of the command line: '@coffer/auth-…/login', '@coffer/sync-…/store'.",
 };
 
 const USE_OUTBOUND = 'Use httpClient, outboundAgent or connectOutside: they apply the proxy, CA and address rules.';

@@ -2,8 +2,8 @@ import { mountTypeNames } from '@coffer/kernel';
 import type { ListedPlugin } from '@coffer/sdk-nest';
 
 /**
- * All secrets engines, auth methods and audit devices of this program: the one list that the registry is filled from.
- * Their code is loaded when the first of a type is mounted. A module of another package is added in the same way.
+ * All secrets engines, auth methods, audit devices and sync destinations of this program: the one list that the
+ * registry is filled from. Their code is loaded at first use. A module of another package is added in the same way.
  */
 export const PLUGINS: ListedPlugin[] = [
   {
@@ -83,4 +83,8 @@ export const PLUGINS: ListedPlugin[] = [
   { kind: 'auth', names: ['kerberos'], load: async () => (await import('@coffer/auth-kerberos')).KerberosAuthModule },
   { kind: 'secret', names: ['spiffe'], load: async () => (await import('@coffer/engine-spiffe')).SpiffeModule },
   { kind: 'secret', names: ['acme'], load: async () => (await import('@coffer/engine-acme')).AcmeModule },
+  { kind: 'sync', names: ['aws-sm'], load: async () => (await import('@coffer/sync-aws-sm')).AwsSyncModule },
+  { kind: 'sync', names: ['azure-kv'], load: async () => (await import('@coffer/sync-azure-kv')).AzureSyncModule },
+  { kind: 'sync', names: ['gcp-sm'], load: async () => (await import('@coffer/sync-gcp-sm')).GoogleSyncModule },
+  { kind: 'sync', names: ['gh'], load: async () => (await import('@coffer/sync-gh')).GithubSyncModule },
 ];

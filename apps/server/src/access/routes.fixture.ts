@@ -104,7 +104,7 @@ function parseRouteTable(): Record<'table' | 'effects' | 'properties', ReadonlyM
 /** Mounts every type of this program at its name. @param namespace '' or a path with a slash at its end */
 export async function mountAllTypes(server: TestServer, namespace: string): Promise<void> {
   for (const { kind, names, singleton, impliedOptions = {} } of PLUGINS) {
-    if (kind === 'audit' || singleton) continue;
+    if (kind === 'audit' || kind === 'sync' || singleton) continue;
     // Further names are aliases, unless they imply options.
     const types = Object.keys(impliedOptions).length > 0 ? Object.keys(impliedOptions) : names.slice(0, 1);
     const table = kind === 'auth' ? 'auth' : 'mounts';

@@ -15,6 +15,8 @@ export interface HandlerLimits {
   readonly timeoutMs: number;
   /** A longer response fails. `Infinity` streams it. */
   readonly responseBytesMax: number;
+  /** Throws for a port that may not be called. */
+  readonly checkPort?: ((port: number) => void) | undefined;
 }
 
 /** Limits the time and the size of each response. AWS's libraries limit neither once its headers have arrived. */
@@ -29,7 +31,8 @@ export class BoundedHandler extends NodeHttpHandler {
   override async handle(
     ...[request, options]: Parameters<NodeHttpHandler['handle']>
   ): ReturnType<NodeHttpHandler['handle']> {
-    const { responseBytesMax } = this.#limits;
+    const { responseBytesMax, checkPort } = this.#limits;
+    checkPort?.(request.port ?? (request.protocol === 'http:' ? 80 : 443));
     const requestTimeout = this.#timeFor(Number(request.headers['content-length'] ?? 0));
     const answer = await super.handle(request, { ...options, requestTimeout });
     const { response } = answer;

@@ -16,7 +16,7 @@ const KEPT = { keepAlive: true, maxSockets: 50 };
  * The credentials of a client of AWS, and its place. What is empty or left out is what AWS's libraries find in the
  * server's environment.
  */
-export interface ClientAccess {
+export interface ClientAccess extends Pick<HandlerLimits, 'checkPort'> {
   readonly region: string;
   readonly accessKey?: string;
   /** Secret. */
@@ -48,7 +48,7 @@ export function awsClientConfig(access: ClientAccess, limits: Partial<HandlerLim
   };
   return {
     region: region || regionProvider(endpoint),
-    requestHandler: new BoundedHandler(agents, { ...LIMITS, ...limits }),
+    requestHandler: new BoundedHandler(agents, { ...LIMITS, checkPort: access.checkPort, ...limits }),
     ...(maxRetries < 0 ? {} : { maxAttempts: maxRetries + 1 }),
     ...(endpoint === '' ? {} : { endpoint }),
     ...(accessKey === ''

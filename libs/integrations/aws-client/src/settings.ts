@@ -9,7 +9,7 @@ import type { ClientAccess } from './client-config.ts';
 const SESSION_NAME = 'coffer';
 
 /** Credentials for AWS, and the places that are asked. */
-export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
+export interface AwsAccess extends Pick<ClientAccess, 'lookup' | 'checkPort'> {
   /**
    * Empty: what AWS's libraries find in the server's environment, or the role of its machine, as far as `nodeIdentity`
    * allows it.

@@ -107,6 +107,11 @@ export class CloudClient {
     return asRequest(() => this.#tokenText(signal));
   }
 
+  /** For a caller of `token` whose request was rejected with status 401. */
+  discardToken(): void {
+    this.#token = undefined;
+  }
+
   close(): void {
     this.#token = undefined;
     this.#client.close();

@@ -18,4 +18,7 @@ export const lookupPublic =
     });
   };
 
-const noneFor = (host: string): Error => new Error(`no public address was found for ${host}`);
+/** Nothing was sent. */
+export class NoPublicAddress extends Error {}
+
+const noneFor = (host: string): Error => new NoPublicAddress(`no public address was found for ${host}`);

@@ -112,7 +112,13 @@ export const DESTINATION_TYPES: Readonly<Record<string, DestinationDeclaration>>
     fields: githubFields,
     granularity: 'secret-key',
     fixed: [
-      ...['enterprise_url', 'secrets_location', 'organization_name'],
+      ...[
+        'enterprise_url',
+        'secrets_location',
+        'organization_name',
+        'organization_visibility',
+        'selected_repository_names',
+      ],
       ...['repository_owner', 'repository_name', 'environment_name'],
     ],
     addresses: ['enterprise_url'],

@@ -1,1 +1,2 @@
 export * from './destination-fields.ts';
+export type * from './readable-store.ts';

@@ -59,17 +59,21 @@ export interface Federation {
   readonly audience: string;
   readonly serviceAccountEmail: string;
   readonly subjectToken: () => Promise<string>;
+  /** In place of Google's public endpoint, like the next. */
+  readonly stsUrl?: string | undefined;
+  readonly iamUrl?: string | undefined;
 }
 
 /** Access as a service account that a federated identity may impersonate. */
 export function federatedAccess(service: string, federation: Federation): CloudAccess {
+  const { stsUrl = 'https://sts.googleapis.com', iamUrl = 'https://iamcredentials.googleapis.com' } = federation;
   const account = encodeURIComponent(federation.serviceAccountEmail);
   const file: CredentialsFile = {
     type: 'external_account',
     audience: federation.audience.replace(/^https:/, ''),
     subject_token_type: 'urn:ietf:params:oauth:token-type:jwt',
-    token_url: 'https://sts.googleapis.com/v1/token',
-    service_account_impersonation_url: `https://iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/${account}:generateAccessToken`,
+    token_url: `${stsUrl}/v1/token`,
+    service_account_impersonation_url: `${iamUrl}/v1/projects/-/serviceAccounts/${account}:generateAccessToken`,
     subject_token_supplier: { getSubjectToken: federation.subjectToken },
   };
   return fileAccess({ service, scope: CLOUD_PLATFORM }, file, (reason) => new Error(reason));

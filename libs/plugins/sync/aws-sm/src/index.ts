@@ -1,0 +1,2 @@
+export * from './aws.destination.ts';
+export * from './aws.module.ts';

@@ -1,0 +1,5 @@
+import { Module } from '@nestjs/common';
+import { AzureSync } from './azure.destination.ts';
+
+@Module({ providers: [AzureSync] })
+export class AzureSyncModule {}

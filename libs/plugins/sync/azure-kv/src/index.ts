@@ -1,0 +1,2 @@
+export * from './azure.destination.ts';
+export * from './azure.module.ts';

@@ -1,0 +1,2 @@
+export * from './google.destination.ts';
+export * from './google.module.ts';

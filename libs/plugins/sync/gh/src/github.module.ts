@@ -1,0 +1,5 @@
+import { Module } from '@nestjs/common';
+import { GithubSync } from './github.destination.ts';
+
+@Module({ providers: [GithubSync] })
+export class GithubSyncModule {}

@@ -1,0 +1,2 @@
+export * from './github.destination.ts';
+export * from './github.module.ts';
