@@ -46,7 +46,7 @@ describe('renewing a CA', () => {
     ['O=Example,CN=Example CA', false],
     ['CN=Example CA,O=Example', false],
     ['O=EXAMPLE,CN=Example  CA', true],
-    ['DC=com,O=Example,CN=Example CA', true],
+    ['DC=com,DC=example,O=Example,CN=Example CA', true],
   ])('keeps the subject %s and the key ID', async (subject, warns) => {
     const ca = await foreignCa(subject);
     const engine = await mountWith(ca);
@@ -96,7 +96,7 @@ describe('renewing a CA', () => {
   });
 
   it('takes no attribute from a CSR that the signer did not name, and warns of the changed subject', async () => {
-    const engine = await mountWith(await foreignCa('DC=com,O=Example,CN=Example CA'));
+    const engine = await mountWith(await foreignCa('DC=com,DC=example,O=Example,CN=Example CA'));
     const { csr } = await write(engine, 'intermediate/generate/existing', NAME);
     const signed = await write(await mountWith(await foreignCa('CN=Root')), 'root/sign-intermediate', { csr, ...NAME });
     expect(parsed(signed).subject.directoryName).toHaveLength(2);
