@@ -106,7 +106,9 @@ export async function guardCredentials(
       guard({ credential, change: `${moved} changes` });
   if (after.app_name === undefined) return;
   const path = `sys/sync/github-apps/${after.app_name}`;
-  requireAccess(context, { namespace: context.request.namespace, path, operation: 'read' });
+  const read = { namespace: context.request.namespace, path, operation: 'read' } as const;
+  requireAccess(context, read);
+  await context.auditAccesses?.([{ ...read, mount: context.mount }]);
   const app = await githubApps.get(viewOf(context), after.app_name);
   const isNew = moved !== undefined || before?.app_name !== after.app_name;
   if (app && isNew && app.enterpriseUrl !== (after.enterprise_url ?? ''))
