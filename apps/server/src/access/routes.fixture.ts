@@ -41,6 +41,7 @@ export function declaredEffectOf({ declared, operation }: Route): string | undef
 export const readRouteProperties = (): ReadonlyMap<string, string> => parseRouteTable().properties;
 
 const WORDS: Readonly<Record<Exclude<keyof ServerTraits, 'sinceFormat'>, string>> = {
+  publicOperations: '+public',
   onSecondary: '+secondary',
   awaitsServingSites: '+awaits-serving-sites',
   onFullDisk: '+full-disk',
@@ -69,7 +70,7 @@ export function declaredPropertiesOf({ declared, path }: Route): string {
     ...Object.entries(WORDS).flatMap(([trait, word]) => {
       const value = declared[trait as keyof typeof WORDS];
       if (!value) return [];
-      return value === true ? word : `${word}=${value}`;
+      return value === true ? word : `${word}=${String(value)}`;
     }),
     ...formatWords(declared.sinceFormat),
     ...Object.entries(declared.fields).flatMap(([name, { sinceFormat }]) => formatWords(sinceFormat, name)),

@@ -106,6 +106,8 @@ export interface CallerRun extends UnsealedRun {
   isUseSettled: boolean;
   /** The token expires with this request, and its leases with it. */
   isLastUse?: true;
+  /** See `RequestContext.delegatedState`. */
+  delegatedState?: unknown;
   /** See `CoreRequestContext.subrequest`. */
   subrequest?: Subrequest;
   /** Set while the cluster is replicated. */

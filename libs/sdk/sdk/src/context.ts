@@ -50,6 +50,8 @@ export interface RequestContext {
   readonly view: StorageView;
   /** Undefined on unauthenticated paths. */
   readonly caller?: Caller | undefined;
+  /** `DelegatedLogin.state`, once that login has succeeded. Undefined if the client sent a token. */
+  readonly delegatedState?: unknown;
   /** The path below the mount. */
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */

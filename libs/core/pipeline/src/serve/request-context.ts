@@ -42,6 +42,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     mount,
     token,
     caller: token && callerOf(run, token, mount),
+    delegatedState: run.delegatedState,
     principal: run.principal,
     decision: run.decision,
     verifiedMfa: run.verifiedMfa,

@@ -3,7 +3,7 @@ import { askEngine, headersFor } from '@coffer/core-engine-host';
 import { ReadOnlyMountView } from '@coffer/core-records';
 import type { LiveMount } from '@coffer/core-api';
 import { NOT_IN_PATHS, RequestError } from '@coffer/sdk';
-import type { DelegatedLogin, Request } from '@coffer/sdk';
+import type { DelegatedLogin, OffLoop, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
 import { newRun } from '../run.ts';
 import type { CallerRun, Run } from '../run.ts';
@@ -14,7 +14,7 @@ import type { Forward, Passage } from '../stage.ts';
  * any link makes a browser send a read, and the login of a read goes on when its client has hung up.
  */
 export const mayDelegate = ({ path, declared, request }: CallerRun): boolean =>
-  path?.delegatedLogin !== undefined && declared !== undefined && request.token === undefined;
+  path?.delegatedLogin !== undefined && !path.unauthenticated && declared !== undefined && request.token === undefined;
 
 /**
  * Does the login that the path makes of a request (`PathTraits.delegatedLogin`), and gives the request its token. The
@@ -32,7 +32,11 @@ export async function logInFor(
   const { mount, captures } = route;
   const view = new ReadOnlyMountView(services.barrier, mount.storagePrefix);
   const seen = { ...request, slot: undefined, headers: headersFor(request, mount, path) };
-  const wish = await askEngine(mount, () => path?.delegatedLogin?.(view, captures, seen));
+  const client = { connection: request.connection, signal: request.signal, hasToken: false };
+  const offLoop: OffLoop = (work, ...args) => services.offLoop.run(work, args, client);
+  const wish = await askEngine(mount, () =>
+    path?.delegatedLogin?.(view, captures, seen, { clock: mount.context.clock, nowMs, offLoop }),
+  );
   if (!wish) return undefined;
   const login = newRun(loginRequest(request, mount, wish, services), nowMs);
   const passage = await runLifecycle(login);
@@ -41,6 +45,7 @@ export async function logInFor(
   if (passage.kind === 'failure' && login.headers) run.headers = { ...run.headers, ...login.headers };
   const token = tokenOf(passage, wish);
   run.request = { ...request, token };
+  run.delegatedState = wish.state;
   return undefined;
 }
 
@@ -62,8 +67,10 @@ function loginRequest(request: Request, { entry }: LiveMount, wish: DelegatedLog
   const route = isPlain ? router.route(request.namespace, path) : undefined;
   if (route?.mount !== method || !route.path?.login) throw wish.refusal;
   const unasked = { rawBody: undefined, bodyStream: undefined, wrapTtlSeconds: undefined, slot: undefined };
+  const { clientCertificates } = wish;
+  const connection = clientCertificates ? { ...request.connection, clientCertificates } : request.connection;
   // As a trial, since a token that is stored would outlive the request.
-  return { ...request, ...unasked, operation: 'update', path, data: wish.data, isTrial: true };
+  return { ...request, ...unasked, connection, operation: 'update', path, data: wish.data, isTrial: true };
 }
 
 /** Statuses by which a login refuses its client. */

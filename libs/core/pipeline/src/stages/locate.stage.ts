@@ -72,6 +72,8 @@ export function findPath(run: Run, services: CoreServices | undefined, router: R
   if (route && route.spelledPath !== request.path) run.request = { ...request, path: route.spelledPath };
   let path = route?.path;
   if (path && isOpened(path.openedToAllBy, request)) path = { ...path, unauthenticated: true, whileSealed: true };
+  if (request.operation === 'read' && path?.publicOperations?.some((name) => name === request.data.operation))
+    path = { ...path, unauthenticated: true };
   const declared = path?.operations[declaredOperation(request.operation)];
   return Object.assign(run, {
     services,

@@ -68,6 +68,7 @@ describe('what a plugin may declare', () => {
 it.each(
   Object.entries({
     sinceFormat: 5,
+    publicOperations: ['a'],
     onSecondary: 'serve',
     awaitsServingSites: true,
     onFullDisk: 'renewal',

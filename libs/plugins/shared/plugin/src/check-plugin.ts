@@ -43,6 +43,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs' | 'preview', string | 
   secretAnswer: REMOVE,
   rootNamespaceOnly: REMOVE,
   sinceFormat: REMOVE,
+  publicOperations: REMOVE,
   onSecondary: REMOVE,
   awaitsServingSites: REMOVE,
   onFullDisk: REMOVE,

@@ -113,6 +113,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   hidden: true,
   rootNamespaceOnly: true,
   sinceFormat: true,
+  publicOperations: true,
   onSecondary: true,
   awaitsServingSites: true,
   onFullDisk: true,

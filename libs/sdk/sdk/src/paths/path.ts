@@ -1,6 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from '../context.ts';
-import type { DelegatedLogin } from '../delegated-login.ts';
+import type { DelegatedLogin, DelegationContext } from '../delegated-login.ts';
 import type { Draftable } from './draft.ts';
 import type { IssuedCredential } from './issued-credential.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
@@ -114,6 +114,7 @@ export interface PathTraits extends ServerTraits {
     view: ReadableView,
     captures: Readonly<Record<string, string>>,
     request: Request,
+    context: DelegationContext,
   ) => MaybePromise<DelegatedLogin | undefined>;
   /** The body of writes is not parsed, whatever its type: `Request.rawBody`. The listener's limit of size holds. */
   readonly rawBody?: boolean;

@@ -8,6 +8,11 @@ export interface ServerTraits {
    */
   readonly sinceFormat?: SinceFormat;
   /**
+   * For a protocol with one URL for all its operations: a read is `unauthenticated` if its query parameter `operation`
+   * is one of these.
+   */
+  readonly publicOperations?: readonly string[];
+  /**
    * What a replication secondary does with a request.
    *
    * - `serve`, `serve-reads`: serves it in the root namespace, also to a DR operation token: it is about the site.
