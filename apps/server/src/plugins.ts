@@ -80,6 +80,7 @@ export const PLUGINS: ListedPlugin[] = [
   { kind: 'auth', names: ['github'], load: async () => (await import('@coffer/auth-github')).GithubAuthModule },
   { kind: 'auth', names: ['okta'], load: async () => (await import('@coffer/auth-okta')).OktaAuthModule },
   { kind: 'auth', names: ['spiffe'], load: async () => (await import('@coffer/auth-spiffe')).SpiffeAuthModule },
+  { kind: 'auth', names: ['scep'], load: async () => (await import('@coffer/auth-scep')).ScepAuthModule },
   { kind: 'auth', names: ['kerberos'], load: async () => (await import('@coffer/auth-kerberos')).KerberosAuthModule },
   { kind: 'secret', names: ['spiffe'], load: async () => (await import('@coffer/engine-spiffe')).SpiffeModule },
   { kind: 'secret', names: ['acme'], load: async () => (await import('@coffer/engine-acme')).AcmeModule },

@@ -26,9 +26,14 @@ export interface CertificateRequest {
   readonly publicKeyDer: Uint8Array;
   /** Extensions that it asks for, by OID: each whole, as DER. */
   readonly extensions: ReadonlyMap<string, Uint8Array>;
+  /** Secret. The `challengePassword` attribute (RFC 2985, section 5.4.1); '' without one. */
+  readonly challengePassword: string;
 }
 
 const EXTENSION_REQUEST = '2a864886f70d01090e';
+const CHALLENGE_PASSWORD = '2a864886f70d010907';
+const UTF8_STRING = 0x0c;
+const T61_STRING = 0x14;
 const ALTERNATIVE_NAMES = '2.5.29.17';
 const OBJECT_ID = 0x06;
 const SEQUENCE = 0x30;
@@ -73,6 +78,7 @@ function parsed(der: Uint8Array): CertificateRequest {
     publicKey,
     publicKeyDer: key.whole,
     extensions,
+    challengePassword: challengePasswordOf(attributes),
   };
 }
 
@@ -93,6 +99,17 @@ function only(bytes: Uint8Array): DerElement {
 /** What an extension holds: its last element. */
 const valueOf = (extension: Uint8Array | undefined): Uint8Array | undefined =>
   extension && derElements(only(extension).content).at(-1)?.content;
+
+function challengePasswordOf([attributes]: readonly DerElement[]): string {
+  for (const attribute of derElements(attributes?.content ?? new Uint8Array())) {
+    const [type, values] = derElements(attribute.content);
+    if (!type || !values || hexOf(type.content) !== CHALLENGE_PASSWORD) continue;
+    // Some clients label their bytes as T61String when a character does not fit a PrintableString.
+    const { content } = values;
+    return derText(content[0] === T61_STRING ? content.with(0, UTF8_STRING) : content);
+  }
+  return '';
+}
 
 function extensionsOf([attributes]: readonly DerElement[]): Map<string, Uint8Array> {
   const found = new Map<string, Uint8Array>();

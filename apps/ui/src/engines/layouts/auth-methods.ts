@@ -163,6 +163,10 @@ const RADIUS: readonly ObjectKind[] = [
   { ...USERS, groups: { Access: ['policies'] }, resend: 'all' },
 ];
 
+const SCEP: readonly ObjectKind[] = [
+  { ...ROLES, groups: { Login: ['auth_type', 'challenge'], Tokens: TOKENS }, required: ['auth_type'], resend: [] },
+];
+
 export const AUTH_METHODS: ReadonlyMap<string, readonly ObjectKind[]> = new Map([
   ['approle', APPROLE],
   ['aws', AWS],
@@ -176,5 +180,6 @@ export const AUTH_METHODS: ReadonlyMap<string, readonly ObjectKind[]> = new Map(
   ['oidc', JWT],
   ['okta', OKTA],
   ['radius', RADIUS],
+  ['scep', SCEP],
   ['userpass', [{ ...USERS, groups: { Login: ['password'], Tokens: TOKENS }, resend: [] }]],
 ]);

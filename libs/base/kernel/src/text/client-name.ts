@@ -4,7 +4,7 @@ const SUBJECT_LENGTH_MAX = 200;
 
 /** Auth methods as people write them, by type. */
 const METHODS: ReadonlyMap<string, string> = new Map(
-  'AppRole AWS Azure cert GCP GitHub JWT Kerberos Kubernetes LDAP OIDC Okta passkey RADIUS SPIFFE userpass'
+  'AppRole AWS Azure cert GCP GitHub JWT Kerberos Kubernetes LDAP OIDC Okta passkey RADIUS SCEP SPIFFE userpass'
     .split(' ')
     .map((title) => [title.toLowerCase(), title]),
 );

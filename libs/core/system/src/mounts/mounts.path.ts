@@ -53,6 +53,7 @@ const mountFields = {
 const NEWER_TYPES: SinceFormat = [
   { format: 4, value: /^(?:azure|gcp|nomad)$/i },
   { format: 5, value: /^aws-ec2$/i },
+  { format: 6, value: /^scep$/i },
 ];
 
 /** The type of a new mount, which may go by several names. */

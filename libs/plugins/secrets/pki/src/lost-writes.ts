@@ -72,6 +72,7 @@ export const lostWrites: LostWritesDeclaration = {
         'issuer-ids',
         'tidy/status',
         'acme/nonces',
+        'scep/request/',
       ].map((prefix) => [prefix, null]),
     ),
   },

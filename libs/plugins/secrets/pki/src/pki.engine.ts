@@ -28,6 +28,9 @@ import { repairCrls } from './revocation/repair-crls.ts';
 import { revokeIssuerPath } from './revocation/revoke-issuer.path.ts';
 import { rolePath, rolesPath } from './issuing/roles.path.ts';
 import { rootPaths } from './issuers/roots.path.ts';
+import { scepConfigPath } from './scep/config.path.ts';
+import { expiringRequests } from './scep/requests.ts';
+import { scepPaths } from './scep/scep.path.ts';
 import { selfIssuedPaths } from './issuers/self-issued.path.ts';
 import { signedListPaths } from './revocation/signed-lists.path.ts';
 import { tidyPaths } from './tidy/tidy.path.ts';
@@ -75,10 +78,20 @@ export class PkiEngine implements EngineType<Pki> {
     ...acmePaths,
     estConfigPath,
     ...estPaths,
+    scepConfigPath,
+    ...scepPaths,
   ];
   readonly secretTypes = [certificateSecret];
   readonly keyPrefixes = ['key/', 'issuer/'];
-  readonly taskTypes = [renewingLists, signingLongLists, tidying, publishingCounts, orderingByEnd, ...acmeTasks];
+  readonly taskTypes = [
+    renewingLists,
+    signingLongLists,
+    tidying,
+    publishingCounts,
+    orderingByEnd,
+    expiringRequests,
+    ...acmeTasks,
+  ];
   protected readonly environment: Readonly<Record<string, string | undefined>> = process.env;
 
   create(mount: MountContext): Pki {

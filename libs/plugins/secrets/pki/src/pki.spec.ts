@@ -60,6 +60,7 @@ describeEngine('pki', new OneDirectory(), {
     ...SIGNED.map((end) => `issuer/:issuer_ref/roles/:role/acme/${end}`),
     'issuer/:issuer_ref/roles/:role/acme/renewal-info/:certificate',
     ...['est', 'roles/:role/est'].flatMap((place) => [`${place}/simpleenroll`, `${place}/simplereenroll`]),
+    ...['scep', 'roles/:role/scep'].flatMap((path) => [path, `${path}/pkiclient.exe`]),
     'cert-metadata/:serial',
     'cert/:serial',
     'cert/:serial/raw',

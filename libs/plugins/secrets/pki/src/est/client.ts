@@ -35,8 +35,7 @@ export function loginOf({ cert, userpass }: Authenticators, request: Request): D
 }
 
 /** What is kept of the certificate whose key the client has proven to hold; undefined for one of another authority. */
-async function shownBy({ connection }: Request, view: ReadableView): Promise<StoredCertificate | undefined> {
-  const [shown] = connection.clientCertificates ?? [];
+async function storedFor(view: ReadableView, shown: string | undefined): Promise<StoredCertificate | undefined> {
   if (shown === undefined) return undefined;
   try {
     const { serialNumber, issuerName } = readCertificate(Buffer.from(shown, 'base64'));
@@ -72,18 +71,30 @@ const isRevoked = (stored: StoredCertificate, above: readonly FoundIssuer[]): bo
  */
 export async function refuseRevoked({ request, view }: RequestContext): Promise<void> {
   if (passwordOf(request) !== undefined) return;
-  const shown = await shownBy(request, view);
+  const shown = await storedFor(view, request.connection.clientCertificates?.[0]);
   if (shown && isRevoked(shown, await issuersOf(view, shown)))
     throw new RequestError('permission-denied', 'the client certificate or its issuer is revoked');
 }
 
+/**
+ * @param certificate DER as base64
+ * @returns its issuers, if the mount stores it, it has not expired, and neither it nor an issuer is revoked
+ */
+export async function validChainOf(
+  view: ReadableView,
+  certificate: string,
+  nowMs: number,
+): Promise<readonly FoundIssuer[] | undefined> {
+  const stored = await storedFor(view, certificate);
+  if (stored?.certificate !== certificate || stored.notAfterMs <= nowMs) return undefined;
+  const above = await issuersOf(view, stored);
+  return above.length > 0 && !isRevoked(stored, above) ? above : undefined;
+}
+
 /** @returns the certificate that is renewed, as DER. @throws RequestError unless it is a good one of the mount */
 export async function renewedBy({ request, view, nowMs }: RequestContext): Promise<Buffer> {
-  const former = await shownBy(request, view);
-  if (former && former.certificate === request.connection.clientCertificates?.[0] && former.notAfterMs > nowMs) {
-    const above = await issuersOf(view, former);
-    if (above.length > 0 && !isRevoked(former, above)) return Buffer.from(former.certificate, 'base64');
-  }
+  const [shown] = request.connection.clientCertificates ?? [];
+  if (shown !== undefined && (await validChainOf(view, shown, nowMs))) return Buffer.from(shown, 'base64');
   throw new RequestError(
     'permission-denied',
     'client certificate rejected: it must be valid and stored in this PKI mount',

@@ -16,11 +16,11 @@ const MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** One without members is none, as Terraform sends it. @throws RequestError */
-function authenticatorsIn(sent: Readonly<Record<string, unknown>>): Authenticators {
+export function authenticatorsIn(sent: Readonly<Record<string, unknown>>, members = MEMBERS): Authenticators {
   const given = Object.entries(sent).filter(([, one]) => one !== null && !(isObject(one) && !Object.keys(one).length));
   for (const [kind, one] of given) {
-    const names = MEMBERS.get(kind);
-    if (!names) throw badRequest(`authenticators: expected cert or userpass, got "${kind}"`);
+    const names = members.get(kind);
+    if (!names) throw badRequest(`authenticators: expected ${[...members.keys()].join(' or ')}, got "${kind}"`);
     const fits = ([name, value]: readonly [string, unknown]): boolean =>
       names.includes(name) && typeof value === 'string';
     if (!isObject(one) || !one.accessor || !Object.entries(one).every(fits))
@@ -30,7 +30,7 @@ function authenticatorsIn(sent: Readonly<Record<string, unknown>>): Authenticato
 }
 
 /** @throws RequestError */
-async function checkPolicy(view: ReadableView, name: string, policy: string): Promise<void> {
+export async function checkPolicy(view: ReadableView, name: string, policy: string): Promise<void> {
   if (policy === VERBATIM) return;
   const role = roleIn(policy);
   if (role === undefined) throw badRequest(`${name}: expected ${VERBATIM} or role:NAME, got "${policy}"`);

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, ReadableView, RequestContext, ResponseWith } from '@coffer/sdk';
-import { der, pemOf } from '@coffer/x509';
+import { pemOf } from '@coffer/x509';
 import type { CertificateRequest } from '@coffer/x509';
 import { signAndKeep, wantedFor, wantedVerbatim } from '../issuing/certify.ts';
 import type { Wanted } from '../issuing/certify.ts';
@@ -14,6 +14,7 @@ import type { Role } from '../issuing/role.ts';
 import { subjectFor } from '../names/subject.ts';
 import { usagesFor } from '../issuing/usages.ts';
 import { validityFor, withinIssuer } from '../issuing/validity.ts';
+import { certsOnly } from './certs-only.ts';
 import { loginOf, refuseRevoked, renewedBy } from './client.ts';
 import { servingConfig } from './est-config.ts';
 import { checkRenewal } from './renewal.ts';
@@ -39,19 +40,15 @@ async function roleOf(view: ReadableView, { role: name }: Named): Promise<Role |
   return role;
 }
 
-/** Certificates as CMS without content and signers (RFC 5272, section 4.1). @param all DER as base64 */
+/** @param all DER as base64 */
 function answerWith(all: readonly string[]): ResponseWith {
-  const content = der.sequence(der.objectId('1.2.840.113549.1.7.1'));
-  const sorted = all.map((one) => Buffer.from(one, 'base64')).sort((a, b) => a.compare(b));
-  const signed = der.sequence(der.integer(1), der.set(), content, der.explicit(0, ...sorted), der.set());
-  const whole = der.sequence(der.objectId('1.2.840.113549.1.7.2'), der.explicit(0, signed));
   return {
     raw: {
       status: 200,
       contentType: 'application/pkcs7-mime; smime-type=certs-only',
       headers: { 'content-transfer-encoding': 'base64' },
       // In one line (RFC 8951, section 3): strongSwan reads no others.
-      body: whole.toString('base64'),
+      body: certsOnly(all).toString('base64'),
     },
   };
 }
@@ -69,7 +66,11 @@ function requestIn({ request: { headers, rawBody = new Uint8Array() } }: Request
 }
 
 /** As `sign/ROLE` and `sign-verbatim` judge a request. @throws RequestError */
-async function wantedBy(named: Role | undefined, csr: CertificateRequest, context: RequestContext): Promise<Wanted> {
+export async function wantedBy(
+  named: Role | undefined,
+  csr: CertificateRequest,
+  context: RequestContext,
+): Promise<Wanted> {
   const given = named ?? ANY_ROLE;
   const role = { ...given, key_usage: usagesFor(given.key_usage, kindOf(csr.publicKey).type) };
   const issuer = await signingIssuer(context.view, role.issuer_ref);

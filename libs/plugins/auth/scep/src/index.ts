@@ -1,0 +1,2 @@
+export * from './scep.engine.ts';
+export * from './scep.module.ts';

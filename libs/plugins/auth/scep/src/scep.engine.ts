@@ -1,0 +1,24 @@
+import { lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, JsonObject, MountContext } from '@coffer/sdk';
+import { AuthMethod } from '@coffer/sdk-nest';
+import { loginPath } from './login.path.ts';
+import { rolePath, roles, rolesPath } from './roles.path.ts';
+
+/** Checks the challenges of SCEP requests. It has no user lockout: anybody could lock out all devices of a role. */
+@AuthMethod()
+export class ScepMethod implements EngineType<MountContext> {
+  readonly help = {
+    synopsis: 'Authenticates the SCEP clients of PKI mounts with a static challenge.',
+    description: "role/<name> defines a challenge and its policies. Name this method in a PKI mount's config/scep.",
+  };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly paths = [rolesPath, rolePath, loginPath];
+
+  create(mount: MountContext): MountContext {
+    return mount;
+  }
+
+  async loginRole({ view }: MountContext, { name }: JsonObject): Promise<string | undefined> {
+    return typeof name === 'string' && name !== '' && (await roles.has(view, name)) ? name : undefined;
+  }
+}

@@ -1,0 +1,98 @@
+import { sleep } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { DelegatedLogin, DelegationContext, RawResponse, ReadableView, Request } from '@coffer/sdk';
+import { validChainOf } from '../est/client.ts';
+import { certificates } from '../inventory/certificate-store.ts';
+import { serialTextOf, toSerialKey } from '../pki.ts';
+import { writingCertRep } from './cert-rep.work.ts';
+import { decrypting } from './decrypt.work.ts';
+import type { Decrypted } from './decrypt.work.ts';
+import { readingMessage } from './read-message.work.ts';
+import type { Message } from './read-message.work.ts';
+import { raBySerial } from './registration-authority.ts';
+import type { Ra } from './registration-authority.ts';
+import { fingerprintOf, requests } from './requests.ts';
+import { rejectScepInFipsMode } from './scep-config.ts';
+import type { ScepConfig } from './scep-config.ts';
+
+/** What the login passes to the handler. */
+export interface Exchange {
+  readonly message: Message;
+  readonly ra: Ra;
+  /** Of an enrollment. A renewal is decrypted only after its signer is authorized. */
+  readonly decrypted?: Decrypted | undefined;
+  /** The response is signed before anything is decrypted. Only the audit log gets the reason. */
+  readonly reject: (reason: string) => RequestError;
+}
+
+export const INVALID_SIGNER = "the signer's certificate is expired, revoked or not stored in this mount";
+
+/** From the start of a decryption to its failure, at least. It hides how far the parser got in a modified envelope. */
+export const FAILURE_MS = 250;
+
+const MESSAGE_BYTES_MAX = 32 * 1024;
+const MALFORMED: RawResponse = { status: 400, contentType: 'text/plain', body: 'invalid SCEP message\n' };
+
+const malformed = (reason: string): RequestError =>
+  new RequestError('bad-request', `invalid SCEP message: ${reason}`, { raw: MALFORMED });
+
+function bytesOf({ operation, data, rawBody = new Uint8Array() }: Request): Uint8Array {
+  if (operation !== 'read') return rawBody;
+  if (data.operation !== 'PKIOperation' || typeof data.message !== 'string') throw malformed('unsupported operation');
+  // Some clients do not escape the plus signs.
+  return Buffer.from(data.message.replaceAll(' ', '+'), 'base64');
+}
+
+async function exchangeOf(
+  view: ReadableView,
+  config: ScepConfig,
+  request: Request,
+  context: DelegationContext,
+): Promise<Exchange> {
+  const bytes = bytesOf(request);
+  if (bytes.length > MESSAGE_BYTES_MAX) throw malformed('too large');
+  const message = await context.offLoop(readingMessage, bytes);
+  if (typeof message === 'string') throw malformed(message);
+  const { cipher, digest, recipientSerial } = message;
+  if (!config.allowed_encryption_algorithms.includes(cipher.name)) throw malformed(`${cipher.name} is not allowed`);
+  if (!config.allowed_digest_algorithms.includes(digest.name)) throw malformed(`${digest.name} is not allowed`);
+  const ra = await raBySerial(view, recipientSerial, context);
+  if (!ra) throw malformed('the recipient is not a valid RA certificate of this mount');
+  const raw = await context.offLoop(writingCertRep, ra, message);
+  return { message, ra, reject: (reason) => new RequestError('permission-denied', reason, { raw }) };
+}
+
+/** A renewal logs in with the certificate that signed it, and an enrollment with its challenge. @throws RequestError */
+export async function loginOf(
+  view: ReadableView,
+  config: ScepConfig,
+  request: Request,
+  context: DelegationContext,
+): Promise<DelegatedLogin> {
+  rejectScepInFipsMode();
+  const exchange = await exchangeOf(view, config, request, context);
+  const { message, ra, reject } = exchange;
+  const { id, signerHash } = fingerprintOf(message);
+  const earlier = await requests.get(view, id);
+  // Not decrypted at all, so that nothing can be learned about it.
+  if (earlier && earlier.signerHash !== signerHash) throw reject('another signer has used this envelope');
+  const { cert, scep } = config.authenticators;
+  const login = { path: 'login', refusal: reject('the delegated login failed') };
+  if (message.isRenewal) {
+    if (!cert) throw reject('config/scep has no cert authenticator');
+    // Compared first, so that the event loop parses no certificate that a client has made up.
+    const stored = await certificates.get(view, toSerialKey(serialTextOf({ serialNumber: message.signerSerial })));
+    const chain = stored?.certificate === message.signer && (await validChainOf(view, message.signer, context.nowMs));
+    if (!chain) throw reject(INVALID_SIGNER);
+    const clientCertificates = [message.signer, ...chain.map(({ issuer }) => issuer.certificate)];
+    const data = cert.cert_role ? { name: cert.cert_role } : {};
+    return { ...login, accessor: cert.accessor, data, clientCertificates, state: exchange };
+  }
+  if (!scep) throw reject('config/scep has no scep authenticator');
+  const delay = sleep(context.clock, FAILURE_MS);
+  const decrypted = await context.offLoop(decrypting, ra.secret, message);
+  if (!decrypted) await delay;
+  // A failure takes the path of a wrong challenge, including its quotas and audit entries. No role has an empty one.
+  const data = { ...(scep.scep_role && { name: scep.scep_role }), challenge: decrypted?.challenge ?? '' };
+  return { ...login, accessor: scep.accessor, data, clientCertificates: [], state: { ...exchange, decrypted } };
+}
