@@ -55,6 +55,7 @@ export class Site {
     await this.root.write(`${ENGINES}auth/userpass/users/ann`, { password: 'example', token_policies: MARKERS.user });
     await this.#mount('', 'est', 'pki');
     await this.root.write('est/root/generate/internal', { common_name: MARKERS.certificate, key_type: 'ec' });
+    await this.root.write('est/config/scep', { enabled: true, default_path_policy: 'sign-verbatim' });
     await this.root.write('est/config/est', {
       enabled: true,
       default_mount: true,

@@ -83,6 +83,7 @@ const samples = (certificate, ldapUrl) => ({
     TTL,
   ],
   'auth/radius/users/': MAPPING,
+  'auth/scep/role/': [{ auth_type: 'static-challenge', challenge: 'wonderland', token_policies: 'a' }, TTL],
   'auth/userpass/users/': [{ ...ROLE, password: 'wonderland' }, TTL],
   'aws/config/root': [
     { access_key: 'a', secret_key: 'b', iam_endpoint: URL, sts_endpoint: URL, username_template: 'u-{{random 8}}' },

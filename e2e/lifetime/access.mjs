@@ -13,6 +13,7 @@
  */
 import bcrypt from 'bcrypt';
 import { describeResponse } from './client.mjs';
+import { scepChallenge } from './scep.mjs';
 import { DATABASE_ROLE, LOGIN, PROBE, READER } from './tenant.mjs';
 import { ensure } from './violation.mjs';
 
@@ -219,6 +220,7 @@ export const ACCESS = {
     works: async (tenant, { serial_number }) =>
       (await tenant.read(`${tenant.mount('pki')}/cert/${serial_number}`)).revocation_time === 0,
   },
+  'delete-scep-challenge': scepChallenge,
   'restrict-managed-key': {
     async grant(tenant, name) {
       await tenant.write(`sys/managed-keys/gcpckms/${name}`, { ...tenant.world.kms.settings('key'), any_mount: true });

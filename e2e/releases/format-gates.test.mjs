@@ -67,6 +67,9 @@ const REQUESTS = {
     ['transit/keys/k', { type: 'managed_key' }],
   ],
   6: [
+    ['sys/auth/scep', { type: 'scep' }],
+    ['pki/config/scep', { enabled: true }],
+    ['pki/scep'],
     ['sys/control-group/reject', { reason: 'no' }],
     ['sys/control-group/review/values', { accessor: 'a' }],
     [`${DR}/config`, { require_confirmation: 'always' }],

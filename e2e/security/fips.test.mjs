@@ -144,6 +144,7 @@ describe('a cluster in FIPS mode', { skip: process.getuid() !== 0 && 'unpacking 
     ['transit/sign/rsa-2048', { input, prehashed: true }, 'prehashed RSA-PSS'],
     ['transit/sign/rsa-2048', { input, salt_length: 33 }, 'salt_length'],
     ['transit/sign/rsa-2048/sha1', { input }, 'sha1'],
+    ['pki/config/scep', { enabled: true }, 'SCEP'],
     ['totp/keys/short', { key: 'A'.repeat(16) }, '112 bits'],
     ['identity/mfa/method/totp', { issuer: 'a', key_size: 10 }, '112 bits'],
     ['auth/userpass/users/bob', { password: 'secret' }, 'bcrypt'],

@@ -137,6 +137,16 @@ export function systemProbes({ home, target, login }) {
       ...runsHandler,
     },
     {
+      route: 'pki/scep update',
+      variant: 'named as a public operation',
+      applies: home === '' && login !== 'session',
+      request: update('est/scep?operation=GetCACaps'),
+      ordinary: [update('est/scep')],
+      allowed: ({ caller }) => permits(caller, update('est/scep')),
+      mayFail: true,
+      ...runsHandler,
+    },
+    {
       route: '/.well-known/:path+ any',
       applies: home === '' && login !== 'session',
       request: update('/.well-known/est/simpleenroll'),
