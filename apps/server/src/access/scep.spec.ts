@@ -105,12 +105,15 @@ describe('enrollment', () => {
     expect(await outcomeOf(build())).toBe(failure);
   });
 
-  it('rejects a used envelope from another signer before any login, and audits why', async () => {
+  it('rejects a used envelope from another signer before any login, and logs why', async () => {
     const envelope = scepEnvelope(ra, CSR);
     await enrolled(device, post(scepMessage(device, envelope)));
+    const log = await server.stream({ path: 'sys/monitor?log_level=debug' });
     const response = await send({ ...post(scepMessage(other, envelope)), headers: { [LABEL_HEADER]: 'used' } });
     expect(scepComparable(response)).toBe(failure);
-    expect(server.audited('used')[0]?.error).toContain('another signer');
+    expect(server.audited('used')[0]?.request.path).toBe('pki/scep');
+    await eventually('the reason is logged', () => Promise.resolve(log.received().includes('another signer')));
+    log.close();
   });
 
   it('returns the same certificate for a replay, until it is revoked', async () => {

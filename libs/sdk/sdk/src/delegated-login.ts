@@ -1,4 +1,4 @@
-import type { Clock } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import type { RequestError } from './errors.ts';
 import type { JsonObject } from './request.ts';
 import type { OffLoop } from './work/off-loop-work.ts';
@@ -24,6 +24,7 @@ export interface DelegatedLogin {
 /** What `PathTraits.delegatedLogin` may use. */
 export interface DelegationContext {
   readonly clock: Clock;
+  readonly log: Log;
   readonly nowMs: number;
   readonly offLoop: OffLoop;
 }

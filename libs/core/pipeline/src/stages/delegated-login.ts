@@ -34,8 +34,9 @@ export async function logInFor(
   const seen = { ...request, slot: undefined, headers: headersFor(request, mount, path) };
   const client = { connection: request.connection, signal: request.signal, hasToken: false };
   const offLoop: OffLoop = (work, ...args) => services.offLoop.run(work, args, client);
+  const { clock, log } = mount.context;
   const wish = await askEngine(mount, () =>
-    path?.delegatedLogin?.(view, captures, seen, { clock: mount.context.clock, nowMs, offLoop }),
+    path?.delegatedLogin?.(view, captures, seen, { clock, log, nowMs, offLoop }),
   );
   if (!wish) return undefined;
   const login = newRun(loginRequest(request, mount, wish, services), nowMs);

@@ -47,7 +47,9 @@ export const scepConfigPath = definePath('config/scep', {
     allowed_digest_algorithms: field.commaStrings('Of sha-1, sha-256, sha-384 and sha-512. Defaults to all but sha-1.'),
     restrict_ca_chain_to_issuer: field.bool('GetCACert returns only the RA certificate and its issuer.'),
     external_validation: field.map('Must be empty: Intune is not supported.'),
-    log_level: field.string('Stored and returned.', { noEffect: 'the audit log has the cause of each SCEP failure' }),
+    log_level: field.string('Stored and returned.', {
+      noEffect: 'the server logs rejected SCEP requests at debug level',
+    }),
   },
   help: { synopsis: 'Configures SCEP enrollment (RFC 8894).' },
   sinceFormat: 6,

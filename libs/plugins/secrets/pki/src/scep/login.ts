@@ -1,4 +1,5 @@
 import { sleep } from '@coffer/kernel';
+import type { Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { DelegatedLogin, DelegationContext, RawResponse, ReadableView, Request } from '@coffer/sdk';
 import { validChainOf } from '../est/client.ts';
@@ -21,7 +22,7 @@ export interface Exchange {
   readonly ra: Ra;
   /** Of an enrollment. A renewal is decrypted only after its signer is authorized. */
   readonly decrypted?: Decrypted | undefined;
-  /** The response is signed before anything is decrypted. Only the audit log gets the reason. */
+  /** The response is signed before anything is decrypted. The client never gets the reason. */
   readonly reject: (reason: string) => RequestError;
 }
 
@@ -35,6 +36,14 @@ const MALFORMED: RawResponse = { status: 400, contentType: 'text/plain', body: '
 
 const malformed = (reason: string): RequestError =>
   new RequestError('bad-request', `invalid SCEP message: ${reason}`, { raw: MALFORMED });
+
+/** For `catch`. The audit log hashes errors, so this is where an operator finds the reason. */
+export const loggingRejection =
+  (log: Log, { id }: Request) =>
+  (error: unknown): never => {
+    if (error instanceof RequestError) log.debug('SCEP request rejected', { requestId: id, reason: error.message });
+    throw error;
+  };
 
 function bytesOf({ operation, data, rawBody = new Uint8Array() }: Request): Uint8Array {
   if (operation !== 'read') return rawBody;

@@ -7,7 +7,7 @@ import { signingIssuer } from '../issuers/issuers.ts';
 import { roles } from '../issuing/role.ts';
 import type { Pki } from '../pki.ts';
 import { enroll } from './enroll.ts';
-import { loginOf } from './login.ts';
+import { loggingRejection, loginOf } from './login.ts';
 import { raOf } from './registration-authority.ts';
 import { rejectScepInFipsMode, scepConfigOf } from './scep-config.ts';
 import type { ScepConfig } from './scep-config.ts';
@@ -46,7 +46,8 @@ async function handler(pki: Pki, query: Query, context: RequestContext): Promise
   const role = name === undefined ? undefined : await roles.get(view, name);
   if (name !== undefined && !role) throw badRequest(`unknown role: ${name}`);
   if (query.operation === 'GetCACaps') return { raw: capabilitiesOf(config) };
-  if (query.operation !== 'GetCACert') return { raw: await enroll(pki, role, context) };
+  if (query.operation !== 'GetCACert')
+    return { raw: await enroll(pki, role, context).catch(loggingRejection(pki.mount.log, context.request)) };
   const issuer = await signingIssuer(view, role?.issuer_ref ?? 'default');
   const chain = config.restrict_ca_chain_to_issuer ? [issuer] : await oneChainOf(view, issuer);
   const ra = await raOf(pki, issuer, context);
@@ -70,7 +71,9 @@ const scepPath = (pattern: string, fields: Fields): PathDeclaration<Pki> =>
     auditPublicFields: ['operation'],
     async delegatedLogin(view, _captures, request, context) {
       const config = await scepConfigOf(view);
-      return config.enabled ? loginOf(view, config, request, context) : undefined;
+      return config.enabled
+        ? loginOf(view, config, request, context).catch(loggingRejection(context.log, request))
+        : undefined;
     },
     read: {
       summary: 'Get the capabilities or the CA certificates, enroll or renew',
