@@ -40,7 +40,10 @@ function clientFor(file: CredentialsFile, options: Pick<OAuth2ClientOptions, 'tr
         : source['executable']
           ? PluggableAuthClient
           : IdentityPoolClient;
-      return new Client({ ...file, ...options, scopes: SCOPES } as never);
+      const client = new Client({ ...file, ...options, scopes: SCOPES } as never);
+      // The library gives the token exchange a transporter of its own, which would bypass `send`.
+      client['stsCredential']['transporter'] = client.transporter;
+      return client;
     }
     case 'external_account_authorized_user':
       return new ExternalAccountAuthorizedUserClient({ ...file, ...options } as never);
