@@ -8,6 +8,7 @@ import {
   motoRequirements,
   nomadPrograms,
   pythonPrograms,
+  syncClientPackages,
 } from '../../libs/testing/dist/databases/index.js';
 import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildControllerClients } from '../controllers/clients.mjs';
@@ -34,6 +35,7 @@ const DOWNLOADS = {
   async releases() {
     for (const release of supportedReleases) await programOf(release);
   },
+  'sync-clients': syncClientPackages,
   vault: () => condaPrograms('vault', ['vault=2.0.1', 'terraform=1.15', 'terraform-provider-vault=5.9.0']),
   wine: wineRuntime,
 };

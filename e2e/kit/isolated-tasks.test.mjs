@@ -18,6 +18,7 @@ const USERS = {
   moto: ['runMoto'],
   nomad: ['runNomad'],
   releases: ['programOf', 'serverCommandOf'],
+  'sync-clients': ['syncClientPackages'],
   vault: ['startVault'],
   'a set-up task of its own': ['condaPrograms', 'npmPackages', 'pythonPrograms', 'runMysql', 'runNewestPostgresql'],
 };

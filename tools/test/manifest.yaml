@@ -80,6 +80,7 @@ subjects:
     - libs/http
   snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/node]
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
+  sync: [libs/plugins/sync, libs/integrations]
   vault: [libs/clients/import, libs/core/system, apps/cli]
 
 # The variables of `npm run test:long`. For named tasks, the environment overrides them.
@@ -163,6 +164,7 @@ tasks:
     run: e2e/harness/downloads.mjs musl
   setup/nomad: { tier: setup, seconds: 5, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
   setup/releases: { tier: setup, seconds: 110, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
+  setup/sync-clients: { tier: setup, seconds: 25, check: true, run: e2e/harness/downloads.mjs sync-clients }
   setup/vault: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
   setup/wine:
     tier: setup
@@ -792,6 +794,11 @@ tasks:
     seconds: 18
     needs: [postgresql]
     run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
+
+  sync/contract: { tier: core, seconds: 3, needs: [netns] }
+  sync/counterparts: { tier: rotating, seconds: 12, needs: [moto, netns, sync-clients] }
+  sync/stores: { tier: core, seconds: 5, needs: [netns] }
+  sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }
 
   vault/after-import-pki: { tier: rotating, seconds: 120, needs: [go, java, netns, openssl, releases, vault] }
   vault/after-import:

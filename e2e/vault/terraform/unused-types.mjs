@@ -27,13 +27,14 @@ export const UNUSED_TYPES = [
     })),
   ),
   { reason: 'they need a plugin binary: plugins.test.mjs applies them', types: /^plugin(_pinned_version)?$/ },
+  { reason: 'e2e/sync/terraform.test.mjs applies them', types: /^secrets_sync_(?!vercel)/ },
   { reason: 'it needs an HSM: terraform/managed-keys has it', types: /^managed_keys$/ },
   { reason: 'Coffer runs no plugin in a container', types: /^(plugin_runtime|data\.plugin_runtimes)$/ },
   { reason: 'it needs a Nomad server; nomad.test.mjs reads the same path', types: /^data\.nomad_access_token$/ },
   {
     reason: 'Coffer does not have the feature of Vault Enterprise',
     types:
-      /^(config_ui_custom_message|[er]gp_policy|rotation_policy|secrets_sync_\w+|data\.transit_cmac|(data\.)?pki_secret_backend_config_(cmpv2|scep))$/,
+      /^(config_ui_custom_message|[er]gp_policy|rotation_policy|secrets_sync_vercel_destination|data\.transit_cmac|(data\.)?pki_secret_backend_config_(cmpv2|scep))$/,
   },
   {
     reason: 'the provider checks the credentials at the real AWS; the ephemeral resource reads the same path',

@@ -1,5 +1,5 @@
 export { condaPrograms } from './conda-programs.ts';
-export { googleStoragePackages, npmPackages } from './npm-packages.ts';
+export { googleStoragePackages, npmPackages, syncClientPackages } from './npm-packages.ts';
 export { pythonPrograms } from './python-programs.ts';
 export * from './mssql-mock.ts';
 export * from './run-azurite.ts';

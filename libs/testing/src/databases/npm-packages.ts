@@ -34,3 +34,13 @@ export function npmPackages(name: string, ...packages: readonly string[]): NodeJ
 
 /** Google's client, against which the Cloud Storage mock is checked. */
 export const googleStoragePackages = (): NodeJS.Require => npmPackages('google-storage', '@google-cloud/storage@9.0.0');
+
+/** The makers' clients and GitHub's API description, against which the mocks of sync destinations are checked. */
+export const syncClientPackages = (): NodeJS.Require =>
+  npmPackages(
+    'sync-clients',
+    '@azure/keyvault-secrets@4.12.0',
+    '@google-cloud/secret-manager@8.0.0',
+    '@octokit/openapi@24.0.0',
+    'ajv@8.21.0',
+  );
