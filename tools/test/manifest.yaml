@@ -80,7 +80,7 @@ subjects:
     - libs/http
   snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/node]
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
-  sync: [libs/plugins/sync, libs/integrations]
+  sync: [libs/core/sync, libs/plugins/sync, libs/integrations]
   vault: [libs/clients/import, libs/core/system, apps/cli]
 
 # The variables of `npm run test:long`. For named tasks, the environment overrides them.
@@ -798,6 +798,9 @@ tasks:
 
   sync/contract: { tier: core, seconds: 3, needs: [netns] }
   sync/counterparts: { tier: rotating, seconds: 12, needs: [moto, netns, sync-clients] }
+  sync/errors: { tier: core, seconds: 20, needs: [netns] }
+  sync/failover: { tier: rotating, seconds: 240, needs: [netns] }
+  sync/static-role: { tier: rotating, seconds: 6, needs: [netns, postgresql] }
   sync/stores: { tier: core, seconds: 5, needs: [netns] }
   sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }
 
