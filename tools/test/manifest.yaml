@@ -793,6 +793,8 @@ tasks:
     needs: [postgresql]
     run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
 
+  sync/import: { tier: rotating, seconds: 45, needs: [netns] }
+
   vault/after-import-pki: { tier: rotating, seconds: 120, needs: [go, java, netns, openssl, releases, vault] }
   vault/after-import:
     tier: rotating

@@ -226,13 +226,13 @@ function headersOf(flags: FlagValues): readonly (readonly [string, string])[] {
 }
 
 /** Without a slash before it, and with one behind it; "root" is none. */
-function namespaceOf(text: string | undefined): string | undefined {
+export function namespaceOf(text: string | undefined): string | undefined {
   const path = (text ?? '').trim().replace(/^\/+|\/+$/g, '');
   return path === '' || path === 'root' ? undefined : `${path}/`;
 }
 
 /** Go's client asks names such as `127.0.0.1:8200` to have a scheme, too. @throws SetupError */
-function addressOf(text: string): string {
+export function addressOf(text: string): string {
   if (/^unix:\/\/./.test(text)) return text;
   if (/^https?:\/\//i.test(text) && URL.canParse(text)) return text;
   throw new SetupError(

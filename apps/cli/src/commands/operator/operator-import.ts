@@ -2,6 +2,7 @@ import type { Import, ImportOptions, PartReport } from '@coffer/import';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, failure } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
+import { cloudFlags, cloudImportCommands } from './import-cloud.ts';
 import { confirm } from './import-confirm.ts';
 import { sourceFlags, sourceOf } from './import-source.ts';
 import { afterImport, holdFlags, wantsHold } from './import-hold.ts';
@@ -66,7 +67,7 @@ async function takeOver(context: CommandContext, opened: Import): Promise<number
   return rejected || (isIncomplete && !isRehearsal) ? FAILED : 0;
 }
 
-async function run(context: CommandContext): Promise<number> {
+async function migrate(context: CommandContext): Promise<number> {
   const [source = ''] = context.args;
   if (source.trim() === '') throw new UsageError('a snapshot, a data directory or a server address is required');
   // By default, V8 lets the heap grow to four times what a large source needs before it collects the garbage.
@@ -88,6 +89,15 @@ async function run(context: CommandContext): Promise<number> {
   } finally {
     await opened?.close();
   }
+}
+
+/** `plan` and `apply` arrive here as the argument when flags come before them. */
+async function run(context: CommandContext): Promise<number> {
+  const cloud = cloudImportCommands.find(({ name }) => name === `operator import ${context.args[0] ?? ''}`);
+  const otherFlags = cloud ? [{ name: 'dry-run' }, { name: 'details' }, ...holdFlags, ...sourceFlags] : cloudFlags;
+  const misplaced = otherFlags.find(({ name }) => context.flags.has(name));
+  if (misplaced) throw new UsageError(`-${misplaced.name} is ${cloud ? 'not' : 'only'} for "plan" and "apply"`);
+  return cloud ? cloud.run(context) : migrate(context);
 }
 
 const importing: Command = {
@@ -116,9 +126,10 @@ const importing: Command = {
     },
     ...holdFlags,
     ...sourceFlags,
+    ...cloudFlags.map((flag) => ({ ...flag, hidden: true })),
   ],
   arguments: { min: 1, max: 1 },
   run,
 };
 
-export const operatorImportCommands: readonly Command[] = [importing];
+export const operatorImportCommands: readonly Command[] = [importing, ...cloudImportCommands];

@@ -25,7 +25,7 @@ export interface StoredSecret {
   readonly etag: string | undefined;
 }
 
-function rejectUnsupportedFlags({ client, print }: CommandContext): void {
+export function rejectUnsupportedFlags({ client, print }: CommandContext): void {
   if (client.settings.wrapTtl)
     throw new UsageError(
       'This command cannot wrap its result. Remove -wrap-ttl, or unset COFFER_WRAP_TTL and VAULT_WRAP_TTL.',
