@@ -803,6 +803,7 @@ tasks:
   sync/static-role: { tier: rotating, seconds: 6, needs: [netns, postgresql] }
   sync/stores: { tier: core, seconds: 5, needs: [netns] }
   sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }
+  sync/import: { tier: rotating, seconds: 45, needs: [netns] }
 
   vault/after-import-pki: { tier: rotating, seconds: 120, needs: [go, java, netns, openssl, releases, vault] }
   vault/after-import:
