@@ -1,6 +1,6 @@
 /** `operator import plan` and `apply` against the mocks: by default through a standby, with a namespace's token. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { Cluster, cleanEnvironment } from '../harness/cluster.mjs';
@@ -92,6 +92,16 @@ describe('import from cloud stores', { skip: skipWithout() }, () => {
   });
 
   after(() => Promise.all([cluster?.stop(), ...Object.values(stores).map((store) => store.close())]));
+
+  it('still takes a snapshot named "plan" for the source of a migration', async () => {
+    const cwd = join(cluster.folder, 'migration');
+    mkdirSync(cwd);
+    for (const name of ['plan', 'nalp']) file(`migration/${name}`, 'not a snapshot');
+    for (const flags of [[], ['-dry-run']]) {
+      const errorOf = async (name) => (await start(['operator', 'import', ...flags, name], { cwd }).ended).stderr;
+      assert.equal(await errorOf('plan'), (await errorOf('nalp')).replaceAll('nalp', 'plan'));
+    }
+  });
 
   it('imports all pages of three rate-limited stores, and changes nothing the second time', async () => {
     for (const [name, store] of Object.entries(stores)) {

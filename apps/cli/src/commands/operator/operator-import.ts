@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { Import, ImportOptions, PartReport } from '@coffer/import';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, failure } from '../../command-error.ts';
@@ -91,9 +92,11 @@ async function migrate(context: CommandContext): Promise<number> {
   }
 }
 
-/** `plan` and `apply` arrive here as the argument when flags come before them. */
+/** `plan` and `apply` import from cloud stores, unless a source has that name and no configuration is given. */
 async function run(context: CommandContext): Promise<number> {
-  const cloud = cloudImportCommands.find(({ name }) => name === `operator import ${context.args[0] ?? ''}`);
+  const [word = ''] = context.args;
+  const isSource = existsSync(word) && !context.flags.has('config') && !existsSync('import.hcl');
+  const cloud = isSource ? undefined : cloudImportCommands.find(({ name }) => name === `operator import ${word}`);
   const otherFlags = cloud ? [{ name: 'dry-run' }, { name: 'details' }, ...holdFlags, ...sourceFlags] : cloudFlags;
   const misplaced = otherFlags.find(({ name }) => context.flags.has(name));
   if (misplaced) throw new UsageError(`-${misplaced.name} is ${cloud ? 'not' : 'only'} for "plan" and "apply"`);
@@ -132,4 +135,10 @@ const importing: Command = {
   run,
 };
 
-export const operatorImportCommands: readonly Command[] = [importing, ...cloudImportCommands];
+/** Without flags before it, the word selects a subcommand. */
+const asSubcommand = (command: Command): Command => ({
+  ...command,
+  run: (context) => run({ ...context, args: command.name.split(' ').slice(-1) }),
+});
+
+export const operatorImportCommands: readonly Command[] = [importing, ...cloudImportCommands.map(asSubcommand)];
