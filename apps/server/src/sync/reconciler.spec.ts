@@ -70,6 +70,15 @@ describe('a copy', () => {
     expect(world.store.secrets.get('app-a')?.write).toMatchObject({ tags: { env: 'b' }, removedTags: ['team'] });
   });
 
+  it('is written again when fewer repositories may use it', async () => {
+    const path = 'sys/sync/destinations/gh/organization';
+    await world.must(path, { ...BY_KEY, selected_repository_names: 'a,b' });
+    await world.put('app', { a: '1' });
+    await world.must(`${path}/associations/set`, { mount: 'kv', secret_name: 'app' });
+    await world.must(path, { selected_repository_names: 'a' });
+    expect(world.other.calls.filter((call) => call.startsWith('put'))).toHaveLength(2);
+  });
+
   it('is renamed when its association is set again, but not before the new one exists', async () => {
     await world.sync('app', { a: '1' });
     expect((await world.must(world.path, { secret_name_template: 'new-{{.SecretKey}}' })).warnings).toHaveLength(1);

@@ -73,6 +73,19 @@ describe('credentials', () => {
     expect(await errorOf(world.path, elsewhere, 'patch', await world.tokenWith(''))).toMatch(/must be sent again/);
   });
 
+  it('of a federated identity stay within Azure', async () => {
+    const token = await world.tokenWith('');
+    const write = (uri: string) =>
+      errorOf(
+        'sys/sync/destinations/azure-kv/a',
+        { identity_token_audience: 'a', key_vault_uri: uri },
+        'update',
+        token,
+      );
+    expect(await write('https://example.com#.vault.azure.net')).toMatch(/^400 .*outside the cloud/);
+    expect(await write('https://prod.vault.azure.net/')).toMatch(/^200/);
+  });
+
   it("of a GitHub App go only to the app's server, for those who may read the app", async () => {
     const app = 'sys/sync/github-apps/ci';
     const pem = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' });

@@ -96,7 +96,7 @@ export async function checkOptions(context: CoreRequestContext, destination: Des
 /** Keeps stored credentials from a server that the caller names. @throws RequestError */
 export async function guardCredentials(
   context: CoreRequestContext,
-  { fields, addresses }: DestinationDeclaration,
+  { fields, addresses, tokenAddress }: DestinationDeclaration,
   { before, after, sent }: { before: Settings | undefined; after: Settings; sent: JsonObject },
 ): Promise<void> {
   const guard = await credentialGuard(context);
@@ -104,6 +104,13 @@ export async function guardCredentials(
   for (const [credential, { secret }] of Object.entries(fields))
     if (moved && secret && after[credential] !== undefined && sent[credential] === undefined)
       guard({ credential, change: `${moved} changes` });
+  const isFederationNew = after.identity_token_audience && changedField(Object.keys(fields), before ?? {}, after);
+  if (isFederationNew && tokenAddress && !tokenAddress.inCloud.test(String(after[tokenAddress.field])))
+    guard({
+      credential: 'the access token of the federated identity',
+      change: `${tokenAddress.field} is outside the cloud`,
+      remedy: "use the cloud's address",
+    });
   if (after.app_name === undefined) return;
   const path = `sys/sync/github-apps/${after.app_name}`;
   const read = { namespace: context.request.namespace, path, operation: 'read' } as const;

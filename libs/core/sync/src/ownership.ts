@@ -37,9 +37,10 @@ export function actionToWrite(state: NameState, digest: string, mayAdopt: boolea
   const { name, copy, remote } = state;
   const version = remote?.isDeleted ? undefined : remote?.version;
   const isForeign = remote && !isOwn(state, remote);
+  const found = copy?.version === undefined ? 'exists' : 'was replaced';
   if (isForeign && !mayAdopt)
     throw badRequest(
-      `"${name}" exists at the destination, and this association did not write it: set the association with ` +
+      `"${name}" ${found} at the destination, and this association did not write it: set the association with ` +
         'adopt=true to overwrite it, or change secret_name_template',
     );
   if (state.mayBeStale && version !== copy?.version)

@@ -13,6 +13,8 @@ export interface DestinationDeclaration {
   readonly fixed: readonly string[];
   /** Fields that name a server which receives the credentials, or a token for them. */
   readonly addresses: readonly string[];
+  /** The field whose server receives the access token of a federated identity, and its values within the cloud. */
+  readonly tokenAddress?: { readonly field: string; readonly inCloud: RegExp };
 }
 
 const cloudFields = {
@@ -99,6 +101,10 @@ export const DESTINATION_TYPES: Readonly<Record<string, DestinationDeclaration>>
     granularity: 'secret-path',
     fixed: ['key_vault_uri', 'cloud'],
     addresses: ['key_vault_uri', 'cloud'],
+    tokenAddress: {
+      field: 'key_vault_uri',
+      inCloud: /^https:\/\/[\w-]+\.vault\.(azure\.net|usgovcloudapi\.net|azure\.cn)(:443)?\/?$/i,
+    },
   },
   'gcp-sm': {
     title: 'Google Secret Manager',
@@ -112,13 +118,7 @@ export const DESTINATION_TYPES: Readonly<Record<string, DestinationDeclaration>>
     fields: githubFields,
     granularity: 'secret-key',
     fixed: [
-      ...[
-        'enterprise_url',
-        'secrets_location',
-        'organization_name',
-        'organization_visibility',
-        'selected_repository_names',
-      ],
+      ...['enterprise_url', 'secrets_location', 'organization_name'],
       ...['repository_owner', 'repository_name', 'environment_name'],
     ],
     addresses: ['enterprise_url'],
