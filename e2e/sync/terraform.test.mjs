@@ -59,6 +59,12 @@ describe('the sync resources of Terraform', { skip: skipWithout(terraform, provi
   it('updates in place', async () => {
     workspace.setVariables({ fields, revised: true });
     assert.match(await workspace.apply(), /0 added, 7 changed, 0 destroyed/);
+    // The provider does not send a value that has become false.
+    const path = 'sys/sync/destinations/azure-kv/key';
+    const { allowed_ports } = (await must(server, 'GET', path)).data.options;
+    const { warnings } = await must(server, 'POST', path, { allowed_ports });
+    assert.match(warnings.join(), /^disable_strict_networking is still set/);
+    await must(server, 'POST', path, { disable_strict_networking: false });
     assert.deepEqual(await workspace.plan(), []);
     const copies = ['aws-sm', 'azure-kv', 'gcp-sm'].flatMap((type) => mocks[type].live());
     await eventually('the new tags', () => copies.every(({ tags }) => tags.team === 'lending' && !tags.stage));
@@ -95,9 +101,15 @@ describe('the sync resources of Terraform', { skip: skipWithout(terraform, provi
   });
 
   it('destroys the destinations and the copies', async () => {
-    await workspace.destroy();
+    const resources = workspace.state.resources.filter(({ type }) => type !== 'vault_secrets_sync_config');
+    await workspace.run('destroy', '-auto-approve', ...resources.map(({ type, name }) => `-target=${type}.${name}`));
     assert.deepEqual(values().flat(), []);
     for (const path of ['destinations', 'github-apps'])
       assert.equal((await call(server.url, 'GET', `sys/sync/${path}?list=true`, { token: server.token })).status, 404);
+  });
+
+  it('resets the configuration', async () => {
+    await workspace.destroy();
+    assert.equal((await must(server, 'GET', 'sys/sync/config')).data.queue_capacity, 1_000_000);
   });
 });

@@ -19,7 +19,7 @@ resource "vault_secrets_sync_config" "all" {
 
 resource "vault_secrets_sync_aws_destination" "key" {
   name                   = "key"
-  granularity = "secret-path"
+  granularity            = "secret-path"
   access_key_id          = var.fields.aws-sm.access_key_id
   secret_access_key      = var.fields.aws-sm.secret_access_key
   region                 = "us-east-1"
@@ -48,7 +48,7 @@ resource "vault_secrets_sync_azure_destination" "key" {
 
 resource "vault_secrets_sync_gcp_destination" "key" {
   name                   = "key"
-  granularity = "secret-path"
+  granularity            = "secret-path"
   credentials            = var.fields.gcp-sm.credentials
   project_id             = "mock-project"
   replication_locations  = ["us-west1", "us-east1"]
@@ -61,7 +61,7 @@ resource "vault_secrets_sync_gcp_destination" "key" {
 resource "vault_secrets_sync_gcp_destination" "federated" {
   provider                           = vault.federation
   name                               = "federated"
-  granularity = "secret-path"
+  granularity                        = "secret-path"
   service_account_email              = var.fields.federated.service_account_email
   identity_token_audience_wo         = var.fields.federated.identity_token_audience
   identity_token_audience_wo_version = 1
@@ -80,7 +80,7 @@ resource "vault_secrets_sync_github_apps" "sync" {
 
 resource "vault_secrets_sync_gh_destination" "app" {
   name                   = "app"
-  granularity = "secret-key"
+  granularity            = "secret-key"
   app_name               = vault_secrets_sync_github_apps.sync.name
   installation_id        = 77
   repository_owner       = "acme"
@@ -91,7 +91,7 @@ resource "vault_secrets_sync_gh_destination" "app" {
 
 resource "vault_secrets_sync_gh_destination" "token" {
   name                   = "token"
-  granularity = "secret-key"
+  granularity            = "secret-key"
   access_token           = var.fields.gh.access_token
   secrets_location       = "repository"
   repository_owner       = "acme"

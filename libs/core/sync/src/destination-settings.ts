@@ -43,7 +43,11 @@ export function shownDestination(destination: Destination): Infer<typeof DESTINA
   const { type, name, settings, purge } = destination;
   const { granularity, template } = namingOf(destination);
   const details: Record<string, unknown> = {};
-  const options: Record<string, unknown> = { granularity_level: granularity, secret_name_template: template };
+  const options: Record<string, unknown> = {
+    granularity_level: granularity,
+    secret_name_template: template,
+    disable_strict_networking: false,
+  };
   for (const [key, value] of Object.entries(settings)) {
     if (key === 'granularity') continue;
     if (key in optionFields || key === 'custom_tags') options[key] = value;

@@ -14,6 +14,7 @@ import {
   checkOptions,
   guardCredentials,
   mergeSettings,
+  namingOf,
   optionFields,
   shownDestination,
 } from './destination-settings.ts';
@@ -82,13 +83,16 @@ async function write(
     removedTags: removedTags.slice(-REMOVED_TAGS_MAX),
   };
   await checkOptions(context, after);
+  const restricts = sent.allowed_ports ?? sent.allowed_ipv4_addresses ?? sent.allowed_ipv6_addresses;
+  if (restricts && settings.disable_strict_networking && sent.disable_strict_networking === undefined)
+    context.warn('disable_strict_networking is still set: send false for the allowed addresses and ports to apply');
   await guardCredentials(context, declaration, { before: before?.settings, after: settings, sent });
   if (settings.identity_token_key) await deps.identity.requireTokenKey(namespace, settings.identity_token_key);
   await connections.validate(namespace, after);
   destinations.put(view, id, after);
   if (before && targets.length > 0) {
     requestRefresh(deps, context.transaction, `${namespace.id}/${id}`);
-    const naming = changedField(['secret_name_template', 'granularity'], before.settings, settings);
+    const naming = (['granularity', 'template'] as const).find((key) => namingOf(before)[key] !== namingOf(after)[key]);
     if (naming) context.warn(`the new ${naming} applies to an existing association once that is set again`);
   }
   return { data: shownDestination(after) };
