@@ -200,7 +200,8 @@ for (const type of TYPES)
       if (type === 'aws-sm') return;
       const before = await store.describe('a');
       mock.disable('a');
-      assert.deepEqual([await store.get('a'), await store.describe('a')], [undefined, before]);
+      assert.equal(await store.get('a'), undefined);
+      assert.deepEqual(await store.describe('a'), { ...before, version: `${before.version} disabled` });
     });
   });
 
@@ -223,7 +224,7 @@ describeStore('aws-sm', 'in particular', (name) => {
   it('encrypts, reports a failed replica, and deletes a replicated secret', async () => {
     store = open({ kms_key_id: 'main', replica_regions: { 'eu-west-1': 'other' } });
     mock.failingRegions = ['eu-west-1'];
-    await assert.rejects(store.put(name, 'value'), { code: 'outside-failed', message: /replica_regions: eu-west-1/ });
+    assert.match((await store.put(name, 'value')).incomplete, /replica_regions: eu-west-1/);
     mock.failingRegions = [];
     await store.put(name, 'value');
     const { kmsKey, replicas } = mock.secrets.get(name);
@@ -270,6 +271,8 @@ describeStore('gcp-sm', 'in particular', (name) => {
     await store.put(name, 'first');
     fail(['destroy'], 503, 'after');
     await assert.rejects(store.put(name, 'second'), { code: 'outside-failed' });
+    fail(['destroy'], 403);
+    assert.match((await store.put(name, 'second')).incomplete, /permissions/);
     mock.intercept();
     await store.put(name, 'third');
     assert.deepEqual(readable(), ['third']);

@@ -143,7 +143,7 @@ export class ImportPlan {
     if (!hasValues && stored.version > 0 && !overwrite)
       return {
         status: 'conflict',
-        reason: `${stored.values ? 'differs' : 'deleted'} in KV: -overwrite adds a version`,
+        reason: `${stored.values ? 'differs' : 'deleted'} in KV: -overwrite adds a version, and max_versions may drop the oldest`,
       };
     entry.change = { values, cas: hasValues ? undefined : stored.version };
     return { status: stored.version === 0 ? 'create' : 'update', ...(hasValues && { reason: 'tags only' }), warnings };

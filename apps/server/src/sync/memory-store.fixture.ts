@@ -21,6 +21,8 @@ export class MemoryStore implements SecretStore, SyncDestinationType {
   /** What it throws fails the call. */
   intercept: (call: StoreCall) => unknown = () => undefined;
   access: StoreAccess | undefined;
+  /** What `put` returns as `incomplete`. */
+  incomplete: string | undefined;
   readonly #clock: Clock;
   readonly #hasTags: boolean;
   #versions = 0;
@@ -64,7 +66,9 @@ export class MemoryStore implements SecretStore, SyncDestinationType {
   }
 
   put(name: string, write: SecretWrite): Promise<RemoteSecret> {
-    return this.#call('put', name, () => this.plant(name, write.value, write));
+    const stored = this.secrets.get(name);
+    if (stored) this.secrets.set(name, { ...stored, isDeleted: false });
+    return this.#call('put', name, () => ({ ...this.plant(name, write.value, write), incomplete: this.incomplete }));
   }
 
   remove(name: string): Promise<void> {

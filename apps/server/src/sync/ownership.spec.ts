@@ -54,11 +54,31 @@ describe.each(['aws-sm', 'gh'])("someone else's secret in %s", (type) => {
     expect(world.store.values).toEqual({ 'app-a': 'by hand' });
   });
 
+  it('includes a copy that was handed over', async () => {
+    await world.sync('app', { a: '1' });
+    expect((await world.association('remove', 'app', { 'keep-remote': true })).status).toBe(400);
+    expect((await world.association('remove', 'app', { keep_remote: true })).warnings).toEqual([like(/left.*app-a/)]);
+    world.store.plant('app-a', 'of the new owner');
+    await world.association('set', 'app');
+    expect(world.store.values).toEqual({ 'app-a': 'of the new owner' });
+  });
+
+  it('is told from a write that a leader change interrupted', async () => {
+    world.store.intercept = ({ method, phase }) =>
+      method === 'put' && phase === 'after' && new Promise(() => undefined);
+    await world.sync('app', { a: '1' });
+    await world.association('remove', 'app');
+    await world.restart();
+    expect([world.store.values, await world.records()]).toEqual([{}, []]);
+  });
+
   it('is told from a write whose response was lost', async () => {
     failWrites(new RequestError('outside-failed', 'timeout'), 'after');
     await world.sync('app', { a: '1' });
     await world.pass(HOUR_MS);
     expect(await world.statuses()).toEqual(['app a EXTERNAL_SERVICE_ERROR timeout']);
+    recover();
+    await world.pass(HOUR_MS);
     await world.association('remove', 'app');
     expect([world.store.values, await world.records()]).toEqual([{}, []]);
   });
@@ -89,6 +109,14 @@ describe.each(['aws-sm', 'gh'])('a copy that is changed in %s', (type) => {
     expect([world.store.values, await world.records()]).toEqual([{ 'app-a': 'edited' }, []]);
   });
 
+  it('is not deleted after a write with an unknown outcome', async () => {
+    failWrites(new RequestError('outside-failed'));
+    await world.put('app', { b: 'new' });
+    world.store.plant('app-b', 'edited');
+    await world.association('remove', 'app');
+    expect(world.store.values).toEqual({ 'app-a': 'edited', 'app-b': 'edited' });
+  });
+
   it('shows in a preview, which changes nothing', async () => {
     await world.must('sys/sync/config', { disabled: true });
     await world.put('app', { a: '1', b: 'new', d: '4', e: '5' });
@@ -100,6 +128,19 @@ describe.each(['aws-sm', 'gh'])('a copy that is changed in %s', (type) => {
     expect((await actions({ adopt: true }))[3]).toBe('adopt');
     expect([world.store.values, world.backend.appliedIndex()]).toEqual(before);
   });
+});
+
+it('a deleted copy does not stay recovered if its new value is not written', async () => {
+  world = await SyncWorld.start();
+  await world.sync('app', { a: 'deleted' });
+  await world.must('kv/data/app', {}, 'delete');
+  failWrites(badRequest('denied'));
+  await world.put('app', { a: 'new' });
+  expect(world.store.values).toEqual({});
+  failWrites(new RequestError('outside-failed'));
+  await world.pass(10_000);
+  await world.must('kv/data/app', {}, 'delete');
+  expect([world.store.values, await world.statuses()]).toEqual([{}, ['app UNSYNCED']]);
 });
 
 describe('colliding names', () => {
@@ -145,7 +186,7 @@ describe('copies that are newer than a restored state', () => {
   ])('survive %s until their secret is written', async (_, mark) => {
     await world.restart(mark);
     await world.restart();
-    await world.must('sys/sync/config', { disabled: false });
+    await world.must('sys/sync/config', {}, 'delete');
     world.store.calls.length = 0;
     await world.pass(HOUR_MS);
     expect([world.store.calls, await world.statuses()]).toEqual([[], ['newer a UNKNOWN', 'same a UNKNOWN']]);
@@ -155,6 +196,16 @@ describe('copies that are newer than a restored state', () => {
     expect(world.store.values['newer-a']).toBe('new');
     await world.put('newer', { a: 'newest' });
     expect(world.store.values['newer-a']).toBe('newest');
+  });
+
+  it('are reported as unknown where that state has no record of them', async () => {
+    await world.must('kv/data/same', {}, 'delete');
+    await world.restart(Uint8Array.of(1, 0));
+    await world.must('sys/sync/resume', { overwrite: true });
+    await world.association('set', 'same');
+    expect(await world.statuses()).toEqual(['newer a SYNCED', like(/^same UNKNOWN .*look for one/)]);
+    for (const name of ['newer', 'same'])
+      expect((await world.association('remove', name)).warnings).toEqual([like(/look for one/)]);
   });
 
   it('are overwritten if the operator says so', async () => {

@@ -164,6 +164,16 @@ describe('a failure', () => {
     expect(await world.statuses()).toEqual(['x a SYNCED', 'y a SYNCED']);
   });
 
+  it('after the write adds no more versions until the association is set again', async () => {
+    world.store.incomplete = 'no replica';
+    await world.sync('app', { a: '1' });
+    world.store.incomplete = undefined;
+    await world.pass(HOUR_MS);
+    expect(await world.statuses()).toEqual([like(/^app a CLIENT_SIDE_ERROR no replica/)]);
+    await world.association('set', 'app');
+    expect(await world.statuses()).toEqual(['app a SYNCED']);
+  });
+
   it('to read the secret deletes nothing', async () => {
     await world.sync('app', { a: 'x'.repeat(90), b: 'x'.repeat(90) });
     const [key = ''] = (await world.backend.keys({ from: '', to: '~' })).filter((each) => each.includes('/versions/'));

@@ -44,6 +44,7 @@ describe('syncing a secret counts as reading it', () => {
     const token = await world.tokenWith('path "kv/data/app" { capabilities = ["deny"] }');
     expect(await world.rows(token)).toMatchObject([{ secret_name: 'open' }]);
     expect((await world.must('sys/sync/associations/', {}, 'list', token)).data.keys).toEqual(['kv/open']);
+    expect((await world.call(world.path, { purge: true }, 'delete', token)).status).toBe(403);
     for (const mount of ['kv', (await world.rows())[0]?.accessor ?? ''])
       expect((await world.call(`sys/sync/associations/${mount}/app`, {}, 'read', token)).status).toBe(403);
   });

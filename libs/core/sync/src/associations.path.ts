@@ -1,7 +1,16 @@
 import type { CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { backoffMs, sleep, trustedMs } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import {
+  ROOT_NAMESPACE,
+  RequestError,
+  badRequest,
+  definePath,
+  field,
+  returns,
+  schema,
+  unknownParameters,
+} from '@coffer/sdk';
 import type { FieldValues, Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { forget, markPending, readAssociation, readConfig } from './association-store.ts';
 import type { SyncDeps } from './deps.ts';
@@ -13,7 +22,7 @@ import { DEFAULT_CONFIG, config, destinations, readerIn, sourceId, sources, view
 import type { Association, Destination, Target } from './records.ts';
 import { checkType, destinationFields, sourceFields, viewOf } from './route-fields.ts';
 import { authorizeSource, mountOf, readSource, sentAccessor } from './source.ts';
-import { ASSOCIATIONS, addRows } from './status.ts';
+import { ASSOCIATIONS, UNKNOWN_COPIES, addRows, externalNames } from './status.ts';
 import type { Rows } from './status.ts';
 import type { SyncService } from './sync-service.ts';
 
@@ -33,7 +42,7 @@ const setFields = {
   adopt: field.bool('Overwrite existing secrets of the same names, and manage them from then on.', { default: false }),
 };
 
-type Proposal = Omit<PlanInput, 'connection' | 'mayBeStale'>;
+type Proposal = Omit<PlanInput, 'connection' | 'mayBeStale' | 'nowMs'>;
 
 async function destinationOf(context: CoreRequestContext, type: string, name: string): Promise<Destination> {
   const found = await destinations.get(viewOf(context), `${checkType(type)}/${name}`);
@@ -59,14 +68,15 @@ async function propose(
   if (!value && !before) throw badRequest(`secret_name: there is no secret "${secretName}" in ${mount.prefix}`);
   const naming = namingOf(destination);
   const association: Association = {
-    ...(before ?? { ...UNSYNCED, id: deps.random.uuid(), revision: 0, dueKey: '', updatedMs: nowMs }),
+    ...(before ?? { ...UNSYNCED, id: deps.random.uuid(), revision: 0, dueKey: '', createdMs: nowMs, updatedMs: nowMs }),
     ...naming,
     mountUuid,
     mountPath: mount.prefix,
     adopt: fields.adopt ? keysOf(naming, value) : [],
     isRemoving: false,
     checkMs: 0,
-    verifiedMs: nowMs,
+    verifiedMs: before && !value ? before.verifiedMs : nowMs,
+    copies: before?.copies.map((copy) => (copy.incomplete ? { ...copy, digest: undefined } : copy)) ?? [],
   };
   return { namespace, target, destination, association, value };
 }
@@ -101,12 +111,47 @@ async function outcome(
     current = await readAssociation(barrier, target);
   }
   const nowMs = clock.nowMs();
-  current ??= { ...association, ...UNSYNCED, isRemoving: true, updatedMs: nowMs, verifiedMs: nowMs };
+  const verifiedMs = association.copies.length > 0 ? nowMs : association.verifiedMs;
+  current ??= { ...association, ...UNSYNCED, isRemoving: true, updatedMs: nowMs, verifiedMs };
   const rows: Rows = {};
   addRows(rows, { target, association: current, mount: mountOf(service.deps, target), config: stored });
   if (current.isPending) context.warn(paused ?? 'the destination has not been updated yet: sync continues');
   else for (const message of new Set(current.failures.map((failure) => failure.message))) context.warn(message);
   return { data: { store_type: destination.type, store_name: destination.name, associated_secrets: rows } };
+}
+
+const removeFields = {
+  ...destinationFields,
+  ...sourceFields,
+  keep_remote: field.bool('Leave the copies at the destination.', { default: false }),
+};
+
+async function remove(
+  service: SyncService,
+  fields: FieldValues<typeof removeFields>,
+  context: CoreRequestContext,
+): Promise<ResponseOf<typeof response>> {
+  const [{ deps }, { transaction, request }, { type, name }] = [service, context, fields];
+  // A misspelt keep_remote must not delete the copies.
+  if (unknownParameters(request.data, removeFields).length > 0)
+    throw badRequest('unknown parameter: expected only mount, secret_name and keep_remote');
+  const destination = await destinationOf(context, type, name);
+  const source = { accessor: sentAccessor(deps, context, fields), secretName: fields.secret_name };
+  const target: Target = { namespaceId: request.namespace.id, destination: `${type}/${name}`, ...source };
+  const association = await readAssociation(transaction, target);
+  const empty = { store_type: type, store_name: name, associated_secrets: {} };
+  if (!association)
+    return {
+      data: empty,
+      warnings: ['there is no such association; if its mount is gone, send the accessor as mount'],
+    };
+  const sinceMs = association.granularity === 'secret-key' ? association.createdMs : association.verifiedMs;
+  if (sinceMs < (await readConfig(transaction)).rolledBackMs) context.warn(UNKNOWN_COPIES);
+  if (fields.keep_remote || association.copies.length === 0) await forget(transaction, target, association);
+  else markPending(transaction, target, { ...association, isRemoving: true }, trustedMs(deps.clock));
+  const left = fields.keep_remote ? externalNames(association) : [];
+  if (left.length > 0) return { data: empty, warnings: [`left at the destination: ${left.join(', ')}`] };
+  return { afterCommit: () => outcome(service, context, { target, destination, association }) };
 }
 
 const CHANGE = {
@@ -122,7 +167,8 @@ async function preview(
   signal: AbortSignal,
 ): Promise<Infer<typeof CHANGE>[]> {
   const { namespace, destination } = proposal;
-  const input = { ...proposal, mayBeStale: false, connection: await connections.get(namespace, destination) };
+  const connection = await connections.get(namespace, destination);
+  const input = { ...proposal, connection, mayBeStale: false, nowMs: deps.clock.nowMs() };
   const [changes, failed]: [Infer<typeof CHANGE>[], Item[]] = [[], []];
   for (const item of await itemsOf(input)) {
     if (awaitsReplacement(item, failed)) continue;
@@ -182,11 +228,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
   }),
   definePath('sync/destinations/:type/:name/associations/remove', {
     ...traits,
-    fields: {
-      ...destinationFields,
-      ...sourceFields,
-      keep_remote: field.bool('Leave the copies at the destination.', { default: false }),
-    },
+    fields: removeFields,
     help: {
       synopsis: 'Stops syncing a secret to a destination, and deletes its copies.',
       description: 'If the mount is gone, send its accessor as mount.',
@@ -194,21 +236,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
     update: {
       summary: 'Remove an association',
       response,
-      handler: async (service: SyncService, fields, context) => {
-        const [core, { deps }, { type, name, secret_name: secretName }] = [coreContext(context), service, fields];
-        const destination = await destinationOf(core, type, name);
-        const namespaceId = context.request.namespace.id;
-        const accessor = sentAccessor(deps, core, fields);
-        const target: Target = { namespaceId, destination: `${type}/${name}`, accessor, secretName };
-        const association = await readAssociation(core.transaction, target);
-        if (!association) {
-          const warnings = ['there is no such association; if its mount is gone, send the accessor as mount'];
-          return { data: { store_type: type, store_name: name, associated_secrets: {} }, warnings };
-        }
-        if (fields.keep_remote || association.copies.length === 0) await forget(core.transaction, target, association);
-        else markPending(core.transaction, target, { ...association, isRemoving: true }, trustedMs(deps.clock));
-        return { afterCommit: () => outcome(service, core, { target, destination, association }) };
-      },
+      handler: (service: SyncService, fields, context) => remove(service, fields, coreContext(context)),
     },
   }),
 ];

@@ -85,9 +85,10 @@ export class Attempt {
       value = await transactor.run((tx) => readSource(this.#deps, tx, mount, target.secretName));
     }
     this.#expiresMs = value?.expiresMs ?? Infinity;
-    const { rolledBackMs } = await readConfig(barrier);
-    const mayBeStale = Math.max(association.verifiedMs, value?.changedMs ?? 0) < rolledBackMs;
-    return { ...this.#start, value, mayBeStale, connection: await connections.get(namespace, destination) };
+    const { rolledBackMs, overwritesNewer } = await readConfig(barrier);
+    const mayBeStale = !overwritesNewer && Math.max(association.verifiedMs, value?.changedMs ?? 0) < rolledBackMs;
+    const connection = await connections.get(namespace, destination);
+    return { ...this.#start, value, mayBeStale, connection, nowMs: this.#deps.clock.nowMs() };
   }
 
   async #converge(input: PlanInput): Promise<void> {
@@ -107,6 +108,8 @@ export class Attempt {
         this.#fail(error, item);
       }
     }
+    for (const copy of this.#copies.values())
+      if (copy.incomplete) this.#fail(badRequest(`${copy.incomplete}; then set the association again`), copy);
   }
 
   async #write(input: PlanInput, item: Item, write: NonNullable<Item['write']>, step: Step): Promise<void> {
@@ -117,17 +120,28 @@ export class Attempt {
       this.#deps.log.warn('a synced secret was changed at the destination; overwriting it', this.#logged({ name }));
     }
     const identity = { key, name, driftMs: action === 'overwrite' ? nowMs : copy?.driftMs };
-    const foreignVersion = action === 'adopt' ? remote?.version : undefined;
-    const unwritten = { ...copy, ...identity, createdMs: remote?.createdMs, foreignVersion, digest: undefined };
+    const recovers = remote?.isDeleted === true && action !== 'adopt';
+    const unwritten: Copy = {
+      ...identity,
+      version: copy?.version,
+      inFlight: copy?.inFlight,
+      createdMs: remote?.createdMs,
+      foreignVersion: action === 'adopt' ? remote?.version : undefined,
+      recoveredVersion: recovers ? remote.version : copy?.recoveredVersion,
+    };
+    const inDoubt: Copy = { ...unwritten, inFlight: 'write', creatingMs: remote ? undefined : nowMs };
     await auditPush(this.#deps, input, { operation: 'update', name }, async () => {
-      await this.#begin({ ...unwritten, inFlight: 'write', creatingMs: remote ? undefined : nowMs });
+      await this.#begin({ ...inDoubt, sentMs: nowMs });
       try {
-        const { version, createdMs } = await input.connection.call(this.#signal, (store, signal) =>
+        const { version, createdMs, incomplete } = await input.connection.call(this.#signal, (store, signal) =>
           store.put(name, write, remote, signal),
         );
-        this.#copies.set(name, { ...identity, version, createdMs, digest: write.digest });
+        this.#copies.set(name, { ...identity, version, createdMs, incomplete, digest: write.digest });
       } catch (error) {
-        if (hasCode(error, 'bad-request', 'quota-exceeded')) this.#copies.set(name, unwritten);
+        this.#copies.set(name, hasCode(error, 'bad-request', 'quota-exceeded') ? unwritten : inDoubt);
+        // Otherwise the value that was deleted would be readable again.
+        if (recovers && hasCode(error, 'bad-request'))
+          await input.connection.call(this.#signal, (store, signal) => store.remove(name, signal));
         throw error;
       }
     });
@@ -201,12 +215,13 @@ export class Attempt {
       adopt: result.adopt.filter((key) => failures.some((failure) => failure.key === undefined || failure.key === key)),
       // An earlier request with an unknown outcome may still arrive, and undo this attempt.
       checkMs: association.copies.some(({ inFlight }) => inFlight) ? Math.min(checkMs, nowMs + MINUTE_MS) : checkMs,
-      verifiedMs: isVerified ? updatedMs : result.verifiedMs,
+      // Without a name to look at, nothing was learned about the destination.
+      verifiedMs: isVerified && copies.length + association.copies.length > 0 ? updatedMs : result.verifiedMs,
       updatedMs: isSame ? association.updatedMs : updatedMs,
     };
   }
 
-  #fail(error: unknown, item?: Item): void {
+  #fail(error: unknown, item?: Pick<Item, 'key'>): void {
     const known = error instanceof RequestError ? error : undefined;
     const message = known?.message.slice(0, MESSAGE_LENGTH_MAX) ?? 'internal error: see the log of the active node';
     this.#failures.push({ key: item?.key, status: (known && STATUSES[known.code]) ?? 'INTERNAL_VAULT_ERROR', message });

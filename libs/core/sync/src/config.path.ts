@@ -59,6 +59,14 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
     target: (_service, _fields, context) => readConfig(coreContext(context).transaction),
     update: { summary: 'Configure secrets sync', response, handler: write },
     patch: { summary: 'Change the configuration of secrets sync', response, handler: write },
+    delete: {
+      summary: 'Reset the configuration of secrets sync',
+      response: returns.empty,
+      handler: async (service: SyncService, _fields, context): Promise<undefined> => {
+        if (await config.get(viewOf(context)))
+          await write(service, { disabled: false, queue_capacity: DEFAULT_CONFIG.queueCapacity }, context);
+      },
+    },
   }),
   definePath('sync/resume', {
     fields: {
@@ -73,11 +81,11 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
       response,
       handler: async (service: SyncService, { overwrite }, context) => {
         const { transaction } = coreContext(context);
-        const after = {
-          ...(await readConfig(transaction)),
-          pausedBy: undefined,
-          ...(overwrite && { rolledBackMs: 0 }),
-        };
+        if (service.deps.effects?.pause() === 'drill')
+          throw badRequest('first end the disaster recovery drill, or release the restore hold');
+        const { wasDrill, ...before } = await readConfig(transaction);
+        const rolledBackMs = wasDrill ? context.nowMs : before.rolledBackMs;
+        const after = { ...before, rolledBackMs, pausedBy: undefined, overwritesNewer: overwrite };
         config.put(viewOf(context), after);
         requestRefresh(service.deps, transaction, ALL_DESTINATIONS);
         const reason = service.pauseReason(after);

@@ -23,7 +23,7 @@ import { destinations, parseSourceId, sources } from './records.ts';
 import type { Destination, Target } from './records.ts';
 import { changeEach, requestRefresh } from './refresh.ts';
 import { checkName, checkType, destinationFields, viewOf } from './route-fields.ts';
-import { mountOf, requireRead } from './source.ts';
+import { isRestricted, mountOf, requireRead } from './source.ts';
 import type { SyncService } from './sync-service.ts';
 
 /** In one namespace. */
@@ -107,8 +107,13 @@ async function remove(
   const [{ deps }, view, namespaceId] = [service, viewOf(context), context.request.namespace.id];
   const before = await destinations.get(view, id);
   if (!before) return undefined;
-  const count = String((await associatedWith(context, id)).length);
-  if (count === '0') {
+  const targets = await associatedWith(context, id);
+  await forEachSharing(targets, (target) => {
+    if (isRestricted(context, mountOf(deps, target), target.secretName))
+      throw new RequestError('permission-denied', 'permission denied: a policy restricts a secret of the destination');
+  });
+  const count = String(targets.length);
+  if (targets.length === 0) {
     destinations.delete(view, id);
     service.connections.close(namespaceId, id);
     return undefined;

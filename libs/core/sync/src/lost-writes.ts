@@ -7,7 +7,11 @@ function lostAssociation({ name, change }: LostRecord): LostObject | undefined {
   if (change === 'changed') return undefined;
   const object = { type: 'sync-association', name, change };
   return change === 'created'
-    ? { ...object, impact: 'external', remedy: 'Set it again, or delete its copies at the destination.' }
+    ? {
+        ...object,
+        impact: 'external',
+        remedy: 'Set it again with adopt=true, or delete its copies at the destination.',
+      }
     : { ...object, impact: 'access', remedy: 'Remove it again, or the destination receives later values.' };
 }
 

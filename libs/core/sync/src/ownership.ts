@@ -7,14 +7,14 @@ import type { Copy } from './records.ts';
 export const ACTIONS = ['none', 'create', 'update', 'overwrite', 'adopt', 'delete', 'release'] as const;
 export type Action = (typeof ACTIONS)[number];
 
-/** How long after a write began the store may date the secret that it created. It also covers clock skew. */
-const CREATION_WINDOW_MS = 60_000;
+/** For how long a change at the destination is attributed to a write with an unknown outcome. Covers clock skew. */
+const WINDOW_MS = 60_000;
 
 export interface NameState {
   readonly name: string;
   readonly copy: Copy | undefined;
   readonly remote: RemoteSecret | undefined;
-  /** The association's tag: `<destination>-<secret>`, both hashed. */
+  /** The association's tag: `<destination>-<association>`, both hashed. */
   readonly owner: string;
   /** The source is from before a restore or a promotion, so the destination may have a newer value. */
   readonly mayBeStale: boolean;
@@ -24,8 +24,7 @@ function isOwn({ copy, owner }: NameState, remote: RemoteSecret): boolean {
   if (remote.version === copy?.foreignVersion) return false;
   if (remote.createdMs !== undefined)
     return (
-      remote.createdMs === copy?.createdMs ||
-      Math.abs(remote.createdMs - (copy?.creatingMs ?? Infinity)) < CREATION_WINDOW_MS
+      remote.createdMs === copy?.createdMs || Math.abs(remote.createdMs - (copy?.creatingMs ?? Infinity)) < WINDOW_MS
     );
   if (remote.owner === undefined) return remote.version === copy?.version;
   // A deleted copy reserves its name for weeks, which must not block the secret that takes its place.
@@ -55,13 +54,13 @@ export function actionToWrite(state: NameState, digest: string, mayAdopt: boolea
 }
 
 /** @throws RequestError `bad-request` if deleting the copy would lose a value that someone else wrote */
-export function actionToDelete(state: NameState): Action {
+export function actionToDelete(state: NameState, nowMs: number): Action {
   const { name, copy, remote } = state;
   if (!copy || !remote || remote.isDeleted || !isOwn(state, remote)) return 'release';
-  const isUnconfirmed = copy.inFlight === 'write' && !state.mayBeStale;
-  if (remote.version === copy.version || remote.version === '' || isUnconfirmed) return 'delete';
+  const wasInterrupted = nowMs - (copy.sentMs ?? -Infinity) < WINDOW_MS && !state.mayBeStale;
+  if ([copy.version, copy.recoveredVersion, ''].includes(remote.version) || wasInterrupted) return 'delete';
   throw badRequest(
-    `"${name}" was changed at the destination, so it was not deleted: delete it there, or remove the association ` +
-      'with keep_remote=true',
+    `"${name}" ${copy.inFlight === 'write' ? 'may have been' : 'was'} changed at the destination, so it was not ` +
+      'deleted: delete it there, or remove the association with keep_remote=true',
   );
 }

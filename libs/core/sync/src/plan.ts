@@ -25,6 +25,7 @@ export interface PlanInput {
   readonly value: SyncedValue | undefined;
   /** See `NameState`. */
   readonly mayBeStale: boolean;
+  readonly nowMs: number;
 }
 
 /** One name at the destination. With neither `write` nor `error`, its copy is obsolete. */
@@ -43,8 +44,8 @@ export interface Step {
 
 export const shortHash = (...parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts)).slice(0, 24);
 
-const ownerOf = ({ destination, target }: PlanInput): string =>
-  `${destination.owner}-${shortHash(destination.owner, sourceId(target))}`;
+const ownerOf = ({ destination, association }: PlanInput): string =>
+  `${destination.owner}-${shortHash(association.id)}`;
 
 /** The keys that get a copy. @throws RequestError `bad-request` if there are too many */
 export function keysOf({ granularity }: Pick<Association, 'granularity'>, value: SyncedValue | undefined): SubKey[] {
@@ -120,5 +121,5 @@ export async function stepOf(input: PlanInput, item: Item, view: ReadableView, s
   const remote = await input.connection.call(signal, (store, limit) => store.describe(name, limit));
   const state = { name, copy, remote, owner: ownerOf(input), mayBeStale: input.mayBeStale };
   const mayAdopt = input.association.adopt.includes(key);
-  return { remote, action: write ? actionToWrite(state, write.digest, mayAdopt) : actionToDelete(state) };
+  return { remote, action: write ? actionToWrite(state, write.digest, mayAdopt) : actionToDelete(state, input.nowMs) };
 }

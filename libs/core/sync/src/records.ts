@@ -23,6 +23,10 @@ export interface Config {
   readonly pausedBy?: 'restore' | 'promotion' | undefined;
   /** When the state last went back in time. Until a copy is verified again, it may be newer than its source. */
   readonly rolledBackMs: number;
+  /** The pause began in a drill, whose writes are no newer than what the real cluster has synced meanwhile. */
+  readonly wasDrill?: boolean;
+  /** The operator has chosen to overwrite such copies. */
+  readonly overwritesNewer?: boolean;
 }
 
 export const DEFAULT_CONFIG: Config = { disabled: false, queueCapacity: 1_000_000, rolledBackMs: 0 };
@@ -96,10 +100,16 @@ export interface Copy {
   readonly digest?: string | undefined;
   /** Stored before the request is sent, and kept while its outcome is unknown. */
   readonly inFlight?: 'write' | 'delete' | undefined;
+  /** When that write began, unless its attempt has ended: so only a leader change leaves it. */
+  readonly sentMs?: number | undefined;
   /** When that write began, if the name was free. */
   readonly creatingMs?: number | undefined;
   /** During an adoption: the version that someone else wrote. */
   readonly foreignVersion?: string | undefined;
+  /** The version of the deleted copy that the write recovers first. */
+  readonly recoveredVersion?: string | undefined;
+  /** See `WrittenSecret`. */
+  readonly incomplete?: string | undefined;
   /** When a change at the destination was last found. */
   readonly driftMs?: number | undefined;
 }
@@ -116,6 +126,7 @@ export interface Failure {
 export interface Association extends Naming {
   /** Differs from that of an earlier association of the same secret and destination. */
   readonly id: string;
+  readonly createdMs: number;
   readonly mountUuid: string;
   /** When it was set: moving the mount renames no copy. */
   readonly mountPath: string;

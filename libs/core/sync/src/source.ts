@@ -1,6 +1,6 @@
 /* Finds, authorizes and reads the secret of an association. */
 import type { CoreRequestContext, IndirectAccess, LiveMount } from '@coffer/core-api';
-import { forbids, isVisible, requireAccess } from '@coffer/core-authorizer';
+import { isVisible, permits, requireAccess } from '@coffer/core-authorizer';
 import { ReadOnlyMountView, heldError, isHeld } from '@coffer/core-records';
 import { asFolder, trustedMs, withoutSlashes } from '@coffer/kernel';
 import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
@@ -78,11 +78,11 @@ export async function authorizeSource(
   return mount;
 }
 
-/** Whether a policy denies the caller this secret. Statuses, which show its name and keys, then omit it. */
-export function isDenied(context: CoreRequestContext, mount: LiveMount | undefined, name: string): boolean {
+/** Whether a policy denies or restricts reading it. Statuses, which show its name and keys, then omit it. */
+export function isRestricted(context: CoreRequestContext, mount: LiveMount | undefined, name: string): boolean {
   if (!mount?.type.syncSource) return false;
   const path = mount.prefix + mount.type.syncSource.readPath(name);
-  return forbids(context, { namespace: context.request.namespace, path, operation: 'read' });
+  return !permits(context, { namespace: context.request.namespace, path, operation: 'read', only: 'restrictions' });
 }
 
 /** The accessor of the mount that a request names: by its path, or by the accessor itself. @throws RequestError */
@@ -90,7 +90,7 @@ export function sentAccessor(deps: SyncDeps, context: CoreRequestContext, sent: 
   // Encoded, so that no part of it is taken for the name of the secret.
   const accessor = sentMount(deps, context, sent)?.entry.accessor ?? withoutSlashes(sent.mount).replaceAll('/', '%2F');
   const mount = mountOf(deps, { namespaceId: context.request.namespace.id, accessor });
-  if (isDenied(context, mount, sent.secret_name)) throw new RequestError('permission-denied');
+  if (isRestricted(context, mount, sent.secret_name)) throw new RequestError('permission-denied');
   if (mount && mount.prefix !== asFolder(sent.mount)) throw badRequest('mount: expected the path of the mount');
   return accessor;
 }

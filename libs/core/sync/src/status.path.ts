@@ -6,13 +6,13 @@ import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idPages, readAssociation, readConfig, targetPages } from './association-store.ts';
 import { destinations, parseSourceId, readerIn, sourceId, sources } from './records.ts';
 import { checkType, destinationFields, sourceFields, viewOf } from './route-fields.ts';
-import { isDenied, mountOf, sentAccessor } from './source.ts';
+import { isRestricted, mountOf, sentAccessor } from './source.ts';
 import type { SentSource } from './source.ts';
 import { ASSOCIATIONS, OUTCOME, addRows, externalNames, outcomeOf } from './status.ts';
 import type { Rows } from './status.ts';
 import type { SyncService } from './sync-service.ts';
 
-const OMITTED = 'associations of secrets that your policies deny are omitted';
+const OMITTED = 'associations of secrets that your policies deny or restrict are omitted';
 
 const traits = { rootNamespaceOnly: false, harmless: 'reads' } as const;
 
@@ -44,7 +44,7 @@ async function ofDestination(
       if (limit > 0 && count === limit) return page(last);
       const association = await readAssociation(barrier, target);
       const mount = mountOf(service.deps, target, association);
-      if (isDenied(coreContext(context), mount, target.secretName)) hasOmitted = true;
+      if (isRestricted(coreContext(context), mount, target.secretName)) hasOmitted = true;
       else if (association) {
         addRows(rows, { target, association, mount, config });
         [count, last] = [count + 1, sourceId(target)];
@@ -105,7 +105,7 @@ async function listSecrets(
       const { accessor, secretName } = parseSourceId(id);
       const mount = mountOf(deps, { namespaceId, accessor });
       const prefix = mount?.prefix ?? `${accessor}/`;
-      if (isDenied(coreContext(context), mount, secretName)) hasOmitted = true;
+      if (isRestricted(coreContext(context), mount, secretName)) hasOmitted = true;
       else {
         info[prefix + secretName] = [{ mount: prefix, secret_path: secretName }];
         count += (await sources.get(view, id))?.length ?? 0;

@@ -41,9 +41,15 @@ export interface Shown {
 export const externalNames = ({ copies }: Association): string[] =>
   copies.filter(({ version, inFlight }) => version !== undefined || inFlight).map(({ name }) => name);
 
-function failureOf({ association, mount }: Shown, key: SubKey | undefined): Failure | undefined {
+export const UNKNOWN_COPIES =
+  'a restore or a promotion may have lost the record of a copy: look for one at the destination, and delete it there';
+
+function failureOf({ association, mount, config }: Shown, key: SubKey | undefined): Failure | undefined {
   if (!mount && !association.isRemoving) return { status: 'CLIENT_SIDE_ERROR', message: MOUNT_GONE };
-  return association.failures.find((failure) => key === undefined || failure.key === undefined || failure.key === key);
+  const { copies, failures, verifiedMs } = association;
+  if (copies.length + failures.length === 0 && verifiedMs < config.rolledBackMs)
+    return { status: 'UNKNOWN', message: UNKNOWN_COPIES };
+  return failures.find((failure) => key === undefined || failure.key === undefined || failure.key === key);
 }
 
 /** @param key undefined for all copies together */

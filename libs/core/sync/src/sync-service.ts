@@ -94,10 +94,16 @@ export class SyncService implements SecretsSync {
 
   /** Call it before `activate`, if the state may lack writes that were synced. @throws StorageError */
   async pauseAfter(pausedBy: NonNullable<Config['pausedBy']>): Promise<void> {
-    const { barrier, transactor, clock, log } = this.deps;
+    const { barrier, transactor, clock, log, effects } = this.deps;
     if ((await barrier.list(DUE_PREFIX, { limit: 1 })).length === 0) return;
     await transactor.run(async (tx) =>
-      config.put(viewIn(tx, ROOT_NAMESPACE.id), { ...(await readConfig(tx)), pausedBy, rolledBackMs: clock.nowMs() }),
+      config.put(viewIn(tx, ROOT_NAMESPACE.id), {
+        ...(await readConfig(tx)),
+        pausedBy,
+        rolledBackMs: clock.nowMs(),
+        overwritesNewer: false,
+        wasDrill: effects?.pause() === 'drill',
+      }),
     );
     log.warn(PAUSES[pausedBy]);
   }

@@ -3,7 +3,7 @@ import type { JsonObject } from './request.ts';
 
 /** What an external store tells of a secret without its value. */
 export interface RemoteSecret {
-  /** Changes with each new value, and when the secret is created again. Empty if it has no value. */
+  /** Changes with each new or disabled value, and when the secret is created again. Empty if it has no value. */
   readonly version: string;
   /** The `owner` of the last `put`, from its tag. */
   readonly owner?: string | undefined;
@@ -11,6 +11,11 @@ export interface RemoteSecret {
   readonly createdMs?: number | undefined;
   /** It is deleted, but can be recovered, and its name is reserved. */
   readonly isDeleted?: boolean | undefined;
+}
+
+export interface WrittenSecret extends RemoteSecret {
+  /** Why the store rejected a step after the write, such as replication. Retries would only pile up versions. */
+  readonly incomplete?: string | undefined;
 }
 
 export interface SecretWrite {
@@ -38,7 +43,12 @@ export interface SecretStore {
    *
    * @param existing the result of `describe`. If undefined, a store that can do so refuses to overwrite
    */
-  put(name: string, write: SecretWrite, existing: RemoteSecret | undefined, signal: AbortSignal): Promise<RemoteSecret>;
+  put(
+    name: string,
+    write: SecretWrite,
+    existing: RemoteSecret | undefined,
+    signal: AbortSignal,
+  ): Promise<WrittenSecret>;
   /** Recoverably where the store allows it. Succeeds if the secret is gone already. */
   remove(name: string, signal: AbortSignal): Promise<void>;
   close(): void;

@@ -30,6 +30,18 @@ export const afterWrite = <T>(steps: Promise<T>): Promise<T> =>
     throw new RequestError('outside-failed', `the value was written, but a later step failed: ${messageOf(error)}`);
   });
 
+/** As `afterWrite`, for steps that the store may reject for good. @returns `WrittenSecret.incomplete` */
+export const rejectionAfterWrite = (steps: Promise<void>): Promise<{ readonly incomplete?: string }> =>
+  afterWrite(
+    steps.then(
+      () => ({}),
+      (error: unknown) => {
+        if (!(error instanceof RequestError && error.code === 'bad-request')) throw error;
+        return { incomplete: `the value was written, but a later step was rejected: ${error.message}` };
+      },
+    ),
+  );
+
 /** Takes the owner tag off an adopted secret again if the store has rejected the value. */
 export const undoIfRejected = <T>(write: Promise<T>, undo: () => Promise<unknown>): Promise<T> =>
   write.catch(async (error: unknown) => {

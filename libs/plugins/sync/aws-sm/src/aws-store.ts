@@ -5,8 +5,8 @@ import type {
   ReplicationStatusType,
   Tag,
 } from '@aws-sdk/client-secrets-manager';
-import { RequestError } from '@coffer/sdk';
-import type { RemoteSecret, SecretWrite, StoreAccess } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { RemoteSecret, SecretWrite, StoreAccess, WrittenSecret } from '@coffer/sdk';
 import type { AwsDestination, ListedSecret, ReadableStore } from '@coffer/secret-store';
 import {
   OWNER_TAG,
@@ -14,6 +14,7 @@ import {
   checkTags,
   ignoring,
   listedSecret,
+  rejectionAfterWrite,
   tagsAfter,
   undoIfRejected,
   withBackoff,
@@ -62,11 +63,11 @@ class AwsStore implements ReadableStore {
     write: SecretWrite,
     existing: RemoteSecret | undefined,
     signal: AbortSignal,
-  ): Promise<RemoteSecret> {
+  ): Promise<WrittenSecret> {
     const version = await (existing ? this.#update(name, write, existing, signal) : this.#create(name, write, signal));
     if (!version) throw new RequestError('outside-failed', 'AWS Secrets Manager: the response has no VersionId');
-    if (this.#replicas.length > 0) await afterWrite(this.#replicate(name, signal));
-    return { version, owner: write.owner, isDeleted: false };
+    const rejection = this.#replicas.length > 0 && (await rejectionAfterWrite(this.#replicate(name, signal)));
+    return { version, owner: write.owner, isDeleted: false, ...rejection };
   }
 
   async remove(SecretId: string, abortSignal: AbortSignal): Promise<void> {
@@ -145,6 +146,6 @@ class AwsStore implements ReadableStore {
     if (AddReplicaRegions.length === 0) return;
     const result = await call(this.#aws.replicateSecretToRegions({ SecretId, AddReplicaRegions }, { abortSignal }));
     const failed = result.ReplicationStatus?.find(hasFailed);
-    if (failed) throw new Error(`replica_regions: ${failed.Region ?? ''}: ${failed.StatusMessage ?? 'failed'}`);
+    if (failed) throw badRequest(`replica_regions: ${failed.Region ?? ''}: ${failed.StatusMessage ?? 'failed'}`);
   }
 }

@@ -112,7 +112,8 @@ class AzureStore implements ReadableStore {
   }
 
   #remote(secret: JsonObject, isDeleted: boolean): RemoteSecret {
-    return { version: this.#idOf(secret), owner: tagsOf(secret)[OWNER_TAG], isDeleted };
+    const version = this.#idOf(secret) + (isDisabled(secret) ? ' disabled' : '');
+    return { version, owner: tagsOf(secret)[OWNER_TAG], isDeleted };
   }
 
   /** The version, or in the list of secrets the name. */

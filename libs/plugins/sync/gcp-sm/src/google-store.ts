@@ -2,15 +2,15 @@ import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { listOf, objectOf, textOf } from '@coffer/cloud-client';
 import type { JsonObject } from '@coffer/cloud-client';
-import type { RemoteSecret, SecretWrite, StoreAccess } from '@coffer/sdk';
+import type { RemoteSecret, SecretWrite, StoreAccess, WrittenSecret } from '@coffer/sdk';
 import type { GoogleDestination, ListedSecret, ReadableStore } from '@coffer/secret-store';
 import {
   OWNER_TAG,
   RestClient,
-  afterWrite,
   checkTags,
   hasReason,
   listedSecret,
+  rejectionAfterWrite,
   tagsAfter,
   undoIfRejected,
   withBackoff,
@@ -69,9 +69,11 @@ class GoogleStore implements ReadableStore {
     write: SecretWrite,
     existing: RemoteSecret | undefined,
     signal: AbortSignal,
-  ): Promise<RemoteSecret> {
+  ): Promise<WrittenSecret> {
     const added = await (existing ? this.#update(name, write, signal) : this.#create(name, write, signal));
-    return { version: this.#versionOf(added), owner: write.owner };
+    const cleanup = existing && this.#destroySuperseded(name, write.owner, this.#idOf(added), signal);
+    const rejection = cleanup && (await rejectionAfterWrite(cleanup));
+    return { version: this.#versionOf(added), owner: write.owner, ...rejection };
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
@@ -114,11 +116,9 @@ class GoogleStore implements ReadableStore {
     const before = labelsOf(secret);
     const labels = tagsAfter(TAGS, write, before);
     const labeled = isDeepStrictEqual(labels, before) ? secret : await this.#patch(secret, { labels }, signal);
-    const added = await undoIfRejected(this.#addVersion(name, write, signal), async () => {
+    return undoIfRejected(this.#addVersion(name, write, signal), async () => {
       if (before[OWNER_TAG] !== write.owner) await this.#patch(labeled, { labels: before }, signal);
     });
-    await afterWrite(this.#destroySuperseded(name, write.owner, this.#idOf(added), signal));
-    return added;
   }
 
   #addVersion(name: string, { value }: SecretWrite, signal: AbortSignal): Promise<JsonObject> {
@@ -150,7 +150,8 @@ class GoogleStore implements ReadableStore {
 
   /** Numbers begin at 1 again when a secret is created again. */
   #versionOf(version: JsonObject): string {
-    return `${this.#idOf(version)}@${this.#client.text(version, 'createTime')}`;
+    const state = version.state === 'DISABLED' ? ' disabled' : '';
+    return `${this.#idOf(version)}@${this.#client.text(version, 'createTime')}${state}`;
   }
 
   #idOf(resource: JsonObject): string {
