@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -50,6 +51,27 @@ const CASES: readonly (readonly [string, object, (port: string) => object])[] = 
     'auth/gcp/config',
     { identity_token_audience: 'pool', service_account_email: 'a@example.com' },
     (port) => ({ custom_endpoint: { iam: `http://127.0.0.1:${port}` } }),
+  ],
+  [
+    'sys/sync/destinations/gh/ci',
+    { access_token: 't', repository_owner: 'acme', repository_name: 'app', disable_strict_networking: true },
+    (port) => ({ enterprise_url: `http://127.0.0.1:${port}` }),
+  ],
+  [
+    'sys/sync/destinations/azure-kv/prod',
+    { tenant_id: 't', client_id: 'c', client_secret: 's', disable_strict_networking: true },
+    (port) => ({ key_vault_uri: `https://127.0.0.1:${port}` }),
+  ],
+  [
+    'sys/sync/github-apps/ci',
+    {
+      app_id: 1,
+      private_key: generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({
+        type: 'pkcs1',
+        format: 'pem',
+      }),
+    },
+    (port) => ({ enterprise_url: `http://127.0.0.1:${port}` }),
   ],
   [
     `${SNAPSHOTS}/s3`,
@@ -124,7 +146,7 @@ describe('sending a stored credential to a new address', () => {
     expect(await stored()).toContain(second);
     expect(await write(path, at(second), sudo)).toMatch(/^20\d (?!.*new server settings)/);
     await server.write(SETTING, { allow_sudo: true });
-    expect(await write(path, at(first), writer)).toMatch(path.startsWith('sys/') ? /^403/ : REJECTED);
+    expect(await write(path, at(first), writer)).toMatch(path.startsWith(SNAPSHOTS) ? /^403/ : REJECTED);
     expect(await write(path, at(first), sudo)).toMatch(MOVED);
     expect(await stored()).toBe(before);
   });

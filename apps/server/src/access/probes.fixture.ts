@@ -163,6 +163,31 @@ const unwrap: Probe = async (client) => {
   };
 };
 
+/** One of each type, each with an association of `SYNC_SOURCE`. */
+export const SYNC_DESTINATIONS = ['aws-sm', 'azure-kv', 'gcp-sm', 'gh'].map(
+  (type) => `sys/sync/destinations/${type}/probed`,
+);
+export const SYNC_SOURCE = { mount: 'test-kv', secret_name: 'known' };
+
+const PATCH = { method: 'PATCH', headers: { 'content-type': 'application/merge-patch+json' } };
+
+const SYNC: typeof INDIRECT = Object.fromEntries([
+  ...['set', 'preview'].map((action) => {
+    const call = {
+      ...post(`sys/sync/destinations/gh/probed/associations/${action}`, SYNC_SOURCE),
+      shows: '"sub_key":"value"',
+    };
+    return [`sys/sync/destinations/:type/:name/associations/${action} update`, call] as const;
+  }),
+  ...SYNC_DESTINATIONS.flatMap((path) => {
+    const [route, call] = [path.replace('probed', ':name'), { ...post(path, {}), shows: 'connection_details' }];
+    return [
+      [`${route} update`, call],
+      [`${route} patch`, { ...call, ...PATCH }],
+    ] as const;
+  }),
+]);
+
 /** Requests that reach `test-kv/` by way of another route, and what their response shows while they may. */
 export const INDIRECT: Readonly<Record<string, Call & { readonly shows: string }>> = {
   'sys/secrets/copy update': {
@@ -174,6 +199,7 @@ export const INDIRECT: Readonly<Record<string, Call & { readonly shows: string }
     shows: 'test-kv/moved',
   },
   'sys/secrets/search read': { path: 'sys/secrets/search?path=test-kv&text=known', shows: 'test-kv/known' },
+  ...SYNC,
   'sys/internal/explain update': {
     ...post('sys/internal/explain', { path: 'test-kv/data/known' }),
     shows: '"allowed":true',

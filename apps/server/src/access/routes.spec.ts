@@ -1,12 +1,24 @@
 import { buffer } from 'node:stream/consumers';
 import { jest } from '@jest/globals';
-import { Secret, assert } from '@coffer/kernel';
+import { Secret, assert, systemClock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
+import { PluginRegistry } from '@coffer/sdk-nest';
 import { eventually, isLong } from '@coffer/testing';
 import { WatchedImports } from '../importing/watched-imports.ts';
+import { MemoryStore } from '../sync/memory-store.fixture.ts';
 import { ENDINGS, NAMESPACES, POLICY, createToken, grantAll } from './endings.fixture.ts';
 import type { Ending, Grant, Setup } from './endings.fixture.ts';
-import { CANARY, INDIRECT, PROBES, isAuditedAsRejected, isShown, labelled, snapshotOf } from './probes.fixture.ts';
+import {
+  CANARY,
+  INDIRECT,
+  PROBES,
+  SYNC_DESTINATIONS,
+  SYNC_SOURCE,
+  isAuditedAsRejected,
+  isShown,
+  labelled,
+  snapshotOf,
+} from './probes.fixture.ts';
 import type { Client } from './probes.fixture.ts';
 import {
   callOf,
@@ -65,6 +77,11 @@ beforeAll(async () => {
       await buffer(archive);
     });
   await furnish('');
+  jest.spyOn(PluginRegistry.prototype, 'syncDestination').mockImplementation(() => new MemoryStore(systemClock, true));
+  for (const path of SYNC_DESTINATIONS) {
+    await server.write(path);
+    await server.write(`${path}/associations/set`, SYNC_SOURCE);
+  }
   await server.write('pki/config/est', { enabled: true, default_mount: true, default_path_policy: 'sign-verbatim' });
   await snapshotOf(setupIn(''));
   for (const path of NAMESPACES) {
@@ -179,6 +196,8 @@ describe('route-table.txt', () => {
     expect(
       undeclared
         .map(({ name }) => name)
+        // The audit log names each secret that these read.
+        .filter((name) => !name.startsWith('sys/sync/'))
         .filter((name) => !/^sys\/(internal\/(explain|specs|ui)|control-group\/reviews)\b/.test(name)),
     ).toEqual([]);
   });

@@ -106,7 +106,10 @@ describe('sys/loggers', () => {
 describe('sys/activation-flags', () => {
   it('says that all is on, to whoever wants to switch it on, too', async () => {
     const { call } = caller(activationFlagPaths);
-    const on = { activated: ['enable-scim', 'oauth-resource-server'], unactivated: [] };
+    const on = {
+      activated: ['enable-scim', 'oauth-resource-server', 'secrets-import', 'secrets-sync'],
+      unactivated: [],
+    };
     expect(await outcome(call('read', 'activation-flags'))).toEqual(on);
     expect(await outcome(call('update', 'activation-flags/enable-scim/activate'))).toEqual(on);
     expect(await outcome(call('update', 'activation-flags/other/activate'))).toEqual([400, expect.any(String)]);
