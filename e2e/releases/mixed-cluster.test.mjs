@@ -1,4 +1,4 @@
-/** This build beside the two releases that are called 0.3.0: what it rejects, and whose behavior it keeps. */
+/** This build beside earlier releases, two of them called 0.3.0: what it rejects, and whose behavior it keeps. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rootCertificates } from 'node:tls';
@@ -6,6 +6,7 @@ import { Cluster } from '../harness/cluster.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 import { eventually } from '../harness/program.mjs';
 import { verifyStorage } from '../harness/verify.mjs';
+import { startStore } from '../sync/mocks/index.mjs';
 import { RELEASE_TIMING, releaseOf, serverCommandOf } from './releases.mjs';
 
 const ROLE = { certificate: rootCertificates[0] };
@@ -136,6 +137,36 @@ test('beside 59bc3c2b, its own fields and rules stay, also while its last node i
   await cluster.upgrade(first, command);
   await cluster.ready();
   assert.equal(await list(first), 200);
+});
+
+test('beside 0.4.0, secrets sync is rejected until the last node is upgraded', async (t) => {
+  const { cluster, write, upgrade } = await startRelease(t, 'd327d131', 3);
+  const store = await startStore('gh');
+  t.after(() => store.close());
+  await cluster.must('POST', 'sys/mounts/apps', { type: 'kv-v2' });
+  await cluster.must('POST', 'apps/data/db', { data: { password: 'synced' } });
+  const [destination, source] = ['sys/sync/destinations/gh/ci', { mount: 'apps', secret_name: 'db' }];
+  const requests = [
+    ['sys/sync/config', { disabled: false }],
+    ['sys/sync/resume', {}],
+    ['sys/sync/github-apps/ci', store.app],
+    [destination, store.fields],
+    ...['remove', 'preview', 'set'].map((action) => [`${destination}/associations/${action}`, source]),
+  ];
+  const old = await cluster.active();
+  const [first, second] = await cluster.standbys();
+
+  await upgrade(first);
+  for (const request of requests) assertRejected(await write(first, request), 'this endpoint', old);
+  await upgrade(second);
+  await moveLeadershipFrom(cluster, old);
+  for (const node of [first, second])
+    for (const request of requests) assertRejected(await write(node, request), 'this endpoint', old);
+  assert.deepEqual(store.requests, []);
+
+  await upgrade(old);
+  for (const request of requests) assertAccepted(await write(old, request));
+  await eventually('the secret is synced', async () => store.value(store.names()[0]) === 'synced');
 });
 
 for (const [commit, status] of [
