@@ -48,6 +48,8 @@ export function ungatedAdditions(released, current, releasedFormat) {
     const [kind, name] = subject.split(' ');
     const before = released.get(subject) ?? [];
     const added = entries.filter((entry) => !before.includes(entry));
+    // Each type of sync destination has a route of its own, which is checked.
+    if (subject === 'types sync') return [];
     if (kind === 'types') return added.filter((type) => !isGatedType(name, type)).map((type) => `${subject}: ${type}`);
     if (kind !== 'route' || !isWrite(entries) || FORMAT_INDEPENDENT.includes(name)) return [];
     const [first, second] = name.split('/');
