@@ -29,12 +29,16 @@ export const ROUTES = readRoutes();
 /** The mounts that every namespace of the test has. */
 export const COMMON_MOUNTS = ['sys', 'identity', 'cubbyhole', 'auth/token', 'kv-v1', 'kv-v2'];
 
+/** They share their handler with `gh`, which has the probes: only its mock needs no network namespace. */
+const CLOUD_DESTINATIONS = /^sys\/sync\/destinations\/(aws-sm|azure-kv|gcp-sm)\/:name (update|patch)$/;
+
 /** Operations that the test authorizes, and stops before their handler. */
 const NOT_EXECUTED = [
   // These could connect to a default address, or let another route do so.
   /\/check(\/:name)? update$/,
   /^(?!sys|identity|kv-v2|pki|ssh|transit)(auth\/)?\w+\/(config|rotate-root)\S* update$/,
   /^(acme\/|sys\/managed-keys\/|sys\/import-job\/)\S+ update$/,
+  CLOUD_DESTINATIONS,
   // These would stop or change the cluster, or the caller.
   /^sys\/(seal|step-down|rotate|rekey|generate-root|replication|storage|loggers|import-cut-over)\S* (update|delete)$/,
   /^(sys\/namespaces\/(api-lock\/lock|:path)\S*|sys\/quotas\/\S+|auth\/token\/revoke-self) update$/,
@@ -48,7 +52,7 @@ export const isExecuted = ({ name, kind }) => kind === 'public' || !NOT_EXECUTED
 /** Whether it stands for other requests, so that its own rule says too little. @param {Route} route */
 export const needsProbe = ({ kind, name, traits }) =>
   traits.some((trait) => trait.startsWith('other-paths')) ||
-  !['plain', 'public', 'stream', 'download', 'upload'].includes(kind) ||
+  (!['plain', 'public', 'stream', 'download', 'upload'].includes(kind) && !CLOUD_DESTINATIONS.test(name)) ||
   /detailed|^(?!sys|identity|auth\/token)(auth\/)?[\w-]+\/import\//.test(name);
 
 /** Where the handler takes `x` for an unknown path. */
@@ -57,6 +61,7 @@ const PARAMETERS = [
   [/(?<=eab\/):key_id/, '00000000-0000-4000-8000-000000000000'],
   [/(?<=runtimes\/catalog\/):type/, 'container'],
   [/(?<=plugins\/\w+\/):type(?=\/| list)/, 'secret'],
+  [/(?<=sync\/destinations\/):type/, 'gh'],
   [':subsystem', 'license'],
   [':tag', 'root'],
   ['pprof/:name*', 'pprof'],

@@ -50,6 +50,7 @@ const site = new Site();
 checkExceptions(report);
 try {
   await site.start(command);
+  await site.startSync();
   const routes = await runControls(site, report, seeds);
   for (const seed of seeds) {
     const plan = { ...drawPlan(seed, routes), report };

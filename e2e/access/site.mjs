@@ -1,6 +1,7 @@
 /** The cluster that all seeds share: a leader, a standby, a tree of namespaces, and the objects with their markers. */
 import { join } from 'node:path';
 import { Cluster } from '../harness/cluster.mjs';
+import { startStore } from '../sync/mocks/index.mjs';
 import { Client, read, remove } from './client.mjs';
 import { Link } from './link.mjs';
 import { ALL, METHODS, hclOf } from './policies.mjs';
@@ -24,6 +25,9 @@ export const MARKERS = {
 };
 export const SECRET = `hr/${MARKERS.name}`;
 export const CONTENT = { [MARKERS.key]: MARKERS.value };
+/** The secret is always associated with the first. */
+export const SYNC_DESTINATIONS = ['used', 'spare'].map((name) => `sys/sync/destinations/gh/${name}`);
+export const SYNC_SOURCE = { mount: 'kv-v2', secret_name: SECRET };
 export const TOTP = { issuer: 'Coffer', qr_size: 0 };
 
 export class Site {
@@ -61,6 +65,20 @@ export class Site {
       default_mount: true,
       default_path_policy: 'sign-verbatim',
     });
+  }
+
+  /** Gives each namespace its destinations, in a mock. Earlier releases have no secrets sync. */
+  async startSync() {
+    if ((await this.root.send(read('sys/sync/config'))).status === 404) return;
+    this.store = await startStore('gh', { writesMax: Infinity });
+    await this.root.write('sys/config/internal-addresses', { allowed_in_namespaces: '127.0.0.1/32' });
+    for (const namespace of NAMESPACES) {
+      for (const path of SYNC_DESTINATIONS) {
+        const template = `${namespace}${path}/{{.SecretPath}}/{{.SecretKey}}`;
+        await this.root.write(namespace + path, { ...this.store.fields, secret_name_template: template });
+      }
+      await this.root.write(`${namespace}${SYNC_DESTINATIONS[0]}/associations/set`, SYNC_SOURCE);
+    }
   }
 
   #mount(namespace, path, type = path.replace('auth/', '')) {
@@ -126,6 +144,7 @@ export class Site {
   async stop() {
     this.link.resume();
     await this.cluster?.stop();
+    await this.store?.close();
     this.link.close();
   }
 }

@@ -5,6 +5,7 @@ import { importProbes } from './imports.mjs';
 import { kvProbes } from './kv.mjs';
 import { listProbes } from './lists.mjs';
 import { reportProbes } from './reports.mjs';
+import { syncProbes } from './sync.mjs';
 import { systemProbes } from './system.mjs';
 import { transferProbes } from './transfers.mjs';
 
@@ -34,4 +35,5 @@ export const PROBE_SETS = [
   reportProbes,
   (traits) => [...approvalProbes(traits), ...factorProbes(traits)],
   (traits) => [...kvProbes(traits), ...importProbes(traits)],
+  syncProbes,
 ];
