@@ -64,6 +64,7 @@ async function setUp(world) {
   await firstWork(world.tenants(), new SeededRandom(world.plan.seed));
   for (const tenant of tenants) await leakToken(tenant);
   await enableSecondary(world);
+  await world.sync.setUp();
   await snapshot(world, 'primary');
 }
 
@@ -81,8 +82,10 @@ async function runStep(world, { event, variant, prolongs, seed }, isLast) {
     await work(world, random, world.other);
     await issueDrillTokens(world, random);
   }
+  await world.sync.change();
   await checkSeals(world.sites.filter((site) => !endsWithRestart(world, site, { event, variant })));
   await checkState(world);
+  await world.sync.check(event, variant);
   // A disaster would lose writes of the previous release, which does not report them all.
   const staysDisconnected = DISCONNECTING.includes(event) || (prolongs && event !== UPGRADE);
   if (!world.replica || (staysDisconnected && !isLast)) return;

@@ -10,6 +10,7 @@ import { RELEASE_TIMING } from '../releases/releases.mjs';
 import { SiteClock } from './clock.mjs';
 import { Database } from './database.mjs';
 import { Ledger } from './ledger.mjs';
+import { SyncedSecrets } from './sync.mjs';
 import { NAMESPACES, Tenant } from './tenant.mjs';
 
 /** @typedef {{command: string[], format: number}} Program */
@@ -43,6 +44,7 @@ export class World {
   loss;
   /** @type {{namespace: string, type: string, token: string}[]} issued in drills */
   drillTokens = [];
+  sync = new SyncedSecrets(this);
   #names = 0;
 
   /** @param {import('./plan.mjs').Plan} plan @param {Program} subject the program under test */
@@ -53,6 +55,7 @@ export class World {
   /** @param {Program} program */
   async start(program) {
     this.kms = await new GoogleSigning().open();
+    await this.sync.start();
     this.database = await Database.start();
     this.primary = await this.startSite('a', program, this.plan.shamirSite === 'a' ? undefined : newSealKey());
     this.other = await this.startSite('b', program, this.plan.shamirSite === 'b' ? undefined : newSealKey());
@@ -140,6 +143,7 @@ export class World {
     }
     await this.database?.stop();
     await this.kms?.close();
+    await this.sync.stop();
     if (!keepsLogs) rmSync(this.folder, { recursive: true, force: true });
   }
 }
