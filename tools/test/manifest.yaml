@@ -412,6 +412,7 @@ tasks:
   in-process/snapshots/undone-revocations: { tier: core, seconds: 7 }
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
   in-process/storage/releases: { tier: fast, seconds: 8 }
+  in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }
@@ -691,7 +692,7 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
-  releases/mixed-cluster: { tier: core, seconds: 96, needs: [releases] }
+  releases/mixed-cluster: { tier: core, seconds: 115, needs: [releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 70, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
