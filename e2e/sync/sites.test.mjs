@@ -217,6 +217,7 @@ it('keeps a copy that production wrote after a drill changed the same secret', a
   await put(drill, 'db', 'a test value');
   await syncNewer(primary, store);
   await primary.kill();
+  await assert.rejects(drill.must('POST', 'sys/sync/resume'), /first end the disaster recovery drill/);
   await drill.must('POST', `${DR}/resume`);
   await assertResumes(drill, store);
 });

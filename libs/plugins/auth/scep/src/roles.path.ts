@@ -12,7 +12,7 @@ import {
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
-import type { MountContext, Response, TokenParameters } from '@coffer/sdk';
+import type { MountContext, ResponseOf, TokenParameters } from '@coffer/sdk';
 
 interface Role {
   readonly displayName: string;
@@ -29,34 +29,40 @@ export const roles = collection<Role>('role/');
 export const digestOf = (salt: string, challenge: string): string =>
   createHmac('sha256', salt).update(challenge).digest('base64');
 
-const describe = (name: string, { displayName, parameters }: Role): Response => ({
+const fields = {
+  name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
+  auth_type: field.string('Required for a new role. Intune is not supported.', { allowedValues: [AUTH_TYPE] }),
+  challenge: field.string('The challenge password that clients send. It is never returned.', { secret: true }),
+  display_name: field.string('Display name of issued tokens. Defaults to the name of the role.'),
+  policies: olderTokenFields.policies,
+  ...tokenFields,
+};
+
+const response = returns.settings(fields, ['policies']);
+
+const describe = (name: string, { displayName, parameters }: Role): ResponseOf<typeof response> => ({
   data: { name, auth_type: AUTH_TYPE, display_name: displayName, ...describeTokenParameters(parameters) },
 });
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
 export const rolePath = definePath('role/:name', {
-  fields: {
-    name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-    auth_type: field.string('Required for a new role. Intune is not supported.', { allowedValues: [AUTH_TYPE] }),
-    challenge: field.string('The challenge password that clients send. It is never returned.', { secret: true }),
-    display_name: field.string('Display name of issued tokens. Defaults to the name of the role.'),
-    policies: olderTokenFields.policies,
-    ...tokenFields,
-  },
+  fields,
   help: { synopsis: 'Creates, reads, updates and deletes a role.' },
   sinceFormat: 6,
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',
-    handler: async (_: MountContext, { name }, { view }): Promise<Response | undefined> => {
+    response,
+    handler: async (_: MountContext, { name }, { view }): Promise<ResponseOf<typeof response> | undefined> => {
       const role = await roles.get(view, name);
       return role && describe(name, role);
     },
   },
   update: {
     summary: 'Create or update a role',
-    handler: async ({ random }: MountContext, sent, { view }): Promise<Response> => {
+    response,
+    handler: async ({ random }: MountContext, sent, { view }): Promise<ResponseOf<typeof response>> => {
       const before = await roles.get(view, sent.name);
       if ((sent.auth_type ?? (before && AUTH_TYPE)) !== AUTH_TYPE) throw badRequest(`auth_type: expected ${AUTH_TYPE}`);
       const salt = before?.salt ?? random.base62(32);
