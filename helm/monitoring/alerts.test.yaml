@@ -111,6 +111,10 @@ tests:
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 0x10 }
       - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="expiring"}', values: 2x10 }
       - { series: 'vault_events_webhooks_failing{instance="b"}', values: 2x10 }
+      - { series: 'vault_secrets_sync_failing{instance="a"}', values: 0x7 1x2 }
+      - { series: 'vault_secrets_sync_failing{instance="b"}', values: 2x10 }
+      - { series: 'vault_secrets_sync_paused{instance="a"}', values: 0x7 1x2 }
+      - { series: 'vault_secrets_sync_paused{instance="b"}', values: 1x10 }
       - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_core_clock_hold_remaining_seconds{instance="b"}', values: 3600-60x10 }
       - { series: 'vault_seal_unreachable_time{instance="b",seal_wrapper_name="awskms"}', values: 0+60000x10 }
@@ -190,6 +194,20 @@ tests:
             exp_annotations:
               summary: 'kv/ has expiring secrets: 2'
               runbook: docs/secrets/kv.md#expiry-dates
+      - eval_time: 10m
+        alertname: CofferSyncFails
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: 2 sync associations are failing
+              runbook: docs/operations/sync.md#status-and-errors
+      - eval_time: 10m
+        alertname: CofferSyncPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations:
+              summary: Secrets sync is paused or disabled, so copies are not updated
+              runbook: docs/operations/sync.md#after-a-restore-or-a-promotion
       - eval_time: 10m
         alertname: CofferWebhookFails
         exp_alerts:

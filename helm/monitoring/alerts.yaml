@@ -227,6 +227,22 @@ groups:
           summary: '{{ $value }} webhooks are failing. The log of {{ $labels.instance }} names them'
           runbook: docs/concepts/events.md#webhooks
 
+      - alert: CofferSyncFails
+        expr: vault_secrets_sync_failing > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} sync associations are failing'
+          runbook: docs/operations/sync.md#status-and-errors
+
+      - alert: CofferSyncPaused
+        expr: vault_secrets_sync_paused > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Secrets sync is paused or disabled, so copies are not updated'
+          runbook: docs/operations/sync.md#after-a-restore-or-a-promotion
+
       - alert: CofferCertificateExpires
         expr: vault_core_certificate_expiration_time_epoch - time() < 14 * 86400
         labels: { severity: warning }
