@@ -1,5 +1,13 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import type { AuditUsage, Authorizer, CoreRequestContext, Principal, Quotas, Router } from '@coffer/core-api';
+import type {
+  AuditUsage,
+  Authorizer,
+  CoreRequestContext,
+  Principal,
+  Quotas,
+  Router,
+  SecretsSync,
+} from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { overloaded } from '@coffer/sdk';
 import type { Backend, Transactor } from '@coffer/storage';
@@ -17,6 +25,7 @@ export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly authorizer: Authorizer;
   readonly auditUsage: () => AuditUsage;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
+  readonly sync: () => Pick<SecretsSync, 'copiesOf'>;
 }
 
 /** What searching and moving need of the node. */
@@ -26,6 +35,7 @@ export class SecretsService {
   readonly transactor: Transactor;
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
+  readonly sync: SecretsServiceDeps['sync'];
   readonly usage: () => AuditUsage;
   readonly #authorizer: Authorizer;
   readonly transfers: Semaphore;
@@ -44,6 +54,7 @@ export class SecretsService {
     this.#authorizer = authorizer;
     this.usage = auditUsage;
     this.quotas = quotas;
+    this.sync = deps.sync;
     this.transactor = transactor;
     this.metadata = new KnownMetadata(clock);
     this.transfers = new Semaphore({ ...EXPENSIVE_WAITING, clock, error: overloaded(TOO_MANY) });

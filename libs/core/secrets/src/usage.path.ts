@@ -1,6 +1,6 @@
-import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
-import type { CoreRequestContext, LiveMount, UsageGroup } from '@coffer/core-api';
-import { coreContext } from '@coffer/core-authorizer';
+import { SYNCED_COPY, USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount, SyncedCopy, UsageGroup } from '@coffer/core-api';
+import { coreContext, forbids } from '@coffer/core-authorizer';
 import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
@@ -10,10 +10,26 @@ import { placeOf } from './secret-place.ts';
 import { READER, lastChangeOf, readersOf, secretNameOf } from './secret-usage.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { Sight } from './sight.ts';
+import type { Reach } from './sight.ts';
 
 const ROWS_MAX = 10_000;
 const CHANGED_TIME = schema.string('When the secret got its current value, in RFC 3339, if known.').nullable();
-const UNREAD = { path: schema.string('Mount and name of the secret.'), changed_time: CHANGED_TIME };
+const COPIES = schema.array('Its copies at sync destinations, if any.', SYNCED_COPY).optional();
+const UNREAD = {
+  path: schema.string('Mount and name of the secret.'),
+  changed_time: CHANGED_TIME,
+  synced_copies: COPIES,
+};
+const SYNC_GAP = 'secrets sync keeps copies in external stores, whose readers the audit log does not show';
+
+/** External names can contain the keys of the secret, so the right to list it does not show them. */
+async function copiesOf(service: SecretsService, reach: Reach, name: string): Promise<readonly SyncedCopy[]> {
+  const { namespace, mount, tree } = reach;
+  const copies = await service.sync().copiesOf(mount, name);
+  if (copies.length === 0) return copies;
+  const isDenied = forbids(reach, { namespace, path: mount.prefix + tree.readPaths(name)[0], operation: 'read' });
+  return !isDenied && new Sight(reach).reads(name) ? copies : copies.map((copy) => ({ ...copy, external_names: [] }));
+}
 
 const readersPath = definePath('internal/audit/secret-readers', {
   fields: {
@@ -38,6 +54,7 @@ const readersPath = definePath('internal/audit/secret-readers', {
       changed_time: CHANGED_TIME,
       version: schema.int('The current version, if known.').nullable(),
       readers: schema.array('One row for each client and address, the stale ones first.', READER),
+      synced_copies: COPIES,
     }),
     handler: async (service: SecretsService, fields, context) => {
       const place = await placeOf(service, coreContext(context), 'path', fields.path);
@@ -60,9 +77,19 @@ const readersPath = definePath('internal/audit/secret-readers', {
         const all = await readersOf(mount, groups, change);
         const more = all.length - ROWS_MAX;
         const gaps = [...coverage.gaps, ...(more > 0 ? [`${String(more)} more readers are not listed`] : [])];
+        const copies = await copiesOf(service, reach, name);
+        if (copies.length > 0) gaps.push(SYNC_GAP);
+        const synced = copies.length > 0 && new Sight(reach).sees(name) && { synced_copies: copies };
         const current = { changed_time: change ? isoTime(change.timeMs) : null, version: change?.version ?? null };
         return {
-          data: { ...coverage, gaps, complete: gaps.length === 0, ...current, readers: all.slice(0, ROWS_MAX) },
+          data: {
+            ...coverage,
+            gaps,
+            complete: gaps.length === 0,
+            ...current,
+            ...synced,
+            readers: all.slice(0, ROWS_MAX),
+          },
         };
       });
     },
@@ -95,12 +122,14 @@ async function unreadSecrets(
     const tree = mount?.type.secrets;
     if (!tree || mounts.get(mount.entry.accessor)?.prefix !== mount.prefix)
       throw badRequest(`the mount of "${path}" changed during the report: try again`);
-    const change = await lastChangeOf(
-      { principal, namespace, mount, tree },
-      path.slice(mount.prefix.length),
-      writes.get(path),
-    );
-    rows.push({ path, changed_time: change ? isoTime(change.timeMs) : null });
+    const [reach, name] = [{ principal, namespace, mount, tree }, path.slice(mount.prefix.length)];
+    const change = await lastChangeOf(reach, name, writes.get(path));
+    const copies = await copiesOf(service, reach, name);
+    rows.push({
+      path,
+      changed_time: change ? isoTime(change.timeMs) : null,
+      ...(copies.length > 0 && { synced_copies: copies }),
+    });
   }
   return rows;
 }
@@ -147,7 +176,9 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
         if (place?.name && found.length === 0 && (await search(service, core, first)).length === 0)
           throw badRequest(`path: "${path}" is not a folder with secrets that you may list or read`);
         const next = found.length > limit ? found[limit - 1]?.path : undefined;
-        return { data: { ...coverage, secrets: found.slice(0, limit), next: next ?? null } };
+        const secrets = found.slice(0, limit);
+        const gaps = [...coverage.gaps, ...(secrets.some((row) => row.synced_copies) ? [SYNC_GAP] : [])];
+        return { data: { ...coverage, gaps, complete: gaps.length === 0, secrets, next: next ?? null } };
       });
     },
   },

@@ -6,6 +6,7 @@ import { redacted } from './redaction.ts';
 import { adviceOf, gapsOf } from './report-warnings.ts';
 import { stillExposed } from './still-exposed.ts';
 import type { ExposedRow } from './still-exposed.ts';
+import type { Synced } from './synced-copies.ts';
 import type { FamilyToken } from './token-family.ts';
 
 /** The state of an item; `error` comes with `failed`. */
@@ -56,12 +57,12 @@ export interface CredentialRow extends InNamespace, Revocation {
   readonly remedy?: string;
 }
 
-export interface RoleRow extends InNamespace, Result<'pending' | 'rotated' | 'manual'> {
+export interface RoleRow extends InNamespace, Synced, Result<'pending' | 'rotated' | 'manual'> {
   readonly path: string;
   readonly read_time: string;
 }
 
-export interface SecretRow extends InNamespace, Result<Exposure> {
+export interface SecretRow extends InNamespace, Synced, Result<Exposure> {
   readonly path: string;
   readonly read_time: string;
 }

@@ -1,4 +1,4 @@
-import type { LeaseManager, Subrequest, TokenStore } from '@coffer/core-api';
+import type { CoreRequestContext, LeaseManager, SecretsSync, Subrequest, TokenStore } from '@coffer/core-api';
 import { inParallel, loopShare } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
 import { attempt } from './attempt.ts';
@@ -9,6 +9,8 @@ import { timeOf, tokenRow } from './incident-report.ts';
 import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, TokenState } from './incident-report.ts';
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
+import { copyFinder } from './synced-copies.ts';
+import type { FindCopies } from './synced-copies.ts';
 import type { FamilyToken } from './token-family.ts';
 import type { TokenRevoker } from './token-revoker.ts';
 
@@ -17,6 +19,8 @@ export interface ResponseDeps {
   readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'>;
   readonly marks: ExposureMarks;
   readonly revoker: TokenRevoker;
+  readonly sync: () => SecretsSync;
+  readonly context: CoreRequestContext;
 }
 
 /** What to do. Revocations and rotations are requests of the caller: its policies must allow each. */
@@ -56,8 +60,9 @@ export class IncidentResponse {
     const { family, leases, credentials } = this.#investigation;
     if (this.#actions?.revoke) await this.#revokeAll(this.#actions.subrequest);
     const { secrets, roles, unhandled } = await targetsOf(this.#investigation);
-    const secretRows = await rowsOf(secrets, (secret) => this.#secretRow(secret));
-    const roleRows = await rowsOf(roles, (role) => this.#roleRow(role));
+    const findCopies = copyFinder(this.#deps.sync(), this.#deps.context, this.#investigation);
+    const secretRows = await rowsOf(secrets, (secret) => this.#secretRow(secret, findCopies));
+    const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, findCopies));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
     const credentialRows = await rowsOf(credentials.values(), (credential) => this.#credentialRow(credential));
     return {
@@ -134,9 +139,12 @@ export class IncidentResponse {
     return attempt('revoked', revoke);
   }
 
-  async #roleRow({ namespace, path, name, mount, readMs }: ReadRole): Promise<RoleRow> {
-    const row = { namespace: namespace.path, path, read_time: timeOf(readMs) };
+  async #roleRow({ namespace, path, name, mount, readMs }: ReadRole, findCopies: FindCopies): Promise<RoleRow> {
+    const synced = mount && (await findCopies(mount, `static-roles/${name}`));
+    const row = { namespace: namespace.path, path, read_time: timeOf(readMs), ...synced };
     if (!mount) return { ...row, status: 'manual' };
+    // A rotation would send the new password to that destination.
+    if (row.remedy) return { ...row, status: 'pending' };
     if ((await rotations.get(mount.context.view, name))?.readMs === readMs) return { ...row, status: 'rotated' };
     if (!this.#actions?.rotate) return { ...row, status: 'pending' };
     const { subrequest } = this.#actions;
@@ -147,9 +155,10 @@ export class IncidentResponse {
     return { ...row, ...result };
   }
 
-  async #secretRow(secret: ReadSecret): Promise<SecretRow> {
+  async #secretRow(secret: ReadSecret, findCopies: FindCopies): Promise<SecretRow> {
     const { namespace, path, readMs, stored } = secret;
-    const row = { namespace: namespace.path, path, read_time: timeOf(readMs) };
+    const synced = stored && (await findCopies(stored.mount, stored.name));
+    const row = { namespace: namespace.path, path, read_time: timeOf(readMs), ...synced };
     if (!stored) return { ...row, status: 'not-found' };
     const { context, unavailable } = stored.mount;
     if (unavailable !== undefined) return { ...row, status: 'failed', error: unavailable };

@@ -21,7 +21,9 @@ import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'plugins' | 'sites'> &
-  Pick<KnownParts, 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'>;
+  Pick<KnownParts, 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'> & {
+    readonly sync: () => KnownParts['sync'];
+  };
 
 /** What a client asks about. Times in milliseconds since 1970. */
 export interface IncidentQuery {
@@ -88,7 +90,7 @@ export class IncidentService {
       await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
       // The search took time: the caller may have lost its rights.
       await reauthorize(context);
-      const findings = await new IncidentResponse(deps, investigation, actions).run();
+      const findings = await new IncidentResponse({ ...deps, context }, investigation, actions).run();
       const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
       const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings];
       return reportOf(investigation, findings, deps.clock.nowMs(), notes, this.#doubts());

@@ -6,6 +6,7 @@ import { incidentPaths } from './incidents.path.ts';
 export const incidents = definePart({
   name: 'incidents',
   needs: ['audit', 'identity', 'leases', 'mounts', 'namespaces', 'router', 'tokens'],
+  uses: ['sync'],
   create: ({ log, ...deps }) => new IncidentService({ ...deps, log: log.named('incidents') }),
   start: (service) => service.start(),
   paths: incidentPaths,

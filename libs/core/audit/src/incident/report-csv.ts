@@ -43,6 +43,11 @@ export function reportCsv(report: IncidentReport): string {
     })),
     ...report.static_roles.map((row) => ({ ...row, record: 'static_role', time: row.read_time, detail: row.error })),
     ...report.secrets.map((row) => ({ ...row, record: 'secret', time: row.read_time, detail: row.error })),
+    ...[...report.static_roles, ...report.secrets].flatMap(({ namespace, path, synced_copies: copies = [] }) =>
+      copies.map(({ destination, external_names: names, sync_status: status }) => {
+        return { record: 'synced_copy', namespace, path, status, detail: detailOf(destination, names.join(', ')) };
+      }),
+    ),
     ...report.requests.map((row) => ({ ...row, record: 'request', status: row.outcome })),
   ];
   const lines = rows.map((row) => COLUMNS.map((column) => csvCell(row[column] ?? '')).join(','));

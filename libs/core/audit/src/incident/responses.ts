@@ -1,3 +1,4 @@
+import { SYNCED_COPY } from '@coffer/core-api';
 import { returns, schema } from '@coffer/sdk';
 
 const namespace = schema.string('Full path of the namespace; empty for the root namespace.');
@@ -14,6 +15,14 @@ const resultShape = {
 const locatedShape = {
   namespace,
   path: schema.string('Path within the namespace.'),
+};
+
+const readShape = {
+  ...resultShape,
+  ...locatedShape,
+  read_time,
+  synced_copies: schema.array('Its copies at sync destinations, if any.', SYNCED_COPY).optional(),
+  remedy: schema.string('What to do before it is rotated.').optional(),
 };
 
 export const reportResponse = returns.data(
@@ -68,8 +77,8 @@ export const reportResponse = returns.data(
       issue_time: schema.string('When it was issued.'),
       remedy: schema.string('What to do.').optional(),
     }),
-    static_roles: schema.array('The static roles that they read.', { ...resultShape, ...locatedShape, read_time }),
-    secrets: schema.array('The secrets that they read.', { ...resultShape, ...locatedShape, read_time }),
+    static_roles: schema.array('The static roles that they read.', readShape),
+    secrets: schema.array('The secrets that they read.', readShape),
     requests: schema.array('Their requests, oldest first.', {
       ...locatedShape,
       time: schema.string('When the request was made.'),

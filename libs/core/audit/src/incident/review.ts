@@ -1,6 +1,11 @@
 import type { Route } from '@coffer/core-api';
 import { isChange } from './path-accesses.ts';
 import type { PathAccess } from './path-accesses.ts';
+import { destinationOf } from './synced-copies.ts';
+
+const SYNC_REVIEW =
+  'the destination keeps receiving new values: first remove the association or the destination, then rotate each ' +
+  'secret that was synced to it';
 
 /** What an operator has to do about an access. Undefined only where it is known that nothing is left to do. */
 export function reviewOf(access: PathAccess, route: Route | undefined): string | undefined {
@@ -10,6 +15,7 @@ export function reviewOf(access: PathAccess, route: Route | undefined): string |
   if (declared?.login || (isKnown && declared?.issues === 'lease')) return undefined;
   if (isChange(access)) {
     if (mount?.builtIn?.ownedByTokens || (access.isInDoubt && isKnown && !declared)) return undefined;
+    if (destinationOf(access)) return SYNC_REVIEW;
     if (access.isInDoubt) return 'it failed, but may have taken effect: check, and undo it';
     if (declared?.issues) return 'the log does not fully identify what it issued: find and revoke that, and its logins';
     return 'undo what it changed, and revoke or replace what it returned';
