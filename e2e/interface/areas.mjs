@@ -11,6 +11,7 @@ import incident from './areas/incident.mjs';
 import overview from './areas/overview.mjs';
 import replication from './areas/replication.mjs';
 import setup from './areas/setup.mjs';
+import sync from './areas/sync.mjs';
 import tools from './areas/tools.mjs';
 
-export const AREAS = [account, identity, setup, admin, incident, overview, replication, tools];
+export const AREAS = [account, identity, setup, admin, incident, overview, replication, sync, tools];

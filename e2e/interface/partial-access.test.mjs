@@ -18,6 +18,7 @@ const LISTED = {
   namespaces: [/research/],
   quotas: [/payments/, /No permission to read/],
   webhooks: [/deploy/, /No permission to read/],
+  'sync?destination=gh/prod': [/^gh\/prod$/, /do not have (permission|access)/],
   plugins: [/^userpass$/],
   snapshots: [/nightly/, /unknown/],
   'engine/auth/directory/': [/support/, /No permission to read/, /read capability on auth\/directory\/config/],

@@ -569,6 +569,7 @@ tasks:
   interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
   interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
   interface/incident: { tier: rotating, seconds: 24, needs: [chromium, netns] }
+  interface/sync: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }
   interface/layouts: { tier: rotating, seconds: 9, needs: [slapd] }
   interface/leftovers: { tier: rotating, seconds: 30, needs: [chromium, netns] }

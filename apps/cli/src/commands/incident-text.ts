@@ -1,5 +1,6 @@
 import { titledTable } from '../output/table.ts';
 import type { Data } from '@coffer/api-types';
+import { copiesSection } from './synced-copies.ts';
 
 type Rows = readonly Readonly<Record<string, string | number | boolean | null | undefined>>[];
 
@@ -27,6 +28,8 @@ function section(title: string, rows: Rows, columns: Readonly<Record<string, str
   const cells = rows.map((row) => Object.values(shown).map((member) => cellOf(row, member)));
   return `${title}:\n${titledTable(Object.keys(shown), cells)}`;
 }
+
+const withoutCopies = (row: Report['secrets'][number]): Rows[number] => ({ ...row, synced_copies: undefined });
 
 function exposedText({ still_exposed: rows, complete }: IncidentReport): string {
   if (!rows) return 'Still exposed: unknown, since the server is of an older release';
@@ -59,8 +62,9 @@ export function summaryText(report: IncidentReport): string {
     ...(report.credentials
       ? [section('Credentials', report.credentials, { Type: 'type', Path: 'path', ID: 'id', Status: 'status' })]
       : []),
-    section('Static roles', report.static_roles, read),
-    section('Secrets', report.secrets, read),
+    section('Static roles', report.static_roles.map(withoutCopies), read),
+    section('Secrets', report.secrets.map(withoutCopies), read),
+    ...copiesSection([...report.static_roles, ...report.secrets]),
   ].join('\n\n');
 }
 

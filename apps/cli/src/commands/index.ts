@@ -56,6 +56,7 @@ import { projectInitCommand } from './project.ts';
 import { runCommand } from './run.ts';
 import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
+import { syncCommands } from './sync.ts';
 import { tokenCommands } from './token.ts';
 import { transitImportCommands } from './transit-import.ts';
 import { trialClusterCommand } from './trial-cluster.ts';
@@ -120,6 +121,7 @@ export const COMMANDS: readonly Command[] = [
   runCommand,
   ...sshCommands,
   ...statusCommands,
+  ...syncCommands,
   ...tokenCommands,
   ...tokenListCommands,
   ...transitImportCommands,
@@ -157,6 +159,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('print', 'Prints runtime configurations'),
   group('project', 'Set up a directory for "run" and "login"'),
   group('secrets', 'Interact with secrets engines'),
+  group('sync', 'Check the secrets that are synced to external stores'),
   group('token', 'Interact with tokens'),
   group('transit', 'Interact with Transit secrets engines'),
 ];

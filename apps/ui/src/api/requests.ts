@@ -79,6 +79,16 @@ export interface Requests {
   'GET sys/storage/raft/autopilot/state': { dr_operation_token?: string };
   'GET sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'GET sys/storage/raft/snapshot-auto/status/{name}': { name: string };
+  'GET sys/sync/destinations/aws-sm/{name}': { name: string; purge?: boolean; force_delete?: boolean };
+  'GET sys/sync/destinations/azure-kv/{name}': { name: string; purge?: boolean; force_delete?: boolean };
+  'GET sys/sync/destinations/gcp-sm/{name}': { name: string; purge?: boolean; force_delete?: boolean };
+  'GET sys/sync/destinations/gh/{name}': { name: string; purge?: boolean; force_delete?: boolean };
+  'GET sys/sync/destinations/{type}/{name}/associations': {
+    type: string;
+    name: string;
+    after?: string;
+    limit?: number;
+  };
   'GET sys/tasks/failing': Record<string, never>;
   'GET {database}/config/{name}': { database: string; name: string };
   'GET {database}/creds/{name}': { database: string; name: string };
@@ -153,6 +163,7 @@ export interface Requests {
   'LIST sys/quotas/rate-limit': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/tenant': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
+  'LIST sys/sync/destinations': Record<string, never>;
   'LIST {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
   'LIST {kv}/metadata/{path}': {
     kv: string;

@@ -132,6 +132,13 @@ const SCREENS: readonly Screen[] = [
     isShown: ({ may }) => may(PATHS.webhooks, 'list'),
   },
   {
+    group: 'Monitoring',
+    to: '/sync',
+    icon: 'copy',
+    name: 'Secrets sync',
+    isShown: ({ may }) => may(PATHS.syncDestinations, 'list'),
+  },
+  {
     group: 'Administration',
     to: '/namespaces',
     icon: 'namespaces',

@@ -76,6 +76,11 @@ export interface Responses {
   'GET sys/storage/raft/snapshot-auto/config/{name}': SysReadStorageRaftSnapshotAutoConfigByNameResult;
   'GET sys/storage/raft/snapshot-auto/status/{name}': SysReadStorageRaftSnapshotAutoStatusByNameResult;
   'GET sys/storage/raft/status': SysReadStorageRaftStatusResult;
+  'GET sys/sync/destinations/aws-sm/{name}': SysReadSyncDestinationsAwsSmByNameResult;
+  'GET sys/sync/destinations/azure-kv/{name}': SysReadSyncDestinationsAwsSmByNameResult;
+  'GET sys/sync/destinations/gcp-sm/{name}': SysReadSyncDestinationsAwsSmByNameResult;
+  'GET sys/sync/destinations/gh/{name}': SysReadSyncDestinationsAwsSmByNameResult;
+  'GET sys/sync/destinations/{type}/{name}/associations': SysReadSyncDestinationsByTypeByNameAssociationsResult;
   'GET sys/tasks/failing': SysReadTasksFailingResult;
   'GET {database}/config/{name}': DatabaseReadConfigByNameResult;
   'GET {database}/creds/{name}': DatabaseReadCredsByNameResult;
@@ -113,6 +118,7 @@ export interface Responses {
   'LIST sys/quotas/rate-limit': SysListQuotasRateLimitResult;
   'LIST sys/quotas/tenant': SysListQuotasTenantResult;
   'LIST sys/storage/raft/snapshot-auto/config': ListResult;
+  'LIST sys/sync/destinations': SysListSyncDestinationsResult;
   'LIST sys/version-history': SysListVersionHistoryResult;
   'LIST {kv1}/{path}': ListResult;
   'LIST {kv}/metadata/{path}': ListResult;
@@ -210,6 +216,7 @@ export interface Responses {
   'POST sys/secrets/copy': SysWriteSecretsCopyResult;
   'POST sys/secrets/move': SysWriteSecretsCopyResult;
   'POST sys/storage/raft/verify': SysReadStorageRaftVerifyResult;
+  'POST sys/sync/destinations/{type}/{name}/associations/preview': SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult;
   'POST sys/unseal': SysReadSealStatusResult;
   'POST sys/wrapping/lookup': SysReadWrappingLookupResult;
   'POST sys/wrapping/rewrap': EnvelopeResult;
@@ -1241,6 +1248,15 @@ type SysListQuotasTenantResult = Envelope & {
   readonly auth: null;
 };
 
+type SysListSyncDestinationsResult = Envelope & {
+  readonly data: {
+    readonly keys: readonly string[];
+    readonly key_info: Readonly<Record<string, readonly string[]>>;
+    readonly total_destinations: number;
+  };
+  readonly auth: null;
+};
+
 type SysListVersionHistoryResult = Envelope & {
   readonly data: {
     readonly keys: readonly string[];
@@ -2181,6 +2197,50 @@ type SysReadStorageRaftVerifyResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadSyncDestinationsAwsSmByNameResult = Envelope & {
+  readonly data: {
+    readonly type: string;
+    readonly name: string;
+    readonly connection_details: Readonly<Record<string, unknown>>;
+    readonly options: Readonly<Record<string, unknown>>;
+    readonly purging: boolean;
+  };
+  readonly auth: null;
+};
+
+type SysReadSyncDestinationsByTypeByNameAssociationsResult = Envelope & {
+  readonly data: {
+    readonly store_type: string;
+    readonly store_name: string;
+    readonly associated_secrets: Readonly<
+      Record<
+        string,
+        {
+          readonly accessor: string;
+          readonly mount: string;
+          readonly secret_name: string;
+          readonly sub_key: string;
+          readonly external_name: string;
+          readonly sync_status:
+            | 'PENDING'
+            | 'SYNCED'
+            | 'UNSYNCED'
+            | 'UNKNOWN'
+            | 'CLIENT_SIDE_ERROR'
+            | 'EXTERNAL_SERVICE_ERROR'
+            | 'INTERNAL_VAULT_ERROR';
+          readonly updated_at: string;
+          readonly last_error: string;
+          readonly drift_detected_at: string | null;
+        }
+      >
+    >;
+    readonly paused_reason: string;
+    readonly next: string | null;
+  };
+  readonly auth: null;
+};
+
 type SysReadTasksFailingResult = Envelope & {
   readonly data: {
     readonly total: number;
@@ -2347,6 +2407,19 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly namespace: string;
       readonly path: string;
       readonly read_time: string;
+      readonly synced_copies?: readonly {
+        readonly destination: string;
+        readonly external_names: readonly string[];
+        readonly sync_status:
+          | 'PENDING'
+          | 'SYNCED'
+          | 'UNSYNCED'
+          | 'UNKNOWN'
+          | 'CLIENT_SIDE_ERROR'
+          | 'EXTERNAL_SERVICE_ERROR'
+          | 'INTERNAL_VAULT_ERROR';
+      }[];
+      readonly remedy?: string;
     }[];
     readonly secrets: readonly {
       readonly status: string;
@@ -2354,6 +2427,19 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly namespace: string;
       readonly path: string;
       readonly read_time: string;
+      readonly synced_copies?: readonly {
+        readonly destination: string;
+        readonly external_names: readonly string[];
+        readonly sync_status:
+          | 'PENDING'
+          | 'SYNCED'
+          | 'UNSYNCED'
+          | 'UNKNOWN'
+          | 'CLIENT_SIDE_ERROR'
+          | 'EXTERNAL_SERVICE_ERROR'
+          | 'INTERNAL_VAULT_ERROR';
+      }[];
+      readonly remedy?: string;
     }[];
     readonly requests: readonly {
       readonly namespace: string;
@@ -2509,6 +2595,18 @@ type SysWriteInternalAuditSecretReadersResult = Envelope & {
       readonly version: number | null;
       readonly stale: boolean;
     }[];
+    readonly synced_copies?: readonly {
+      readonly destination: string;
+      readonly external_names: readonly string[];
+      readonly sync_status:
+        | 'PENDING'
+        | 'SYNCED'
+        | 'UNSYNCED'
+        | 'UNKNOWN'
+        | 'CLIENT_SIDE_ERROR'
+        | 'EXTERNAL_SERVICE_ERROR'
+        | 'INTERNAL_VAULT_ERROR';
+    }[];
   };
   readonly auth: null;
 };
@@ -2520,7 +2618,22 @@ type SysWriteInternalAuditUnreadSecretsResult = Envelope & {
     readonly end_time: string;
     readonly complete: boolean;
     readonly gaps: readonly string[];
-    readonly secrets: readonly { readonly path: string; readonly changed_time: string | null }[];
+    readonly secrets: readonly {
+      readonly path: string;
+      readonly changed_time: string | null;
+      readonly synced_copies?: readonly {
+        readonly destination: string;
+        readonly external_names: readonly string[];
+        readonly sync_status:
+          | 'PENDING'
+          | 'SYNCED'
+          | 'UNSYNCED'
+          | 'UNKNOWN'
+          | 'CLIENT_SIDE_ERROR'
+          | 'EXTERNAL_SERVICE_ERROR'
+          | 'INTERNAL_VAULT_ERROR';
+      }[];
+    }[];
     readonly next: string | null;
   };
   readonly auth: null;
@@ -2677,6 +2790,18 @@ type SysWriteSecretsCopyResult = Envelope & {
       readonly to: string;
       readonly versions: number;
       readonly replaces?: number;
+    }[];
+  };
+  readonly auth: null;
+};
+
+type SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult = Envelope & {
+  readonly data: {
+    readonly changes: readonly {
+      readonly sub_key: string;
+      readonly external_name: string;
+      readonly action: 'none' | 'create' | 'update' | 'overwrite' | 'adopt' | 'delete' | 'release' | 'error';
+      readonly error: string;
     }[];
   };
   readonly auth: null;

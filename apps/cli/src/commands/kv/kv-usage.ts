@@ -2,6 +2,7 @@ import type { Command, CommandContext } from '../../command.ts';
 import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import type { Data } from '@coffer/api-types';
+import { copiesSection } from '../synced-copies.ts';
 import { PERIOD_FLAGS, coverageText, fetchReport } from '../usage-report.ts';
 
 type Readers = Data<'POST sys/internal/audit/secret-readers'>;
@@ -53,6 +54,7 @@ const readers: Command = {
       );
       print.line(`${coverageText(report)}\nLast change: ${report.changed_time ?? 'unknown'}\n`);
       print.line(rows.length > 0 ? titledTable(titles, rows) : `No ${flags.bool('stale') ? 'stale ' : ''}reader found`);
+      for (const text of copiesSection([{ ...report, path: pathOf(context) }])) print.line(`\n${text}`);
     }
     return report.complete ? 0 : 2;
   },
@@ -85,6 +87,7 @@ const unread: Command = {
       const rows = report.secrets.map((row) => [row.path, row.changed_time ?? 'unknown']);
       print.line(`${coverageText(report)}\n`);
       print.line(rows.length > 0 ? titledTable(['Path', 'Last change'], rows) : 'No unread secret found');
+      for (const text of copiesSection(report.secrets)) print.line(`\n${text}`);
     }
     return report.complete ? 0 : 2;
   },

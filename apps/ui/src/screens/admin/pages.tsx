@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 
-const PAGE_SIZE = 50;
+export const PAGE_SIZE = 50;
 
 /** A list with the details of its entries. */
 export interface Listing<T> {
@@ -52,24 +52,38 @@ export function usePages<T>({ queryKey, list, refreshMs }: PagesOptions<T>): Pag
     refetchInterval: ({ state }) => (state.data && !state.error && refreshMs?.(state.data.rows)) ?? false,
   });
   const { rows = [], hasMore = false } = query.data ?? {};
-  const next = (): void => {
-    if (!query.isPlaceholderData) setCursors([...cursors, rows.at(-1)?.key ?? '']);
+  const next = hasMore ? rows.at(-1)?.key : undefined;
+  const pager = <Pager cursors={cursors} setCursors={setCursors} next={next} isLoading={query.isPlaceholderData} />;
+  return { query, rows, pager: hasMore || after !== '' ? pager : undefined };
+}
+
+interface PagerProps {
+  /** Of the pages after the first, up to the current one. */
+  readonly cursors: readonly string[];
+  readonly setCursors: (cursors: readonly string[]) => void;
+  /** Undefined on the last page. */
+  readonly next: string | undefined;
+  readonly isLoading: boolean;
+}
+
+export function Pager({ cursors, setCursors, next, isLoading }: PagerProps): ReactElement {
+  const forward = (): void => {
+    if (!isLoading && next !== undefined) setCursors([...cursors, next]);
   };
-  const pager = (
+  return (
     <p className="row admin-pager">
       <button
         type="button"
         className="button small"
-        disabled={after === ''}
+        disabled={cursors.length === 0}
         onClick={() => setCursors(cursors.slice(0, -1))}
       >
         Previous page
       </button>
       <span aria-live="polite">Page {cursors.length + 1}</span>
-      <button type="button" className="button small" disabled={!hasMore} onClick={next}>
+      <button type="button" className="button small" disabled={next === undefined} onClick={forward}>
         Next page
       </button>
     </p>
   );
-  return { query, rows, pager: hasMore || after !== '' ? pager : undefined };
 }

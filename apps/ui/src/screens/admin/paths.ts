@@ -8,6 +8,7 @@ export const ADMIN_PATHS = {
   pendingRequests: 'sys/control-group/requests/',
   authorize: 'sys/control-group/authorize',
   webhooks: 'sys/events/webhooks/',
+  syncDestinations: 'sys/sync/destinations/',
   catalog: 'sys/plugins/catalog',
   secretPlugins: 'sys/plugins/catalog/secret/',
   authPlugins: 'sys/plugins/catalog/auth/',

@@ -25,6 +25,14 @@ export const adminRoutes = [
   }),
   createRoute({
     ...under,
+    path: '/sync',
+    validateSearch: ({ destination }): { readonly destination?: string | undefined } => ({
+      destination: typeof destination === 'string' && /^[\w-]+\/\w[^/]*$/.test(destination) ? destination : undefined,
+    }),
+    component: lazyRouteComponent(() => import('./sync.tsx'), 'Sync'),
+  }),
+  createRoute({
+    ...under,
     path: '/plugins',
     component: lazyRouteComponent(() => import('./plugins.tsx'), 'Plugins'),
   }),

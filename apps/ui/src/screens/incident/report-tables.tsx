@@ -96,6 +96,24 @@ export function Section<Row>({ title, rows, columns }: SectionProps<Row>): React
   );
 }
 
+type Synced = Pick<IncidentReport['secrets'][number], 'path' | 'synced_copies'> & { readonly namespace?: string };
+
+/** The copies of a report's secrets at sync destinations. */
+export const SyncedCopies = ({ secrets }: { readonly secrets: readonly Synced[] }): ReactElement => (
+  <Section
+    title="Synced copies"
+    rows={secrets.flatMap(({ namespace = '', path, synced_copies: copies = [] }) =>
+      copies.map((copy) => ({ namespace, path, ...copy })),
+    )}
+    columns={[
+      PATH,
+      ['Destination', (row) => row.destination],
+      ['External names', (row) => <code>{row.external_names.join(', ')}</code>],
+      ['Status', (row) => row.sync_status, 'wide'],
+    ]}
+  />
+);
+
 /** The lists of a report; empty ones are left out. */
 export const ReportTables = ({ report }: { readonly report: IncidentReport }): ReactElement => (
   <>
@@ -161,6 +179,7 @@ export const ReportTables = ({ report }: { readonly report: IncidentReport }): R
       columns={[PATH, LAST_READ, statusColumn('To be rotated')]}
     />
     <Section title="Secrets" rows={report.secrets} columns={[PATH, LAST_READ, statusColumn('To be marked')]} />
+    <SyncedCopies secrets={[...report.static_roles, ...report.secrets]} />
     <Section
       title="Requests"
       rows={report.requests}

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { askData } from '../../api/ask.ts';
 import { count } from '../../words/time.ts';
-import { Section } from '../incident/report-tables.tsx';
+import { Section, SyncedCopies } from '../incident/report-tables.tsx';
 import { DialogButton } from './dialog-button.tsx';
 import { UsageReport, timeText, useMayReport } from './usage-report.tsx';
 
@@ -14,7 +14,7 @@ export function SecretReaders({ path }: { readonly path: string }): ReactElement
       <DialogButton label="Readers" title={`Readers of ${path}`}>
         {() => (
           <UsageReport load={(period) => askData('POST sys/internal/audit/secret-readers', { path, ...period })}>
-            {({ readers, changed_time: changed, complete }) => (
+            {({ readers, changed_time: changed, complete, synced_copies: copies = [] }) => (
               <>
                 <p>
                   {count(readers.length, 'reader')}, {readers.filter(({ stale }) => stale).length} without the current
@@ -22,6 +22,7 @@ export function SecretReaders({ path }: { readonly path: string }): ReactElement
                   {!complete && ' There may be more.'}
                   {changed !== null && ` Last change: ${timeText(changed)}.`}
                 </p>
+                <SyncedCopies secrets={[{ path, synced_copies: copies }]} />
                 <Section
                   title="Readers"
                   rows={readers}
@@ -66,6 +67,7 @@ export function UnreadSecrets({ path }: { readonly path: string }): ReactElement
                 {count(secrets.length, 'secret')} without a recorded read, among those that you may see.
                 {next !== null && ' There are more: open a folder, or run "coffer kv unread".'}
               </p>
+              <SyncedCopies secrets={secrets} />
               <Section
                 title="Secrets"
                 rows={secrets}

@@ -1,0 +1,55 @@
+import type { ReactElement } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { Link, useSearch } from '@tanstack/react-router';
+import { askList } from '../../api/ask.ts';
+import { copiesOf } from '../../api/copies.ts';
+import { PageHead } from '../../parts/page-head.tsx';
+import { Loaded, Permitted } from './loaded.tsx';
+import { ADMIN_PATHS } from './paths.ts';
+import { SyncDestination } from './sync-destination.tsx';
+import { Table } from './table.tsx';
+import type { Column } from './table.tsx';
+
+const FOLDER = ADMIN_PATHS.syncDestinations;
+const EMPTY =
+  'No destinations yet. Create one with "coffer write sys/sync/destinations/TYPE/NAME", then write the mount and ' +
+  'secret_name of a secret to its associations/set path.';
+
+const COLUMNS: readonly Column<string>[] = [
+  {
+    title: 'Destination',
+    cell: (destination) => (
+      <Link to="/sync" search={{ destination }}>
+        {destination}
+      </Link>
+    ),
+  },
+];
+
+export function Sync(): ReactElement {
+  const { destination } = useSearch({ from: '/sync' });
+  return (
+    <>
+      <PageHead title="Secrets sync" copies={copiesOf({ path: 'sys/sync/destinations', does: 'list' })}>
+        <p>Copies of secrets in external stores. Open a destination to see their status.</p>
+      </PageHead>
+      <Permitted path={FOLDER}>
+        <Destinations />
+      </Permitted>
+      {destination && <SyncDestination key={destination} id={destination} />}
+    </>
+  );
+}
+
+function Destinations(): ReactElement {
+  const query = useQuery({
+    queryKey: ['sync', 'destinations'],
+    queryFn: ({ signal }) => askList('LIST sys/sync/destinations', {}, { signal }),
+    select: ({ key_info: info = {} }) => Object.entries(info).flatMap(([type, all]) => all.map((name) => type + name)),
+  });
+  return (
+    <Loaded query={query} path={FOLDER}>
+      {(rows) => <Table rows={rows} keyOf={String} columns={COLUMNS} empty={EMPTY} />}
+    </Loaded>
+  );
+}
