@@ -1,6 +1,6 @@
 import { SYNCED_COPY, USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
 import type { CoreRequestContext, LiveMount, SyncedCopy, UsageGroup } from '@coffer/core-api';
-import { coreContext, forbids } from '@coffer/core-authorizer';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
@@ -27,8 +27,9 @@ async function copiesOf(service: SecretsService, reach: Reach, name: string): Pr
   const { namespace, mount, tree } = reach;
   const copies = await service.sync().copiesOf(mount, name);
   if (copies.length === 0) return copies;
-  const isDenied = forbids(reach, { namespace, path: mount.prefix + tree.readPaths(name)[0], operation: 'read' });
-  return !isDenied && new Sight(reach).reads(name) ? copies : copies.map((copy) => ({ ...copy, external_names: [] }));
+  const path = mount.prefix + tree.readPaths(name)[0];
+  const isOpen = permits(reach, { namespace, path, operation: 'read', only: 'restrictions' });
+  return isOpen && new Sight(reach).reads(name) ? copies : copies.map((copy) => ({ ...copy, external_names: [] }));
 }
 
 const readersPath = definePath('internal/audit/secret-readers', {

@@ -1,5 +1,5 @@
 import type { CoreRequestContext, LiveMount, SecretsSync, SyncedCopy } from '@coffer/core-api';
-import { forbids } from '@coffer/core-authorizer';
+import { permits } from '@coffer/core-authorizer';
 import type { Investigation } from './investigation.ts';
 import { isChange } from './path-accesses.ts';
 import type { PathAccess } from './path-accesses.ts';
@@ -24,7 +24,7 @@ const REMOVE_FIRST =
 export const destinationOf = (access: PathAccess): string | undefined =>
   isChange(access) && access.operation !== 'delete' ? SYNC_WRITE.exec(access.mountPoint + access.path)?.[1] : undefined;
 
-/** Call it after the last search of the logs. Like the sync status, it omits secrets that the caller is denied. */
+/** Call it after the last search of the logs. Like the sync status, it omits secrets that a policy restricts. */
 export function copyFinder(sync: SecretsSync, context: CoreRequestContext, investigation: Investigation): FindCopies {
   const suspects = new Set<string>();
   for (const access of investigation.accesses.values()) {
@@ -41,7 +41,7 @@ export function copyFinder(sync: SecretsSync, context: CoreRequestContext, inves
     if (copies.length === 0) return {};
     const path = mount.prefix + syncSource.readPath(name);
     return {
-      ...(!forbids(context, { namespace, path, operation: 'read' }) && { synced_copies: copies }),
+      ...(permits(context, { namespace, path, operation: 'read', only: 'restrictions' }) && { synced_copies: copies }),
       ...(copies.some(({ destination }) => suspects.has(`${namespace.id} ${destination}`)) && { remedy: REMOVE_FIRST }),
     };
   };
