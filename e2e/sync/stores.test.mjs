@@ -176,7 +176,9 @@ for (const type of TYPES)
       it('reports no rejection once the value is written', async () => {
         mock.plant(name, 'theirs');
         mock.intercept(({ phase }) => phase === 'before' && mock.value(name) === 'ours' && 403);
-        await assert.rejects(store.put(name, 'ours'), { code: 'outside-failed', message: /was written/ });
+        const put = store.put(name, 'ours');
+        if (type === 'gcp-sm') assert.match((await put).incomplete, /was written/);
+        else await assert.rejects(put, { code: 'outside-failed', message: /was written/ });
       });
 
     if (type === 'gh') return;
@@ -247,6 +249,15 @@ describeStore('azure-kv', 'in particular', (name) => {
     assert.deepEqual(await store.describe(name), written);
   });
 
+  it('can delete a recovered secret again as soon as its new value is rejected', async () => {
+    mock.plant(name, 'deleted');
+    mock.secrets.get(name).isDeleted = true;
+    mock.intercept(({ kind, action }) => kind === 'write' && action !== 'recover' && 403);
+    await assert.rejects(store.put(name, 'new'), { code: 'bad-request' });
+    await store.remove(name);
+    assert.deepEqual(mock.names(), []);
+  });
+
   it('recovers no secret whose owner it could not see', async () => {
     mock.limits.delayMs = Infinity;
     mock.plant(name, 'theirs');
@@ -265,6 +276,15 @@ describeStore('gcp-sm', 'in particular', (name) => {
     mock.plant(name, 'edited');
     await store.put(name, 'second');
     assert.deepEqual(readable(), ['theirs', 'edited', 'second']);
+  });
+
+  it('destroys no version that someone added after a failed first write', async () => {
+    mock.intercept(({ action }) => action === 'addVersion' && 503);
+    await assert.rejects(store.put(name, 'ours'), { code: 'outside-failed' });
+    mock.intercept();
+    mock.plant(name, 'theirs');
+    await store.put(name, 'ours');
+    assert.deepEqual(readable(), ['theirs', 'ours']);
   });
 
   it('destroys later what it could not destroy at once', async () => {

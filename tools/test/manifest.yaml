@@ -801,7 +801,7 @@ tasks:
   sync/contract: { tier: core, seconds: 3, needs: [netns] }
   sync/counterparts: { tier: rotating, seconds: 12, needs: [moto, netns, sync-clients] }
   sync/errors: { tier: core, seconds: 20, needs: [netns] }
-  sync/failover: { tier: rotating, seconds: 240, needs: [netns] }
+  sync/failover: { tier: rotating, seconds: 300, needs: [netns] }
   sync/static-role: { tier: rotating, seconds: 6, needs: [netns, postgresql] }
   sync/stores: { tier: core, seconds: 5, needs: [netns] }
   sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }

@@ -132,7 +132,7 @@ const preview: Command = {
   name: 'sync preview',
   synopsis: 'Shows what a sync would change at a destination',
   usage: '[options] TYPE/NAME [MOUNT/SECRET...]',
-  help: 'Shows what setting the association of each secret would do. Without secrets, it covers all associations of the destination. It changes nothing, and works while sync is paused after a restore. The exit code is 2 if a sync would fail, or something could not be read.\n\n    $ vault sync preview aws-sm/prod secret/app/db',
+  help: 'Shows what setting the association of each secret would do. Without secrets, it covers all associations of the destination as they are, including pending removals. It changes nothing, and works while sync is paused after a restore. The exit code is 2 if a sync would fail, or something could not be read.\n\n    $ vault sync preview aws-sm/prod secret/app/db',
   http: true,
   output: 'format',
   flags: [{ name: 'adopt', kind: 'bool', help: 'Preview taking over existing secrets of the same names.' }],
@@ -146,7 +146,11 @@ const preview: Command = {
     const changes: (Source & Preview['changes'][number])[] = [];
     for (const [secret, { mount, secret_name }] of new Map(sources.map((source) => [pathOf(source), source]))) {
       try {
-        const body = { mount, secret_name, adopt: flags.bool('adopt') };
+        const body = {
+          mount,
+          secret_name,
+          ...(flags.bool('adopt') ? { adopt: true } : { existing: paths.length === 0 }),
+        };
         const { data } = await send<Preview>(client, { method: 'POST', path, body });
         for (const change of data.changes) changes.push({ mount, secret_name, ...change });
       } catch (error) {

@@ -23,6 +23,8 @@ export class MemoryStore implements SecretStore, SyncDestinationType {
   access: StoreAccess | undefined;
   /** What `put` returns as `incomplete`. */
   incomplete: string | undefined;
+  /** As AWS and Google: a `put` that fails has changed the owner tag already. */
+  tagsFirst = false;
   readonly #clock: Clock;
   readonly #hasTags: boolean;
   #versions = 0;
@@ -67,7 +69,7 @@ export class MemoryStore implements SecretStore, SyncDestinationType {
 
   put(name: string, write: SecretWrite): Promise<RemoteSecret> {
     const stored = this.secrets.get(name);
-    if (stored) this.secrets.set(name, { ...stored, isDeleted: false });
+    if (stored) this.secrets.set(name, { ...stored, isDeleted: false, ...(this.tagsFirst && { owner: write.owner }) });
     return this.#call('put', name, () => ({ ...this.plant(name, write.value, write), incomplete: this.incomplete }));
   }
 

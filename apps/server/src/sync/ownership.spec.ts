@@ -44,6 +44,27 @@ describe.each(['aws-sm', 'gh'])("someone else's secret in %s", (type) => {
     expect([world.store.values, await world.records()]).toEqual([{ 'app-a': 'foreign' }, []]);
   });
 
+  it.each([badRequest('denied'), new RequestError('outside-failed')])('stays theirs after one', async (error) => {
+    world.store.tagsFirst = true;
+    world.store.plant('app-a', 'foreign');
+    failWrites(error);
+    await world.sync('app', { a: '1' }, { adopt: true });
+    await world.association('set', 'app');
+    recover();
+    world.store.plant('app-a', 'rotated');
+    for (const action of ['set', 'remove'] as const) await world.association(action, 'app');
+    expect(world.store.values).toEqual({ 'app-a': 'rotated' });
+  });
+
+  it('is not adopted again by the retries of a later step', async () => {
+    world.store.incomplete = 'no replica';
+    await world.sync('app', { a: '1' }, { adopt: true });
+    world.store.secrets.delete('app-a');
+    world.store.plant('app-a', 'created again');
+    await world.pass(HOUR_MS);
+    expect(world.store.values).toEqual({ 'app-a': 'created again' });
+  });
+
   it('survives where it took a name that sync was refused', async () => {
     failWrites(badRequest('denied'));
     await world.sync('app', { a: '1' });
@@ -127,6 +148,8 @@ describe.each(['aws-sm', 'gh'])('a copy that is changed in %s', (type) => {
     expect(await actions()).toEqual(['overwrite', 'update', 'create', 'error', 'delete']);
     expect((await actions({ adopt: true }))[3]).toBe('adopt');
     expect([world.store.values, world.backend.appliedIndex()]).toEqual(before);
+    await world.association('remove', 'app');
+    expect(await actions({ existing: true })).toEqual(['error', 'delete', 'delete']);
   });
 });
 
@@ -141,6 +164,42 @@ it('a deleted copy does not stay recovered if its new value is not written', asy
   await world.pass(10_000);
   await world.must('kv/data/app', {}, 'delete');
   expect([world.store.values, await world.statuses()]).toEqual([{}, ['app UNSYNCED']]);
+});
+
+describe('the recorded version proves more than the tag', () => {
+  beforeEach(async () => {
+    world = await SyncWorld.start();
+    await world.sync('app', { a: '1' });
+  });
+  const change = (fields: object) =>
+    world.store.secrets.set('app-a', { value: '', version: '', ...world.store.secrets.get('app-a'), ...fields });
+
+  it("so a copy is deleted whatever another's failed adoption has tagged it with", async () => {
+    change({ owner: 'another-destination' });
+    await world.must('kv/data/app', {}, 'delete');
+    expect(world.store.values).toEqual({});
+  });
+
+  it("and so is an earlier association's copy that a failed write has recovered", async () => {
+    await world.association('remove', 'app');
+    expect((await world.association('preview', 'app')).data.changes).toMatchObject([{ action: 'recover' }]);
+    failWrites(new RequestError('outside-failed'));
+    await world.association('set', 'app');
+    failWrites(badRequest('denied'));
+    await world.pass(10_000);
+    expect(world.store.values).toEqual({});
+  });
+
+  it('but not a copy that has lost its current version', async () => {
+    change({ version: '' });
+    expect((await world.association('remove', 'app')).warnings).toEqual([like(/was changed/)]);
+  });
+
+  it("and someone else's deleted secret is not recovered", async () => {
+    change({ owner: undefined, version: 'theirs', isDeleted: true });
+    expect((await world.association('set', 'app', { adopt: true })).warnings).toEqual([like(/recover or purge/)]);
+    expect(world.store.values).toEqual({});
+  });
 });
 
 describe('colliding names', () => {

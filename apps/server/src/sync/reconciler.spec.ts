@@ -192,6 +192,7 @@ describe('deleting', () => {
   it.each([
     [{}, false, true, 1],
     [{ purge: true }, false, false, 0],
+    [{ purge: true, keep_remote: true }, false, true, 1],
     [{ purge: true }, true, true, 1],
     [{ purge: true, force_delete: true }, false, false, 0],
     [{ purge: true, force_delete: true }, true, false, 1],

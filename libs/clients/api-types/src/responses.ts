@@ -2800,7 +2800,8 @@ type SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult = Envelope & 
     readonly changes: readonly {
       readonly sub_key: string;
       readonly external_name: string;
-      readonly action: 'none' | 'create' | 'update' | 'overwrite' | 'adopt' | 'delete' | 'release' | 'error';
+      readonly action:
+        'none' | 'create' | 'recover' | 'update' | 'overwrite' | 'adopt' | 'delete' | 'release' | 'error';
       readonly error: string;
     }[];
   };

@@ -214,7 +214,7 @@ export interface NamespacePolicies {
   readonly groups: readonly { readonly name: string; readonly policies: readonly string[] | null }[];
 }
 
-/** Whom a plugin identity token names. */
+/** The subject of a plugin identity token, and its signing key. */
 export interface Workload {
   readonly namespace: NamespaceRef;
   readonly childIssuer: 'plugins' | 'secrets-sync';

@@ -50,21 +50,26 @@ async function destinationOf(context: CoreRequestContext, type: string, name: st
   return found;
 }
 
-/** The association as `set` stores it. */
+/** The association as `set` stores it, or with `existing` as it is stored. */
 async function propose(
   deps: SyncDeps,
-  fields: FieldValues<typeof setFields>,
+  fields: FieldValues<typeof setFields> & { readonly existing?: boolean },
   context: CoreRequestContext,
 ): Promise<Proposal> {
   const [{ transaction, nowMs }, { namespace }] = [context, context.request];
   const { type, name, secret_name: secretName } = fields;
   const destination = await destinationOf(context, type, name);
-  if (destination.purge) throw badRequest(`the destination ${type}/${name} is being deleted`);
+  if (destination.purge && !fields.existing) throw badRequest(`the destination ${type}/${name} is being deleted`);
   const mount = await authorizeSource(deps, context, fields);
   const { accessor, uuid: mountUuid } = mount.entry;
   const target = { namespaceId: namespace.id, destination: `${type}/${name}`, accessor, secretName };
   const before = await readAssociation(transaction, target);
   const value = await readSource(deps, transaction, mount, secretName);
+  if (fields.existing) {
+    if (!before || fields.adopt) throw badRequest('existing needs an association, and cannot be combined with adopt');
+    const isRemoving = before.isRemoving || destination.purge !== undefined;
+    return { namespace, target, destination, association: before, value: isRemoving ? undefined : value };
+  }
   if (!value && !before) throw badRequest(`secret_name: there is no secret "${secretName}" in ${mount.prefix}`);
   const naming = namingOf(destination);
   const association: Association = {
@@ -208,7 +213,10 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
   }),
   definePath('sync/destinations/:type/:name/associations/preview', {
     ...traits,
-    fields: setFields,
+    fields: {
+      ...setFields,
+      existing: field.bool('Preview the stored association, including a pending removal.', { default: false }),
+    },
     help: {
       synopsis: 'Shows what setting an association would change at the destination.',
       description: 'Also requires read on the secret.',

@@ -9,7 +9,7 @@ import type { SyncDeps } from './deps.ts';
 import { awaitsReplacement, itemsOf, refuseTaken, stepOf } from './plan.ts';
 import type { Item, PlanInput, Step } from './plan.ts';
 import { associationId, associations, destinations, names, readerIn, sourceId, viewIn } from './records.ts';
-import type { Association, Copy, Failure, SyncStatus } from './records.ts';
+import type { Association, Copy, Failure, SubKey, SyncStatus } from './records.ts';
 import { MOUNT_GONE, mountOf, readSource, refuseHeld } from './source.ts';
 
 const MINUTE_MS = 60_000;
@@ -43,6 +43,8 @@ export class Attempt {
   readonly #signal: AbortSignal;
   readonly #copies: Map<string, Copy>;
   readonly #failures: Failure[] = [];
+  /** Keys whose copies are ours for certain, which uses up their `adopt`. */
+  readonly #confirmed = new Set<SubKey>();
   readonly #isRemoving: boolean;
   readonly #checksAll: boolean;
   #expiresMs = Infinity;
@@ -99,8 +101,8 @@ export class Attempt {
       if ((isUnchanged && !this.#checksAll) || awaitsReplacement(item, failed)) continue;
       try {
         const step = await stepOf(input, item, view, this.#signal);
-        if (step.action === 'none') continue;
-        await (item.write ? this.#write(input, item, item.write, step) : this.#delete(input, item, step));
+        if (step.action === 'none') this.#confirmed.add(item.key);
+        else await (item.write ? this.#write(input, item, item.write, step) : this.#delete(input, item, step));
       } catch (error) {
         // Anything else, such as a timeout, would repeat for each key.
         if (!hasCode(error, 'bad-request')) throw error;
@@ -120,13 +122,13 @@ export class Attempt {
       this.#deps.log.warn('a synced secret was changed at the destination; overwriting it', this.#logged({ name }));
     }
     const identity = { key, name, driftMs: action === 'overwrite' ? nowMs : copy?.driftMs };
-    const recovers = remote?.isDeleted === true && action !== 'adopt';
+    const recovers = remote && (remote.isDeleted || remote.version === copy?.recoveredVersion);
     const unwritten: Copy = {
       ...identity,
       version: copy?.version,
       inFlight: copy?.inFlight,
       createdMs: remote?.createdMs,
-      foreignVersion: action === 'adopt' ? remote?.version : undefined,
+      foreignVersion: action === 'adopt' ? (copy?.foreignVersion ?? remote?.version) : undefined,
       recoveredVersion: recovers ? remote.version : copy?.recoveredVersion,
     };
     const inDoubt: Copy = { ...unwritten, inFlight: 'write', creatingMs: remote ? undefined : nowMs };
@@ -137,11 +139,11 @@ export class Attempt {
           store.put(name, write, remote, signal),
         );
         this.#copies.set(name, { ...identity, version, createdMs, incomplete, digest: write.digest });
+        this.#confirmed.add(key);
       } catch (error) {
         this.#copies.set(name, hasCode(error, 'bad-request', 'quota-exceeded') ? unwritten : inDoubt);
         // Otherwise the value that was deleted would be readable again.
-        if (recovers && hasCode(error, 'bad-request'))
-          await input.connection.call(this.#signal, (store, signal) => store.remove(name, signal));
+        if (recovers && hasCode(error, 'bad-request')) await this.#remove(input, unwritten);
         throw error;
       }
     });
@@ -149,13 +151,23 @@ export class Attempt {
 
   async #delete(input: PlanInput, { key, name }: Item, { action, remote }: Step): Promise<void> {
     if (action === 'delete')
-      await auditPush(this.#deps, input, { operation: 'delete', name }, async () => {
-        await this.#begin({ key, name, version: remote?.version, createdMs: remote?.createdMs, inFlight: 'delete' });
-        await input.connection.call(this.#signal, (store, signal) => store.remove(name, signal));
+      await this.#remove(input, {
+        key,
+        name,
+        version: remote?.version,
+        createdMs: remote?.createdMs,
+        inFlight: 'delete',
       });
     else if (remote && !remote.isDeleted)
       this.#deps.log.warn("a synced name holds someone else's secret; leaving it", this.#logged({ name }));
     this.#copies.delete(name);
+  }
+
+  #remove(input: PlanInput, copy: Copy): Promise<void> {
+    return auditPush(this.#deps, input, { operation: 'delete', name: copy.name }, async () => {
+      await this.#begin(copy);
+      await input.connection.call(this.#signal, (store, signal) => store.remove(copy.name, signal));
+    });
   }
 
   /** Records the request that is about to be sent, and the results of those before it. */
@@ -181,7 +193,8 @@ export class Attempt {
     const { namespaceId, destination } = this.#start.target;
     for (const { name } of current.copies)
       if (!copies.has(name)) names.delete(viewIn(tx, namespaceId), `${destination}/${name}`);
-    return { ...current, copies: [...copies.values()] };
+    const adopt = current.adopt.filter((key) => !this.#confirmed.has(key));
+    return { ...current, adopt, copies: [...copies.values()] };
   }
 
   async #finish(tx: Transaction, isSuperseded: boolean): Promise<void> {

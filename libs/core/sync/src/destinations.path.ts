@@ -2,7 +2,7 @@ import type { CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { countKeys } from '@coffer/core-records';
 import { forEachSharing } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, schema, unknownParameters } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
 import { DESTINATION_TYPES } from '@coffer/secret-store';
 import type { DestinationDeclaration } from '@coffer/secret-store';
@@ -107,6 +107,8 @@ async function remove(
   const [{ deps }, view, namespaceId] = [service, viewOf(context), context.request.namespace.id];
   const before = await destinations.get(view, id);
   if (!before) return undefined;
+  if (purge && unknownParameters(context.request.data, deleteFields).length > 0)
+    throw badRequest('unknown parameter: expected only purge and force_delete');
   const targets = await associatedWith(context, id);
   await forEachSharing(targets, (target) => {
     if (isRestricted(context, mountOf(deps, target), target.secretName))

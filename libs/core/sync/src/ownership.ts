@@ -4,7 +4,7 @@ import type { RemoteSecret } from '@coffer/sdk';
 import type { Copy } from './records.ts';
 
 /** `overwrite` replaces a change made at the destination. `release` gives up a name that holds nothing of ours. */
-export const ACTIONS = ['none', 'create', 'update', 'overwrite', 'adopt', 'delete', 'release'] as const;
+export const ACTIONS = ['none', 'create', 'recover', 'update', 'overwrite', 'adopt', 'delete', 'release'] as const;
 export type Action = (typeof ACTIONS)[number];
 
 /** For how long a change at the destination is attributed to a write with an unknown outcome. Covers clock skew. */
@@ -20,15 +20,19 @@ export interface NameState {
   readonly mayBeStale: boolean;
 }
 
+/** Whether it holds a value that was recorded as ours. That outweighs its tag, which a failed write can change. */
+const isRecorded = (copy: Copy | undefined, { version }: RemoteSecret): boolean =>
+  version !== '' && (version === copy?.version || version === copy?.recoveredVersion);
+
 function isOwn({ copy, owner }: NameState, remote: RemoteSecret): boolean {
-  if (remote.version === copy?.foreignVersion) return false;
-  if (remote.createdMs !== undefined)
-    return (
-      remote.createdMs === copy?.createdMs || Math.abs(remote.createdMs - (copy?.creatingMs ?? Infinity)) < WINDOW_MS
-    );
-  if (remote.owner === undefined) return remote.version === copy?.version;
+  if (isRecorded(copy, remote)) return true;
+  // An adoption counts only once its write is confirmed.
+  if (copy?.foreignVersion !== undefined) return false;
   // A deleted copy reserves its name for weeks, which must not block the secret that takes its place.
-  return remote.isDeleted ? remote.owner.split('-')[0] === owner.split('-')[0] : remote.owner === owner;
+  if (remote.isDeleted) return remote.owner?.split('-')[0] === owner.split('-')[0];
+  if (!copy || (copy.version === undefined && !copy.inFlight && remote.version !== '')) return false;
+  if (remote.createdMs === undefined) return remote.owner === owner;
+  return remote.createdMs === copy.createdMs || Math.abs(remote.createdMs - (copy.creatingMs ?? Infinity)) < WINDOW_MS;
 }
 
 /** @param digest of what the copy should hold @throws RequestError `bad-request` if it must not be written */
@@ -36,6 +40,8 @@ export function actionToWrite(state: NameState, digest: string, mayAdopt: boolea
   const { name, copy, remote } = state;
   const version = remote?.isDeleted ? undefined : remote?.version;
   const isForeign = remote && !isOwn(state, remote);
+  if (isForeign && remote.isDeleted)
+    throw badRequest(`"${name}" is someone else's deleted secret at the destination: recover or purge it there first`);
   const found = copy?.version === undefined ? 'exists' : 'was replaced';
   if (isForeign && !mayAdopt)
     throw badRequest(
@@ -49,16 +55,19 @@ export function actionToWrite(state: NameState, digest: string, mayAdopt: boolea
     );
   if (isForeign) return 'adopt';
   if (copy?.version !== undefined && !copy.inFlight && version !== copy.version) return 'overwrite';
-  if (version === undefined) return 'create';
+  if (version === undefined) return remote ? 'recover' : 'create';
   return copy?.digest === digest ? 'none' : 'update';
 }
 
 /** @throws RequestError `bad-request` if deleting the copy would lose a value that someone else wrote */
 export function actionToDelete(state: NameState, nowMs: number): Action {
   const { name, copy, remote } = state;
-  if (!copy || !remote || remote.isDeleted || !isOwn(state, remote)) return 'release';
-  const wasInterrupted = nowMs - (copy.sentMs ?? -Infinity) < WINDOW_MS && !state.mayBeStale;
-  if ([copy.version, copy.recoveredVersion, ''].includes(remote.version) || wasInterrupted) return 'delete';
+  if (!copy || !remote || remote.isDeleted || remote.version === copy.foreignVersion) return 'release';
+  if (isOwn(state, remote)) {
+    const wasInterrupted = nowMs - (copy.sentMs ?? -Infinity) < WINDOW_MS && !state.mayBeStale;
+    const isEmpty = remote.version === '' && !copy.version;
+    if (isRecorded(copy, remote) || wasInterrupted || isEmpty) return 'delete';
+  } else if (copy.inFlight !== 'write' || copy.foreignVersion === undefined) return 'release';
   throw badRequest(
     `"${name}" ${copy.inFlight === 'write' ? 'may have been' : 'was'} changed at the destination, so it was not ` +
       'deleted: delete it there, or remove the association with keep_remote=true',

@@ -59,9 +59,7 @@ class AzureStore implements ReadableStore {
   ): Promise<RemoteSecret> {
     const isDeleted = existing?.isDeleted ?? false;
     // Each version has tags of its own, so those of others have to be copied.
-    const before = isDeleted
-      ? await this.#send(`deletedsecrets/${name}/recover`, signal, { method: 'POST' }).catch(retryIfBusy)
-      : existing && (await this.#current(name, signal));
+    const before = isDeleted ? await this.#recover(name, signal) : existing && (await this.#current(name, signal));
     const body = { value: write.value, tags: tagsAfter(TAGS, write, tagsOf(before)) };
     const set = () => this.#send(`secrets/${name}`, signal, { method: 'PUT', body, secret: write.value });
     const isRecovering = (error: Error): boolean => isDeleted && hasReason(error, CONFLICT);
@@ -87,6 +85,16 @@ class AzureStore implements ReadableStore {
 
   close(): void {
     this.#client.close();
+  }
+
+  /** Waits until the recovery is done: before that, it could not be undone after a rejected write. */
+  async #recover(name: string, signal: AbortSignal): Promise<JsonObject> {
+    await this.#send(`deletedsecrets/${name}/recover`, signal, { method: 'POST' }).catch(retryIfBusy);
+    return withBackoff(signal, async () => {
+      const secret = await this.#current(name, signal);
+      if (!secret) throw new RequestError('quota-exceeded', `${SERVICE} is still recovering the secret: retry later`);
+      return secret;
+    });
   }
 
   async #current(name: string, signal: AbortSignal): Promise<JsonObject | undefined> {

@@ -60,7 +60,7 @@ class GoogleStore implements ReadableStore {
     const secret = await this.#send(`/${name}`, signal).catch(ignoreAbsent);
     if (!secret) return undefined;
     const latest = await this.#send(`/${name}/versions/latest`, signal).catch(ignoreAbsent);
-    const version = latest && latest.state !== 'DESTROYED' ? this.#versionOf(latest) : '';
+    const version = latest ? this.#versionOf(latest) : '';
     return { version, owner: labelsOf(secret)[OWNER_TAG] };
   }
 
@@ -71,8 +71,8 @@ class GoogleStore implements ReadableStore {
     signal: AbortSignal,
   ): Promise<WrittenSecret> {
     const added = await (existing ? this.#update(name, write, signal) : this.#create(name, write, signal));
-    const cleanup = existing && this.#destroySuperseded(name, write.owner, this.#idOf(added), signal);
-    const rejection = cleanup && (await rejectionAfterWrite(cleanup));
+    const cleanup = this.#destroySuperseded(name, write.owner, this.#idOf(added), signal);
+    const rejection = await rejectionAfterWrite(cleanup);
     return { version: this.#versionOf(added), owner: write.owner, ...rejection };
   }
 
@@ -105,7 +105,7 @@ class GoogleStore implements ReadableStore {
 
   async #create(name: string, write: SecretWrite, signal: AbortSignal): Promise<JsonObject> {
     const replication = this.#replication ?? { automatic: {} };
-    const body = { replication, labels: tagsAfter(TAGS, write), annotations: { [WRITTEN]: `${write.owner} 1` } };
+    const body = { replication, labels: tagsAfter(TAGS, write) };
     await this.#send(`?secretId=${name}`, signal, { method: 'POST', body });
     return this.#addVersion(name, write, signal);
   }
@@ -150,7 +150,7 @@ class GoogleStore implements ReadableStore {
 
   /** Numbers begin at 1 again when a secret is created again. */
   #versionOf(version: JsonObject): string {
-    const state = version.state === 'DISABLED' ? ' disabled' : '';
+    const state = version.state === 'ENABLED' ? '' : ' disabled';
     return `${this.#idOf(version)}@${this.#client.text(version, 'createTime')}${state}`;
   }
 
