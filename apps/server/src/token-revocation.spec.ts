@@ -122,6 +122,8 @@ describe('the batch token routes', () => {
     ['auth/token/revoke-batch', 403, [rule('auth/token/*'), ...denied]],
     ['auth/token/revoke-batch', 204, [rule('auth/token/revoke-batch')]],
     [`${KEY}/retire`, 403, [rule('sys/rotate/*')]],
+    // Any rule with a trailing slash makes the ACL normalize paths.
+    [`${KEY}/retire`, 403, [rule('*'), rule('sys/leases/revoke-prefix/auth/*', '"deny"'), rule('kv/')]],
     [`${KEY}/retire`, 200, [rule('sys/rotate/*'), rule('sys/leases/revoke-prefix/auth/*')]],
   ])('do not widen an older policy: %s gives %d', async (path, status, rules) => {
     await made('', 'sys/policies/acl/older', { policy: rules.join('\n') });

@@ -22,6 +22,8 @@
 
 /** @param {string} pattern @param {string} path */
 export function matches(pattern, path) {
+  // A lease prefix is the same with and without its slash.
+  if (/\/revoke-prefix\/.+\/$/.test(pattern) && !path.endsWith('/')) return matches(pattern.slice(0, -1), path);
   const isPrefix = pattern.endsWith('*');
   const wanted = (isPrefix ? pattern.slice(0, -1) : pattern).split('/');
   const given = path.split('/');

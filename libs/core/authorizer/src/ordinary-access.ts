@@ -15,7 +15,16 @@ export function ordinaryAccessDenial(
 ): string | undefined {
   const { namespace, data = {}, wrapTtlSeconds } = access;
   for (const { path, operation, data: parameters } of ordinaryRequests(access, route, router)) {
-    const decision = acl.decide({ namespace, path, operation, data: { ...data, ...parameters }, wrapTtlSeconds });
+    const ordinary = { namespace, path, operation, data: { ...data, ...parameters }, wrapTtlSeconds };
+    let decision = acl.decide(ordinary);
+    // A prefix may be judged without its slash, so that a wide rule would hide the one for what lies below it.
+    if (
+      operation === 'update' &&
+      path.endsWith('/') &&
+      decision.effect === 'permit' &&
+      decision.rulePath?.endsWith('*')
+    )
+      decision = acl.decide({ ...ordinary, path: `${path}*` });
     if (decision.effect === 'conditional')
       return `the request would bypass the ${decision.controlGroup ? 'control group' : 'MFA'} of "${path}"`;
     if (decision.effect !== 'permit') return `the request also needs ${operation} on "${path}"`;
