@@ -94,6 +94,8 @@ describe('-output-curl-string', () => {
       await run('bash', ['--norc', '-i'], out);
       const [own, ...pasted] = recorder.requests;
       assert.equal(own.headers['x-vault-token'], 'the-token');
+      // It only lets the CLI recognize a held request. The printed command stays as Vault's.
+      delete own.headers['x-coffer-approval'];
       assert.deepEqual(pasted, [own, own, own]);
       assert.deepEqual(readdirSync(join(folder, 'work')), []);
     });
