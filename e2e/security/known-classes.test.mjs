@@ -273,7 +273,7 @@ describe('what is told', () => {
       const named = schema?.$ref ? specification.components.schemas[schema.$ref.split('/').at(-1)] : schema;
       // What names a thing is its path, and is shown: like other names it is nothing to keep secret.
       const fields = Object.keys(named?.properties ?? {}).filter(
-        (name) => !/name|path|^mount$|^from$|^to$|type|id$/.test(name),
+        (name) => !/name|path|^from$|^to$|type|id$/.test(name) && !(name === 'mount' && path.startsWith('/sys/sync/')),
       );
       const texts = Object.fromEntries(fields.map((name) => [name, CANARY]));
       const deep = Object.fromEntries(

@@ -95,6 +95,7 @@ describe('-output-curl-string', () => {
       const [own, ...pasted] = recorder.requests;
       assert.equal(own.headers['x-vault-token'], 'the-token');
       // It only lets the CLI recognize a held request. The printed command stays as Vault's.
+      assert.equal(own.headers['x-coffer-approval'], 'token');
       delete own.headers['x-coffer-approval'];
       assert.deepEqual(pasted, [own, own, own]);
       assert.deepEqual(readdirSync(join(folder, 'work')), []);
