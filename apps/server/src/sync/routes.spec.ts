@@ -161,5 +161,6 @@ it('names the field of bad input, and stores nothing', async () => {
   const index = world.backend.appliedIndex();
   for (const [path, name, value] of cases)
     expect(await errorOf(path, { mount: 'kv', secret_name: 'app', app_id: 1, [name]: value })).toMatch(`400 ${name}`);
+  expect(await errorOf(set, { mount: 'kv', secret_name: '\ud800' })).toMatch('non-printable');
   expect(world.backend.appliedIndex()).toBe(index);
 });

@@ -16,7 +16,7 @@ import { forget, markPending, readAssociation, readConfig } from './association-
 import type { SyncDeps } from './deps.ts';
 import { namingOf } from './destination-settings.ts';
 import { ACTIONS } from './ownership.ts';
-import { awaitsReplacement, itemsOf, keysOf, stepOf } from './plan.ts';
+import { awaitsReplacement, isBeingRemoved, itemsOf, keysOf, stepOf } from './plan.ts';
 import type { Item, PlanInput } from './plan.ts';
 import { DEFAULT_CONFIG, config, destinations, readerIn, sourceId, sources, viewIn } from './records.ts';
 import type { Association, Destination, Target } from './records.ts';
@@ -67,8 +67,8 @@ async function propose(
   const value = await readSource(deps, transaction, mount, secretName);
   if (fields.existing) {
     if (!before || fields.adopt) throw badRequest('existing needs an association, and cannot be combined with adopt');
-    const isRemoving = before.isRemoving || destination.purge !== undefined;
-    return { namespace, target, destination, association: before, value: isRemoving ? undefined : value };
+    const stored = { namespace, target, destination, association: before };
+    return { ...stored, value: isBeingRemoved(stored) ? undefined : value };
   }
   if (!value && !before) throw badRequest(`secret_name: there is no secret "${secretName}" in ${mount.prefix}`);
   const naming = namingOf(destination);

@@ -6,7 +6,7 @@ import { forget, readAssociation, readConfig, schedule } from './association-sto
 import { auditPush } from './audit-push.ts';
 import type { Connections } from './connections.ts';
 import type { SyncDeps } from './deps.ts';
-import { awaitsReplacement, itemsOf, refuseTaken, stepOf } from './plan.ts';
+import { awaitsReplacement, isBeingRemoved, itemsOf, refuseTaken, stepOf } from './plan.ts';
 import type { Item, PlanInput, Step } from './plan.ts';
 import { associationId, associations, destinations, names, readerIn, sourceId, viewIn } from './records.ts';
 import type { Association, Copy, Failure, SubKey, SyncStatus } from './records.ts';
@@ -51,12 +51,12 @@ export class Attempt {
   #retryAfterMs = 0;
 
   constructor(deps: SyncDeps, start: Start, signal: AbortSignal) {
-    const { association, destination } = start;
+    const { association } = start;
     this.#deps = deps;
     this.#start = start;
     this.#signal = signal;
     this.#copies = new Map(association.copies.map((copy) => [copy.name, copy]));
-    this.#isRemoving = association.isRemoving || destination.purge !== undefined;
+    this.#isRemoving = isBeingRemoved(start);
     this.#checksAll = association.checkMs <= trustedMs(deps.clock);
   }
 

@@ -47,6 +47,10 @@ export const shortHash = (...parts: readonly unknown[]): string => hash('sha256'
 const ownerOf = ({ destination, association }: PlanInput): string =>
   `${destination.owner}-${shortHash(association.id)}`;
 
+/** Whether no copy should remain, whatever the secret holds. */
+export const isBeingRemoved = ({ association, destination }: Pick<PlanInput, 'association' | 'destination'>): boolean =>
+  association.isRemoving || destination.purge !== undefined;
+
 /** The keys that get a copy. @throws RequestError `bad-request` if there are too many */
 export function keysOf({ granularity }: Pick<Association, 'granularity'>, value: SyncedValue | undefined): SubKey[] {
   if (!value) return [];

@@ -38,8 +38,7 @@ function sentMount(deps: SyncDeps, { request }: CoreRequestContext, sent: SentSo
     if (sent[name] === '') throw badRequest(`${name} is required`);
     if (Buffer.byteLength(sent[name]) > NAME_BYTES_MAX)
       throw badRequest(`${name} has more than ${String(NAME_BYTES_MAX)} bytes`);
-    if (NOT_IN_PATHS.test(sent[name]) || !sent[name].isWellFormed())
-      throw badRequest(`${name} cannot have non-printable characters`);
+    if (NOT_IN_PATHS.test(sent[name])) throw badRequest(`${name} cannot have non-printable characters`);
   }
   if (/(^|\/)\.{0,2}(\/|$)/.test(sent.secret_name))
     throw badRequest("secret_name cannot have empty segments, or the segments '.' or '..'");
