@@ -48,6 +48,7 @@ subjects:
       libs/formats/secret-files,
     ]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
+  conditions: [libs/node, libs/core/audit, libs/core/events, libs/core/leases, libs/core/mounts, libs/core/sync]
   conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
   containers: [Dockerfile, deploy/image]
   controllers: [docs/kubernetes, libs/plugins/auth/kubernetes]
@@ -393,6 +394,7 @@ tasks:
   in-process/cluster/failover: { tier: fast, seconds: 15 }
   in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
+  in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
   in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }

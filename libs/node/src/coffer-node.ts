@@ -17,6 +17,8 @@ import { SigningCheck } from './cluster/signing-check.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
+import { ClusterConditions } from './conditions/cluster-conditions.ts';
+import { ConditionMonitor } from './conditions/condition-monitor.ts';
 import { coreBackend } from './core-backend.ts';
 import { foundCluster } from './cluster/found-cluster.ts';
 import type { FoundedCluster } from './cluster/found-cluster.ts';
@@ -50,6 +52,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   readonly namespaces = new NodeNamespaces(() => this.#life.current?.namespaces);
   readonly sealedRouter: Router;
   readonly introspection: NodeIntrospection;
+  readonly conditions: ConditionMonitor;
   readonly #parts: NodeParts;
   readonly #barrier: AesGcmBarrier;
   readonly #seal: SealManager;
@@ -102,12 +105,16 @@ export class CofferNode implements NodeOperations, NodeStatus {
     });
     this.#replacement = new StateReplacement(this.#replaceable());
     this.#snapshots = parts.snapshots?.(this.#restorable());
-    this.introspection = new NodeIntrospection(parts, this.#life, this.#snapshots, this.#barrier, this.sealServices);
+    const subject = { node: this, parts, life: this.#life, snapshots: this.#snapshots };
+    this.conditions = new ConditionMonitor(subject);
+    const sources = [this.sealServices, this.conditions];
+    this.introspection = new NodeIntrospection(parts, this.#life, this.#snapshots, this.#barrier, sources);
     this.#systemEngine = systemEngine(
       systemPaths(this, () => this.#life.unsealed(), {
         ...parts,
         formats: this.#life.formats,
         introspection: this.introspection,
+        conditions: new ClusterConditions(subject, this.conditions),
         clockHold: this.#life.clockHold,
         snapshots: this.#snapshots,
         decryptionCheck: this.#life.decryptionCheck,
@@ -509,6 +516,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   /** A graceful end: hands over, then closes the store. */
   async close(): Promise<void> {
     this.#ending = true;
+    this.conditions.stop();
     await this.sealServices.keeper.stop();
     await this.#turns.take(async () => {
       if (this.#life.current) await this.#sealNow();

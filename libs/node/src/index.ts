@@ -20,3 +20,4 @@ export * from './cluster/standby-list.ts';
 export * from './monitoring/time-leads.ts';
 export { RESTORE_HOLD_KEY } from '@coffer/replication';
 export type { ReplicationParts } from './replication/replication-deps.ts';
+export { CONDITION_TYPES } from './conditions/condition-types.ts';

@@ -38,6 +38,7 @@ const patterns = systemPaths(
     raft: {} as NonNullable<SystemParts['raft']>,
     logLevels: {} as SystemParts['logLevels'],
     introspection: {} as SystemParts['introspection'],
+    conditions: {} as SystemParts['conditions'],
     clockHold: {} as SystemParts['clockHold'],
     plugins: {
       engine: () => undefined,

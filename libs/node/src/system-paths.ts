@@ -55,6 +55,9 @@ import { clockPaths } from './clock/clock.path.ts';
 import { compatibilityPath } from './compatibility.path.ts';
 import type { FormatKeeper } from './format-keeper.ts';
 import { upgradePaths } from './upgrade.path.ts';
+import type { ClusterConditions } from './conditions/cluster-conditions.ts';
+import { conditionsPath } from './conditions/conditions.path.ts';
+import { publicConditions } from './conditions/visible-conditions.ts';
 
 /** What `sys/` needs besides the node and its services. */
 export interface SystemParts extends Pick<
@@ -72,6 +75,7 @@ export interface SystemParts extends Pick<
 > {
   readonly formats: FormatKeeper;
   readonly introspection: Introspection;
+  readonly conditions: ClusterConditions;
   readonly clockHold: ClockHold;
   readonly snapshots: NodeSnapshots | undefined;
   readonly replication?: NodeReplication | undefined;
@@ -100,7 +104,7 @@ export function systemPaths(
     version: node.version,
   };
   return [
-    ...healthPaths(node),
+    ...healthPaths(node, publicConditions),
     ...withEffect('site', sealPaths(node)),
     ...sealBackendPaths(node),
     ...mountPaths('secret', mountDeps),
@@ -176,6 +180,7 @@ function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDecla
     ...withEffect('site', performancePaths(parts.replication)),
     ...upgradePaths(parts.formats, parts.markedFormat),
     ...clockPaths(parts.clockHold),
+    conditionsPath(parts.conditions),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

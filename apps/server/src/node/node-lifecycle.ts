@@ -46,6 +46,7 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
   onApplicationBootstrap(): void {
     this.#store.raft?.startJoining();
     this.#node.startUnsealing();
+    this.#node.conditions.start();
   }
 
   /** Another node leads first; this one goes on as a standby, and its health says that it is about to end. */

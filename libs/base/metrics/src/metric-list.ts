@@ -18,6 +18,10 @@ export const GAUGES = {
   'core.active': { help: '1 while this node is the active node.', ofCluster: true },
   'core.standby': { help: '1 while the node is an unsealed standby.', ofCluster: true },
   'core.clock_hold.remaining_seconds': { help: 'Time until cleanup resumes after a clock jump; 0 without a hold.' },
+  'core.conditions': {
+    help: 'Conditions that this node detects. Those of the cluster and of namespaces are on the active node.',
+    labels: ['code', 'severity', 'status'],
+  },
   'core.in_flight_requests': { help: 'Requests in flight.', ofCluster: true },
   'core.locked_users': { help: 'Users locked out after failed logins.', ofCluster: true },
   'core.mount_table.num_entries': {

@@ -35,6 +35,7 @@ export interface Responses {
   'GET sys/audit': SysReadAuditResult;
   'GET sys/auth': SysReadMountsResult;
   'GET sys/clock': SysReadClockResult;
+  'GET sys/conditions': SysReadConditionsResult;
   'GET sys/events/config': SysReadEventsConfigResult;
   'GET sys/events/webhooks/{name}': SysReadEventsWebhooksByNameResult;
   'GET sys/events/webhooks/{name}/deliveries': SysReadEventsWebhooksByNameDeliveriesResult;
@@ -1304,6 +1305,29 @@ type SysReadClockResult = Envelope & {
   readonly auth: null;
 };
 
+type SysReadConditionsResult = Envelope & {
+  readonly data: {
+    readonly status: 'critical' | 'warning' | 'unknown' | 'ok';
+    readonly conditions: readonly {
+      readonly code: string;
+      readonly status: 'active' | 'unknown';
+      readonly severity: 'critical' | 'warning' | 'advice';
+      readonly scope: 'node' | 'cluster' | 'namespace';
+      readonly node: string;
+      readonly namespace: string;
+      readonly path: string;
+      readonly since: string | null;
+      readonly message: string;
+      readonly effect: string;
+      readonly remedy: string;
+      readonly command: string;
+      readonly runbook: string;
+    }[];
+    readonly nodes: readonly { readonly id: string; readonly api_address: string; readonly responded: boolean }[];
+  };
+  readonly auth: null;
+};
+
 type SysReadEventsConfigResult = Envelope & {
   readonly data: { readonly allowed_internal_addresses: readonly string[] };
   readonly auth: null;
@@ -1377,6 +1401,21 @@ type SysReadHealthResult = {
   readonly clock_skew_ms: number;
   readonly clock_hold?: boolean;
   readonly clock_hold_remaining_seconds?: number;
+  readonly conditions?: readonly {
+    readonly code: string;
+    readonly status: 'active' | 'unknown';
+    readonly severity: 'critical' | 'warning' | 'advice';
+    readonly scope: 'node' | 'cluster' | 'namespace';
+    readonly node: string;
+    readonly namespace: string;
+    readonly path: string;
+    readonly since: string | null;
+    readonly message: string;
+    readonly effect: string;
+    readonly remedy: string;
+    readonly command: string;
+    readonly runbook: string;
+  }[];
   readonly performance_standby: boolean;
   readonly enterprise: boolean;
   readonly echo_duration_ms: number;

@@ -36,3 +36,4 @@ export * from './tenant-quotas.ts';
 export * from './managed-keys.ts';
 export * from './sync.ts';
 export * from './dependents.ts';
+export type * from './conditions.ts';

@@ -2,6 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { EngineType, PathDeclaration } from '@coffer/sdk';
 import type {
   BuiltInMount,
+  ConditionType,
   Dependent,
   DependentFinder,
   DependentsSearch,
@@ -46,6 +47,8 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly pathsIn?: { readonly mount: string; readonly paths: readonly PathDeclaration<S>[] };
   /** Its objects that depend on the target of a destructive operation. */
   readonly dependents?: (service: S, search: DependentsSearch) => AsyncIterable<Dependent>;
+  /** What can be wrong with it, and its production checks. */
+  readonly conditions?: readonly ConditionType<S>[];
   /** What it does with every request. */
   readonly stages?: { readonly [M in PartStageName]?: PartStage<S> };
   /** The type of a mount that is always there and speaks for this service. */
@@ -59,6 +62,7 @@ export type PartMount = Omit<BuiltInMount, 'engine'> & { readonly engine: Engine
 export interface CorePart<N extends string, S> {
   readonly name: N;
   readonly needs: readonly Known[];
+  readonly conditions: readonly ConditionType<{ readonly [M in N]: S }>[];
   readonly make: (context: PartContext, known: KnownParts) => MadePart<S>;
   /** @param services those of the unsealed node; throws while it is sealed */
   readonly paths: (services: () => { readonly [M in N]: S }) => readonly PathDeclaration<unknown>[];
@@ -90,10 +94,11 @@ export interface MadePart<S> {
 export function definePart<const N extends string, S, Needs extends Known = never, Uses extends Known = never>(
   spec: PartSpec<N, S, Needs, Uses>,
 ): CorePart<N, S> {
-  const { name, needs, uses = [], paths = [], dependents } = spec;
+  const { name, needs, uses = [], paths = [], conditions = [], dependents } = spec;
   return {
     name,
     needs,
+    conditions: conditions.map((type) => ({ ...type, detect: (all, within) => type.detect(all[name], within) })),
     make: (context, known) => {
       const service = spec.create(depsOf(context, known, needs, uses));
       return {

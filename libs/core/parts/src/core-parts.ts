@@ -1,4 +1,5 @@
 import { activity } from '@coffer/core-activity';
+import type { ConditionType } from '@coffer/core-api';
 import { audit, auditSearch, auditUsage, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { identity } from '@coffer/core-identity';
@@ -71,3 +72,7 @@ type Part = (typeof CORE_PARTS)[number];
 
 /** The services of one unsealed node, by the names of their parts. */
 export type PartServices = { readonly [P in Part as P['name']]: ReturnType<P['make']>['service'] };
+
+export const PART_CONDITIONS: readonly ConditionType<PartServices>[] = CORE_PARTS.flatMap(
+  (part: Part): readonly ConditionType<PartServices>[] => part.conditions,
+);

@@ -49,3 +49,4 @@ export * from './absent-features.path.ts';
 export * from './mounts/plugin-runtimes.path.ts';
 export * from './mounts/routing.path.ts';
 export * from './cluster/operation-token-field.ts';
+export { conditionShape } from './monitoring/health-responses.ts';

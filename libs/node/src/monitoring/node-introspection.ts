@@ -2,14 +2,13 @@ import type { CacheFigures } from '@coffer/barrier';
 import type { FailingTask } from '@coffer/core-api';
 import type { Introspection } from '@coffer/core-system';
 import { RequestHistory, gauge, historyJson, metricsJson, prometheusText } from '@coffer/metrics';
-import type { Figures } from '@coffer/metrics';
+import type { Figures, Reading } from '@coffer/metrics';
 import type { NamespaceRef } from '@coffer/sdk';
 import { describeInFlight } from './in-flight.ts';
 import { nodeReadings } from './node-readings.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { processReadings } from './process-readings.ts';
 import { replicationReadings } from '../replication/replication-readings.ts';
-import type { NodeSeal } from '../seals/node-seal.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
 import type { NodeSnapshots } from '../snapshots/cluster-snapshots.ts';
 import { expiryReadings } from './expiry-readings.ts';
@@ -23,7 +22,7 @@ export class NodeIntrospection implements Introspection {
   readonly #life: ServiceLifecycle;
   readonly #snapshots: NodeSnapshots | undefined;
   readonly #barrier: { readonly cacheFigures: CacheFigures };
-  readonly #seal: Pick<NodeSeal, 'readings'>;
+  readonly #sources: readonly { readings(): readonly Reading[] }[];
   readonly #surveys: readonly UsageSurvey[];
 
   constructor(
@@ -31,13 +30,13 @@ export class NodeIntrospection implements Introspection {
     life: ServiceLifecycle,
     snapshots: NodeSnapshots | undefined,
     barrier: { readonly cacheFigures: CacheFigures },
-    seal: Pick<NodeSeal, 'readings'>,
+    sources: readonly { readings(): readonly Reading[] }[],
   ) {
     this.#parts = parts;
     this.#life = life;
     this.#snapshots = snapshots;
     this.#barrier = barrier;
-    this.#seal = seal;
+    this.#sources = sources;
     const leading = (): typeof life.current => (life.ha().role === 'active' ? life.current : undefined);
     const log = parts.log.named('core').named('usage');
     this.#surveys = [USAGE, HOLDINGS].map((kind) => new UsageSurvey(kind, leading, parts.clock, log));
@@ -85,7 +84,7 @@ export class NodeIntrospection implements Introspection {
     const readings = [
       ...own,
       gauge('core.clock_hold.remaining_seconds', this.#life.clockHold.remainingSeconds),
-      ...this.#seal.readings(),
+      ...this.#sources.flatMap((source) => source.readings()),
       ...(replication ? replicationReadings(replication) : []),
       ...processReadings(clock.nowMs()),
       ...(cluster?.readings?.() ?? []),

@@ -1,5 +1,21 @@
 import { returns, schema } from '@coffer/sdk';
 
+export const conditionShape = {
+  code: schema.string('Stable name of the condition.'),
+  status: schema.enum('`unknown` if it could not be evaluated.', ['active', 'unknown']),
+  severity: schema.enum('`advice` for a production check.', ['critical', 'warning', 'advice']),
+  scope: schema.enum('What it affects.', ['node', 'cluster', 'namespace']),
+  node: schema.string('ID of the affected node, or empty.'),
+  namespace: schema.string('Path of the affected namespace; empty for the root namespace.'),
+  path: schema.string('API path of the affected object, or empty.'),
+  since: schema.string('Its recorded start, or else when the reporting node first saw it (RFC 3339).').nullable(),
+  message: schema.string('What is wrong.'),
+  effect: schema.string('What follows from it.'),
+  remedy: schema.string('What to do.'),
+  command: schema.string('The shell command that ends it; empty if the remedy lies outside of Coffer.'),
+  runbook: schema.string('Page of the manual.'),
+};
+
 export const healthResponse = returns.bare({
   initialized: schema.bool('Whether the cluster is initialized.'),
   sealed: schema.bool('Whether the node is sealed.'),
@@ -20,6 +36,7 @@ export const healthResponse = returns.bare({
   clock_skew_ms: schema.int('Skew of its clock.'),
   clock_hold: schema.bool('Expiry is on hold after a clock jump.').optional(),
   clock_hold_remaining_seconds: schema.int('Time left of that hold.').optional(),
+  conditions: schema.array('On request: the conditions that follow from this response.', conditionShape).optional(),
   performance_standby: schema.bool('Always false.'),
   enterprise: schema.bool('Always false.'),
   echo_duration_ms: schema.int('Always 0.'),

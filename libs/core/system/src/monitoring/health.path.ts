@@ -5,9 +5,10 @@ import type { NodeOperations } from '../node-operations.ts';
 import { sealStatusData } from '../seal/seal.path.ts';
 import { sealStatusResponse } from '../responses.ts';
 import { haStatusResponse, healthResponse, leaderResponse } from './health-responses.ts';
-import type { haNodeShape } from './health-responses.ts';
+import type { conditionShape, haNodeShape } from './health-responses.ts';
 
 const codes = {
+  conditions: field.bool('Explain the response as a list of conditions, with their remedies.'),
   standbyok: field.string('Return the active status code on a standby.'),
   perfstandbyok: field.string('Return the active status code on a performance standby.'),
   activecode: field.string('Status code for an active node.'),
@@ -57,7 +58,25 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
   return drMode(node) === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
 }
 
-function healthOf(node: NodeOperations, response?: typeof healthResponse): OperationDeclaration<unknown, typeof codes> {
+/** What `sys/health` tells by its body and its status code. */
+export interface Health {
+  readonly data: DataOf<typeof healthResponse>;
+  readonly unavailability: Unavailability | undefined;
+}
+
+type ConditionsOf = (health: Health) => readonly Infer<typeof conditionShape>[];
+
+export async function readHealth(node: NodeOperations, nowMs: number): Promise<Health> {
+  const status = await node.sealStatus();
+  const { isSelf, haEnabled } = node.leader();
+  return { data: healthData(node, status, haEnabled && !isSelf, nowMs), unavailability: unavailability(node, status) };
+}
+
+function healthOf(
+  node: NodeOperations,
+  conditionsOf: ConditionsOf,
+  response?: typeof healthResponse,
+): OperationDeclaration<unknown, typeof codes> {
   return {
     summary: 'Read the health of this node',
     ...(response && { response }),
@@ -74,19 +93,21 @@ function healthOf(node: NodeOperations, response?: typeof healthResponse): Opera
         removed: codeOf(fields.removedcode, 530),
         unhealthy: codeOf(fields.haunhealthycode, 474),
       };
-      const status = await node.sealStatus();
-      const { isSelf, haEnabled } = node.leader();
-      const standby = !status.sealed && haEnabled && !isSelf;
-      const isOk = !standby || isSaid(fields.standbyok) || isSaid(fields.perfstandbyok);
+      const health = await readHealth(node, nowMs);
+      const isOk = !health.data.standby || isSaid(fields.standbyok) || isSaid(fields.perfstandbyok);
       const serving = node.isUnconfirmed?.() ? 'unconfirmed' : 'active';
-      const code = expected[unavailability(node, status) ?? (isOk ? serving : 'standby')];
-      return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
+      const code = expected[health.unavailability ?? (isOk ? serving : 'standby')];
+      const data = fields.conditions ? { ...health.data, conditions: conditionsOf(health) } : health.data;
+      return { bare: true, status: answerable(code), data };
     },
   };
 }
 
 /** `sys/health`, `sys/seal-status`, `sys/leader`, `sys/ha-status`: about this very node, sealed or not. */
-export function healthPaths(node: NodeOperations): readonly PathDeclaration<unknown>[] {
+export function healthPaths(
+  node: NodeOperations,
+  conditionsOf: ConditionsOf = () => [],
+): readonly PathDeclaration<unknown>[] {
   return [
     definePath('health', {
       fields: codes,
@@ -94,8 +115,8 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
-      read: healthOf(node, healthResponse),
-      head: healthOf(node),
+      read: healthOf(node, conditionsOf, healthResponse),
+      head: healthOf(node, conditionsOf),
     }),
     definePath('seal-status', {
       fields: {},

@@ -1,0 +1,19 @@
+import type { ConditionInfo } from '@coffer/core-api';
+import { PART_CONDITIONS } from '@coffer/core-parts';
+import { sealConditions } from '../seals/seal.conditions.ts';
+import type { NodeCondition } from './node-subject.ts';
+
+export const NODE_CONDITIONS: readonly NodeCondition[] = [...sealConditions];
+
+/** No node detects this one: it stands for the conditions of a node that did not send them. */
+export const NODE_UNREACHABLE: ConditionInfo = {
+  code: 'node-unreachable',
+  severity: 'warning',
+  scope: 'node',
+  effect: "The node's conditions are unknown. If it is down or sealed, it serves no clients and does not vote.",
+  remedy: 'Start and unseal the node. If it is running, check the network to its cluster port, and its version.',
+  runbook: 'operations/runbooks.md#a-node-is-down',
+};
+
+/** All conditions and production checks. */
+export const CONDITION_TYPES: readonly ConditionInfo[] = [NODE_UNREACHABLE, ...NODE_CONDITIONS, ...PART_CONDITIONS];
