@@ -29,6 +29,7 @@ export * from './authorization.ts';
 export * from './known-parts.ts';
 export * from './off-loop.ts';
 export * from './part-context.ts';
+export * from './pauses.ts';
 export * from './part-stage.ts';
 export * from './receipts.ts';
 export type * from './replication.ts';

@@ -1,5 +1,7 @@
+import type { ClusterPauses } from './pauses.ts';
+
 /** What disaster recovery replication asks of work that has effects outside of the cluster. */
-export interface ExternalEffects {
+export interface ExternalEffects extends ClusterPauses {
   /**
    * Why background work with such effects waits, if it does. `drill`: the state is a copy whose credentials are in use
    * elsewhere. `unverified`: another site may have been promoted while this one was down.

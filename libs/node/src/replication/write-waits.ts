@@ -1,5 +1,5 @@
 import { workForCore } from '@coffer/core-engine-host';
-import type { ExternalEffects } from '@coffer/core-api';
+import type { ClusterPause, ExternalEffects } from '@coffer/core-api';
 import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';
 import type { Records, ReplicationConfig, Site } from '@coffer/replication';
@@ -34,6 +34,13 @@ export class WriteWaits implements ExternalEffects {
     this.#records = records;
     this.#leader = leader;
     this.#gate = new LogGate(deps.clock);
+  }
+
+  hasPause(reason: ClusterPause): boolean {
+    const { site, isHeld } = this.#records();
+    if (reason === 'restore-hold') return isHeld === true;
+    if (site?.mode === 'disabled') return reason === 'dr-drill' && site.isDrill === true;
+    return reason === 'primary-unconfirmed' && site?.pausedUntilMs !== undefined;
   }
 
   pause(): ReturnType<ExternalEffects['pause']> {

@@ -82,3 +82,4 @@ export type * from './sync-destination.ts';
 export type * from './sync-source.ts';
 export * from './paths/reset-limits.ts';
 export * from './warn.ts';
+export type * from './work/work-kind.ts';
