@@ -56,6 +56,7 @@ import { compatibilityPath } from './compatibility.path.ts';
 import type { FormatKeeper } from './format-keeper.ts';
 import { upgradePaths } from './upgrade.path.ts';
 import type { ClusterConditions } from './conditions/cluster-conditions.ts';
+import { checkPaths } from './conditions/checks.path.ts';
 import { conditionsPath } from './conditions/conditions.path.ts';
 import { publicConditions } from './conditions/visible-conditions.ts';
 
@@ -181,6 +182,7 @@ function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDecla
     ...upgradePaths(parts.formats, parts.markedFormat),
     ...clockPaths(parts.clockHold),
     conditionsPath(parts.conditions),
+    ...checkPaths(parts.conditions),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

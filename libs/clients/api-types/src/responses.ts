@@ -34,6 +34,7 @@ export interface Responses {
   'GET identity/oidc/client/{name}': IdentityReadOidcClientByNameResult;
   'GET sys/audit': SysReadAuditResult;
   'GET sys/auth': SysReadMountsResult;
+  'GET sys/checks': SysReadChecksResult;
   'GET sys/clock': SysReadClockResult;
   'GET sys/conditions': SysReadConditionsResult;
   'GET sys/events/config': SysReadEventsConfigResult;
@@ -1291,6 +1292,41 @@ type SysReadAuditResult = Envelope & {
       }
     >
   >;
+  readonly auth: null;
+};
+
+type SysReadChecksResult = Envelope & {
+  readonly data: {
+    readonly checks: readonly {
+      readonly code: string;
+      readonly title: string;
+      readonly result: 'passed' | 'failed' | 'unknown';
+      readonly remedy: string;
+      readonly runbook: string;
+      readonly findings: readonly {
+        readonly code: string;
+        readonly status: 'active' | 'unknown';
+        readonly severity: 'critical' | 'warning' | 'advice';
+        readonly scope: 'node' | 'cluster' | 'namespace';
+        readonly node: string;
+        readonly namespace: string;
+        readonly path: string;
+        readonly since: string | null;
+        readonly message: string;
+        readonly effect: string;
+        readonly remedy: string;
+        readonly command: string;
+        readonly runbook: string;
+      }[];
+      readonly acknowledgement: {
+        readonly reason: string;
+        readonly acknowledged_by: string;
+        readonly entity_id: string;
+        readonly acknowledged_at: string;
+        readonly expires_at: string | null;
+      } | null;
+    }[];
+  };
   readonly auth: null;
 };
 

@@ -31,6 +31,8 @@ export interface ConditionInfo {
   readonly severity: 'critical' | 'warning' | 'advice';
   /** Each node evaluates those of `node`, and the leader the others. A tenant sees only those of `namespace`. */
   readonly scope: 'node' | 'cluster' | 'namespace';
+  /** Of a production check: what holds if it passes. Its messages change only with the facts, never with the time. */
+  readonly title?: string;
   readonly effect: string;
   /** What to do, or to make sure of before running the command. */
   readonly remedy: string;

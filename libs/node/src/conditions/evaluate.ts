@@ -19,7 +19,7 @@ export interface Evaluation {
 
 export const DETECT_MS_MAX: Readonly<Record<Query['kind'], number>> = { conditions: 2000, checks: 20_000 };
 
-const FAILED: Finding = {
+export const FAILED: Finding = {
   isUnknown: true,
   message: 'The evaluation failed or timed out.',
   remedy: "Try again. The node's log has the cause.",

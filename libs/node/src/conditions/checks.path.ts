@@ -1,0 +1,133 @@
+import type { ConditionInfo } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-authorizer';
+import { conditionShape } from '@coffer/core-system';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
+import { checkResult, fingerprint } from './check-results.ts';
+import type { CheckResult } from './check-results.ts';
+import type { ClusterConditions } from './cluster-conditions.ts';
+import { CONDITION_TYPES } from './condition-types.ts';
+import { conditionData } from './condition.ts';
+import { isAsked } from './evaluate.ts';
+import { visibleConditions } from './visible-conditions.ts';
+
+const REASON_LENGTH_MAX = 512;
+
+const acknowledgementShape = {
+  reason: schema.string('Why the findings are accepted.'),
+  acknowledged_by: schema.string('Display name of the token that acknowledged them.'),
+  entity_id: schema.string('Its entity, or empty.'),
+  acknowledged_at: schema.string('When it did (RFC 3339).'),
+  expires_at: schema.string('When the acknowledgement ends (RFC 3339).').nullable(),
+};
+
+const checkShape = {
+  code: schema.string('Stable name of the check.'),
+  title: schema.string('What holds if it passes.'),
+  result: schema.enum('`unknown` if it could not be determined.', ['passed', 'failed', 'unknown']),
+  remedy: schema.string('What to do if it fails.'),
+  runbook: schema.string('Page of the manual.'),
+  findings: schema.array('Why it did not pass.', conditionShape),
+  acknowledgement: schema.object('Null unless one covers all findings.', acknowledgementShape).nullable(),
+};
+
+interface Acknowledgement {
+  readonly data: Infer<typeof acknowledgementShape>;
+  readonly fingerprints: readonly string[];
+}
+
+/** In the storage of the namespace's own `sys/` mount. */
+const keyOf = ({ code }: ConditionInfo): string => `check-acknowledgements/${code}`;
+
+const checksOf = (within: NamespaceRef): readonly ConditionInfo[] =>
+  CONDITION_TYPES.filter((type) => isAsked({ kind: 'checks', within }, type));
+
+function checkNamed(code: string | undefined, within: NamespaceRef): ConditionInfo {
+  const checks = checksOf(within);
+  const type = checks.find((one) => one.code === code);
+  if (type) return type;
+  throw badRequest(`code: must be a production check of this namespace: ${checks.map((one) => one.code).join(', ')}`);
+}
+
+function covers({ data, fingerprints }: Acknowledgement, { findings }: CheckResult, nowMs: number): boolean {
+  if (findings.length === 0 || (data.expires_at !== null && Date.parse(data.expires_at) <= nowMs)) return false;
+  return new Set(findings.map(fingerprint)).isSubsetOf(new Set(fingerprints));
+}
+
+async function readChecks(cluster: ClusterConditions, context: RequestContext): Promise<Infer<typeof checkShape>[]> {
+  const within = context.request.namespace;
+  const reports = await cluster.collect({ kind: 'checks', within });
+  const checks = checksOf(within).map(async (type) => {
+    const { code, title = code, remedy, runbook } = type;
+    const checked = checkResult(type, reports, within);
+    const stored = await context.view.getJson<Acknowledgement>(keyOf(type));
+    const acknowledgement = stored && covers(stored, checked, context.nowMs) ? stored.data : null;
+    const findings = visibleConditions(checked.findings, context).map(conditionData);
+    return { code, title, result: checked.result, remedy, runbook, findings, acknowledgement };
+  });
+  return Promise.all(checks);
+}
+
+const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknown> =>
+  definePath('checks/acknowledgements/:code', {
+    fields: {
+      code: field.string('Code of the production check.'),
+      reason: field.string('Why its findings are accepted. Required.'),
+      ttl: field.duration('How long the acknowledgement lasts. Default: until it is deleted.'),
+    },
+    help: { synopsis: 'Accepts the current findings of a production check, for requests in this namespace.' },
+    sudo: true,
+    rootNamespaceOnly: false,
+    sinceFormat: 7,
+    effect: 'ordinary',
+    // Forwarded, it would acknowledge the primary's findings, which the caller has not seen.
+    onSecondary: 'reject',
+    update: {
+      summary: 'Acknowledge a production check',
+      response: returns.empty,
+      handler: async (_: unknown, { code, reason = '', ttl = 0 }, context): Promise<undefined> => {
+        const { request, nowMs, view } = context;
+        const within = request.namespace;
+        const type = checkNamed(code, within);
+        if (reason.trim() === '' || reason.length > REASON_LENGTH_MAX)
+          throw badRequest(`reason: must have 1 to ${String(REASON_LENGTH_MAX)} characters`);
+        const { findings, isComplete } = checkResult(type, await cluster.collect({ kind: 'checks', within }), within);
+        if (!isComplete) throw badRequest('code: the check did not complete, so its findings are not known');
+        if (findings.length === 0) context.warn('The check passes, so there is no finding to acknowledge.');
+        const token = coreContext(context).principal?.token;
+        const data = {
+          reason,
+          acknowledged_by: token?.displayName ?? '',
+          entity_id: token?.entityId ?? '',
+          acknowledged_at: new Date(nowMs).toISOString(),
+          expires_at: ttl === 0 ? null : new Date(nowMs + ttl * 1000).toISOString(),
+        };
+        view.putJson(keyOf(type), { data, fingerprints: findings.map(fingerprint) } satisfies Acknowledgement);
+      },
+    },
+    delete: {
+      summary: 'Remove an acknowledgement',
+      response: returns.empty,
+      handler: (_: unknown, { code }, { request, view }): undefined => {
+        view.delete(keyOf(checkNamed(code, request.namespace)));
+      },
+    },
+  });
+
+/** `sys/checks`, and the acknowledgements of its findings. */
+export const checkPaths = (cluster: ClusterConditions): readonly PathDeclaration<unknown>[] => [
+  definePath('checks', {
+    fields: {},
+    help: { synopsis: 'Reports whether the cluster, or a namespace with its descendants, is fit for production.' },
+    sudo: true,
+    rootNamespaceOnly: false,
+    onSecondary: 'serve',
+    read: {
+      summary: 'Run the production checks',
+      runs: 'local',
+      response: returns.data({ checks: schema.array('The checks that apply to this namespace.', checkShape) }),
+      handler: async (_: unknown, _fields, context) => ({ data: { checks: await readChecks(cluster, context) } }),
+    },
+  }),
+  acknowledgementPath(cluster),
+];
