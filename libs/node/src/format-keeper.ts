@@ -187,7 +187,8 @@ export class FormatKeeper {
     if (format > assumedFormat() && this.holders.length > 0)
       throw badRequest(
         `${feature} requires data format ${String(format)}, but hold_data_format is set on ` +
-          `${this.holders.join(', ')}: run "coffer operator upgrade finalize", after which there is no rollback`,
+          `${this.holders.join(', ')}: run "coffer operator upgrade finalize", after which there is no rollback ` +
+          '(condition: format-hold)',
       );
     if (ha.state().role === 'active' && !this.#deps.isSecondary?.()) await this.#raiseTo(format);
   }

@@ -1,9 +1,21 @@
 import type { ConditionInfo } from '@coffer/core-api';
 import { PART_CONDITIONS } from '@coffer/core-parts';
+import { membershipConditions } from '../cluster/membership.conditions.ts';
+import { storageConditions } from '../cluster/storage.conditions.ts';
+import { integrityConditions } from '../integrity/integrity.conditions.ts';
+import { listenerCertificateExpiry } from '../monitoring/listener.conditions.ts';
+import { formatHold } from '../upgrade.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
 import type { NodeCondition } from './node-subject.ts';
 
-export const NODE_CONDITIONS: readonly NodeCondition[] = [...sealConditions];
+export const NODE_CONDITIONS: readonly NodeCondition[] = [
+  ...sealConditions,
+  ...membershipConditions,
+  ...storageConditions,
+  ...integrityConditions,
+  formatHold,
+  listenerCertificateExpiry,
+];
 
 /** No node detects this one: it stands for the conditions of a node that did not send them. */
 export const NODE_UNREACHABLE: ConditionInfo = {

@@ -46,7 +46,7 @@ export function diskReserve({ backend, clock, meter }: DiskReserveDeps): CommitG
     return new RequestError(
       'insufficient-storage',
       `the disk is nearly full${where} (min_free_space): requests that add data are rejected until data is deleted ` +
-        'or the volume is enlarged',
+        'or the volume is enlarged (condition: disk-nearly-full)',
     );
   };
   return (tx) => {

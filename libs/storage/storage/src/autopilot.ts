@@ -52,6 +52,8 @@ export interface AutopilotServer {
   readonly lastTerm: number;
   readonly lastIndex: number;
   readonly healthy: boolean;
+  /** It has acknowledged nothing to this leader yet, but is not overdue: after an election, or while it joins. */
+  readonly isPending?: true;
   readonly integrity: StorageIntegrity;
   /** Since when it is as healthy as it is, in milliseconds since 1970, as far as this leader knows. */
   readonly stableSinceMs: number;

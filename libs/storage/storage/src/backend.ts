@@ -97,7 +97,7 @@ export interface Backend extends Reader {
    * The worst shortage after a write of so many bytes, if any. `write` does not check it: the caller decides what may
    * use the reserve. Left out by stores that have no disk of their own.
    */
-  spaceShortage?(bytes: number): SpaceShortage | undefined;
+  spaceShortage?(bytes: number, scope?: 'cluster' | 'node'): SpaceShortage | undefined;
   /**
    * Returns (at once where nothing is to wait for) when this node's state is at least as new as any write acknowledged
    * anywhere before the call: reads that follow are linearizable.

@@ -61,6 +61,8 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
 /** What `sys/health` tells by its body and its status code. */
 export interface Health {
   readonly data: DataOf<typeof healthResponse>;
+  /** `sys/seal-status` tells this to everyone. */
+  readonly seal: Pick<SealStatus, 'recoverySeal' | 'migration'>;
   readonly unavailability: Unavailability | undefined;
 }
 
@@ -69,7 +71,8 @@ type ConditionsOf = (health: Health) => readonly Infer<typeof conditionShape>[];
 export async function readHealth(node: NodeOperations, nowMs: number): Promise<Health> {
   const status = await node.sealStatus();
   const { isSelf, haEnabled } = node.leader();
-  return { data: healthData(node, status, haEnabled && !isSelf, nowMs), unavailability: unavailability(node, status) };
+  const data = healthData(node, status, haEnabled && !isSelf, nowMs);
+  return { data, seal: status, unavailability: unavailability(node, status) };
 }
 
 function healthOf(

@@ -71,6 +71,7 @@ function shown(
     lastTerm,
     lastIndex,
     healthy: healthy && integrity !== 'damaged',
+    ...(server.unheard && { isPending: true }),
     integrity,
     stableSinceMs,
     ...(traits === undefined ? {} : { version: traits.version }),

@@ -53,7 +53,8 @@ export class RaftBackend implements RaftNode {
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
   readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
-  readonly spaceShortage = (bytes: number): SpaceShortage | undefined => this.#upkeep.space.shortage(bytes);
+  readonly spaceShortage = (bytes: number, scope?: 'cluster' | 'node'): SpaceShortage | undefined =>
+    this.#upkeep.space.shortage(bytes, scope);
   readonly isDamaged = (): boolean => this.#keeper.scrubber.damage !== undefined;
   readonly scrub: RaftNode['scrub'] = () => this.#keeper.scrubber.now();
   readonly verify: RaftNode['verify'] = () => this.#upkeep.verifier.verify();

@@ -60,12 +60,13 @@ export class ClusterSpace {
   }
 
   /** See `Backend.spaceShortage`. */
-  shortage(bytes: number): SpaceShortage | undefined {
+  shortage(bytes: number, scope: 'cluster' | 'node' = 'cluster'): SpaceShortage | undefined {
     const host = this.#host;
     const comingBytes = bytes + host.pendingBytes();
     const writtenBytes = host.log()?.writtenBytes ?? 0;
     const own = host.own();
     let worst = own && shortageOf(host.nodeId, own, comingBytes);
+    if (scope === 'node') return worst;
     for (const { nodeId, space, coveredBytes } of this.#standbys) {
       const found = shortageOf(nodeId, space, comingBytes + Math.max(0, writtenBytes - coveredBytes));
       if (found && found.reserveLeft < (worst?.reserveLeft ?? 1)) worst = found;

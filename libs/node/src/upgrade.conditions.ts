@@ -1,0 +1,18 @@
+import type { NodeCondition } from './conditions/node-subject.ts';
+import { DATA_FORMAT } from './version.ts';
+
+export const formatHold: NodeCondition = {
+  code: 'format-hold',
+  severity: 'warning',
+  scope: 'cluster',
+  effect: 'Features and snapshots that need the new data format are rejected.',
+  remedy: 'Upgrade all nodes of all sites. Finalize once you are sure to keep this release: there is no rollback.',
+  runbook: 'operations/upgrades.md#rolling-back',
+  detect: async ({ life: { formats, replication } }) => {
+    // Only the primary can finalize, and it reports the holds of its secondaries.
+    if (replication?.mode === 'secondary' || formats.holders.length === 0) return [];
+    const format = await formats.current();
+    const message = `The data format stays at ${String(format)}: hold_data_format is set on ${formats.holders.join(', ')}.`;
+    return format < DATA_FORMAT ? [{ message, command: ['coffer operator upgrade finalize'] }] : [];
+  },
+};
