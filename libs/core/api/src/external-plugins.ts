@@ -61,6 +61,8 @@ export interface ExternalHooks<E = unknown> {
   api(engine: E, request: Request): Promise<PluginApi | undefined>;
   /** Resolves once the plugin serves. @throws RequestError `bad-request` with the cause, for operators */
   started(engine: E): Promise<void>;
+  /** Whether the plugin's last start has failed. Waits for the first one. */
+  hasFailed(engine: E): Promise<boolean>;
   /** The import's hold on the mount has ended. Resolves once the plugin serves or has failed, which is logged. */
   released(engine: E): Promise<void>;
   /** Replaces the process by one of the version that the catalog selects now. @throws as `started` */

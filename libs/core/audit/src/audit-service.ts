@@ -121,6 +121,10 @@ export class AuditService implements AuditBroker, AuditLogs {
     return devices.length === 0 || devices.some(({ works, record }) => works && (usesFallback || !isFallback(record)));
   }
 
+  get failingPaths(): readonly string[] {
+    return [...this.#devices].flatMap(([path, { works }]) => (works ? [] : path));
+  }
+
   get isReloading(): boolean {
     return this.#pendingReloads > 0 || this.#hasReloadFailed;
   }

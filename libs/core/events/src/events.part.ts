@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { EventService } from './event-service.ts';
 import { subscribePath } from './subscribe.path.ts';
 import { webhookPaths } from './webhooks/webhooks.path.ts';
+import { webhookFailing } from './webhooks/delivery.conditions.ts';
 
 /** What mounts do, told to those who listen. */
 export const events = definePart({
@@ -14,5 +15,6 @@ export const events = definePart({
   resume: (service) => service.webhooks.activate(),
   deactivate: (service) => service.webhooks.deactivate(),
   stop: (service) => service.stop(),
+  conditions: [webhookFailing],
   paths: [subscribePath, ...webhookPaths],
 });

@@ -10,7 +10,7 @@ import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { AwayWatch } from './away-watch.ts';
 import { Pace } from './pace.ts';
-import { deleteLease, putLease } from './lease-writer.ts';
+import { deleteLease, indexFailure, putLease } from './lease-writer.ts';
 import { DUE_INDEX, dueKey, folderOf, idKey, irrevocableOf, leaseNameOf, parseLease, roleKeyOf } from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { revokeSecret } from './secret-calls.ts';
@@ -264,6 +264,7 @@ export class LeaseRevoker {
         },
         lease,
       );
+      await indexFailure(tx, lease);
       if (isAway(error)) this.#away.note(tx, name);
     });
     this.#failing.add(roleKeyOf(name));

@@ -17,7 +17,9 @@ import {
   BATCH_OWNER_KEYS,
   DUE_INDEX,
   dueKey,
+  failingOf,
   idKey,
+  irrevocableOf,
   leaseNameOf,
   leasesOf,
   leasesOfToken,
@@ -26,7 +28,8 @@ import {
 } from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
-import { dismissUnconfirmed, unconfirmedBelow, unconfirmedOf } from './unconfirmed-revocations.ts';
+import { dismissUnconfirmed, unconfirmedBelow, unconfirmedIn, unconfirmedOf } from './unconfirmed-revocations.ts';
+import { RevocationIndex } from './revocation-index.ts';
 
 export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps {
   /** `TokenStore.saltedIdOf`. */
@@ -57,6 +60,7 @@ async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<Lea
 
 /** Leases of secrets and tokens, found by their due time. See `LeaseManager`. */
 export class LeaseService implements LeaseManager {
+  readonly indexes: Readonly<Record<'failing' | 'irrevocable' | 'unconfirmed', RevocationIndex>>;
   readonly #deps: LeaseServiceDeps;
   readonly #due: DueQueue;
   readonly #revoker: LeaseRevoker;
@@ -67,6 +71,11 @@ export class LeaseService implements LeaseManager {
     this.#deps = deps;
     this.#revoker = new LeaseRevoker(deps);
     this.#survey = new LeaseSurvey(deps);
+    this.indexes = {
+      failing: new RevocationIndex(deps, failingOf),
+      irrevocable: new RevocationIndex(deps, irrevocableOf),
+      unconfirmed: new RevocationIndex(deps, unconfirmedIn),
+    };
     this.#due = new DueQueue({
       reader: deps.backend,
       clock: deps.clock,
@@ -84,7 +93,8 @@ export class LeaseService implements LeaseManager {
   }
 
   start(): void {
-    this.#unsubscribe = this.#deps.backend.subscribe((batch) => this.#due.applied(batch));
+    const listeners = [this.#due, ...Object.values(this.indexes)];
+    this.#unsubscribe = this.#deps.backend.subscribe((batch) => listeners.forEach((each) => each.applied(batch)));
   }
 
   /** On becoming active: begins, in the background, to deal with what is due. */

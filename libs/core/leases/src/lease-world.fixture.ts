@@ -70,6 +70,8 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
     transactor,
     router: () => router,
     namespaces: () => ({
+      below: () => ReadableStream.from([SHOP]),
+      byId: (id) => [ROOT_NAMESPACE, SHOP].find((namespace) => namespace.id === id),
       childNames: ({ path }) => (path === '' ? [SHOP.path] : []),
       resolve: (path) => ({ namespace: path === SHOP.path ? SHOP : nowhere(path), path: '' }),
     }),

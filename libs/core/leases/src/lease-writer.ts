@@ -1,11 +1,13 @@
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
+import { readDataFormat } from '@coffer/core-records';
 import {
   TOKEN_LEASE_ROWS,
   batchTokenKeys,
   dueKey,
   encodeLease,
+  failingOf,
   idKey,
   irrevocableKey,
   leaseOfToken,
@@ -47,6 +49,11 @@ export function putToken(tx: Transaction, lease: TokenLease, how: { asRow: boole
   return id;
 }
 
+/** Lists a lease that is being written with a `revokeError`. */
+export async function indexFailure(tx: Transaction, { secret, namespace, id }: StoredLease): Promise<void> {
+  if (secret && (await readDataFormat(tx)) >= 7) tx.put(failingOf(namespace.id) + id, EMPTY);
+}
+
 /** Deletes a lease and its indexes. Quotas that count it are told by the caller. */
 export function deleteLease(tx: Transaction, lease: StoredLease): void {
   const { id, namespace } = lease;
@@ -54,5 +61,6 @@ export function deleteLease(tx: Transaction, lease: StoredLease): void {
   if (lease.dueMs > 0) tx.delete(dueKey(lease.dueMs, namespace.id, id));
   if (lease.secret && lease.saltedTokenId !== '') tx.delete(tokenKey(lease.saltedTokenId, namespace.id, id));
   for (const key of batchTokenKeys(lease)) tx.delete(key);
+  if (lease.revokeError !== undefined) tx.delete(failingOf(namespace.id) + id);
   if (lease.irrevocable) tx.delete(irrevocableKey(namespace.id, id));
 }

@@ -3,6 +3,7 @@ import { forgetPath, importPath } from './import.path.ts';
 import { leaseDependents } from './lease-dependents.ts';
 import { LeaseService } from './lease-service.ts';
 import { leasePaths } from './leases.path.ts';
+import { revocationFailing, revocationUnconfirmed } from './revocation.conditions.ts';
 
 /** Ends secrets and tokens when they are due. */
 export const leases = definePart({
@@ -31,5 +32,6 @@ export const leases = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: (_, search) => leaseDependents(search),
+  conditions: [revocationFailing, revocationUnconfirmed],
   paths: [...leasePaths, importPath, forgetPath],
 });

@@ -11,7 +11,8 @@ import type { LeaseName } from './records.ts';
 const WARNINGS_MAX = 10;
 const DISMISSED_AT_ONCE = 256;
 
-const keyOf = (namespaceId: string, id: string): string => `${placeOf(namespaceId)}sys/expire/unconfirmed/${id}`;
+export const unconfirmedIn = (namespaceId: string): string => `${placeOf(namespaceId)}sys/expire/unconfirmed/`;
+const keyOf = (namespaceId: string, id: string): string => unconfirmedIn(namespaceId) + id;
 const asFolder = (key: string): string => (key.endsWith('/') ? key : `${key}/`);
 
 /** @param reason holds no secret */
@@ -23,7 +24,7 @@ export function putUnconfirmed(tx: Transaction, { namespaceId, id }: LeaseName, 
 /** The warning of one lease. */
 export async function unconfirmedOf(reader: Reader, namespace: NamespaceRef, id: string): Promise<string | undefined> {
   const stored = await reader.get(keyOf(namespace.id, id));
-  return stored && new TextDecoder().decode(stored);
+  return stored && `${new TextDecoder().decode(stored)} (condition: revocation-unconfirmed)`;
 }
 
 /** The first warnings under a prefix, which may be a lease ID. */

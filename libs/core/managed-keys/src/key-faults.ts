@@ -12,6 +12,8 @@ const TESTED_AT_ONCE = 8;
  * namespace count, and only after a test signature has failed: a request may fail by its client's doing.
  */
 export class KeyFaults {
+  /** The keys whose first test on this node has not ended. */
+  readonly untested = new Set<string>();
   readonly #context: Pick<PartContext, 'barrier' | 'log' | 'meter'>;
   readonly #operations: Pick<KeyOperations, 'test'>;
   readonly #failing = new Set<string>();
@@ -50,6 +52,7 @@ export class KeyFaults {
     const due = signing.filter(
       ({ id }) => (this.#suspects?.has(id) ?? true) || this.#failing.has(id) || ids.includes(id),
     );
+    if (!this.#suspects) for (const { id } of due) this.untested.add(id);
     this.#suspects = new Set();
     for (const id of this.#failing) if (!due.some((key) => key.id === id)) this.#failing.delete(id);
     while (due.length > 0) await Promise.all(due.splice(0, TESTED_AT_ONCE).map((key) => this.#testOne(key)));
@@ -67,6 +70,8 @@ export class KeyFaults {
       if (error.code === 'overloaded' || this.#failing.has(key.id)) return;
       this.#failing.add(key.id);
       this.#context.log.warn('a managed key cannot sign on this node', { key: key.name, error });
+    } finally {
+      this.untested.delete(key.id);
     }
   }
 

@@ -1,6 +1,7 @@
 import { definePart } from '@coffer/core-define-part';
 import { ManagedKeyService } from './managed-key-service.ts';
 import { managedKeyPaths } from './managed-keys.path.ts';
+import { managedKeyFailing } from './managed-keys.conditions.ts';
 
 /** Signing keys in an HSM or KMS. */
 export const managedKeys = definePart({
@@ -9,5 +10,6 @@ export const managedKeys = definePart({
   uses: ['mounts'],
   create: (context) => new ManagedKeyService({ ...context, log: context.log.named('managed-keys') }),
   stop: (service) => service.operations.close(),
+  conditions: [managedKeyFailing],
   paths: managedKeyPaths,
 });

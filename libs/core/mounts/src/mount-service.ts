@@ -43,6 +43,7 @@ import { RunningMounts } from './running-mounts.ts';
 import type { RunningMountsDeps } from './running-mounts.ts';
 import { stillServes } from './still-serves.ts';
 import { StoredMounts } from './stored-mounts.ts';
+import type { MountDuties } from './duties/mount-duties.ts';
 
 export interface MountServiceDeps extends RunningMountsDeps {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
@@ -86,6 +87,8 @@ export class MountService implements Mounts {
    * round.
    */
   readonly #work = new Map<string, SerialQueue>();
+  readonly #changing = new Set<string>();
+  #movesSettled = Promise.resolve();
   readonly #stored: StoredMounts;
   #unsubscribe: (() => void) | undefined;
 
@@ -133,7 +136,7 @@ export class MountService implements Mounts {
     if (!this.#deps.effects?.pause()) this.#rounds.start();
     this.#running.lead();
     // Not waited for: this node may still be in the middle of another change.
-    this.#mover
+    this.#movesSettled = this.#mover
       .settleInterrupted()
       .catch((error: unknown) => this.#deps.log.error('failed to recover interrupted remounts', { error }));
   }
@@ -155,6 +158,20 @@ export class MountService implements Mounts {
   /** The instance of a mount on this node, if its namespace is loaded. */
   live(uuid: string): LiveMount | undefined {
     return this.#running.get(uuid);
+  }
+
+  /** The mounts of the loaded namespaces, once this node has loaded all that have work, and ended interrupted moves. */
+  async loaded(): Promise<readonly LiveMount[]> {
+    await Promise.all([this.#stored.working, this.#movesSettled]);
+    return this.#running.all();
+  }
+
+  isChanging(uuid: string): boolean {
+    return this.#changing.has(uuid);
+  }
+
+  duties(uuid: string): MountDuties | undefined {
+    return this.#running.duties(uuid);
   }
 
   deactivate(): void {
@@ -230,7 +247,10 @@ export class MountService implements Mounts {
   async #workOn<T>(uuid: string, work: () => Promise<T>): Promise<T> {
     let turns = this.#work.get(uuid);
     if (!turns) this.#work.set(uuid, (turns = new SerialQueue()));
-    return turns.take(work);
+    return turns.take(() => {
+      this.#changing.add(uuid);
+      return work().finally(() => this.#changing.delete(uuid));
+    });
   }
 
   async #enable(request: MountRequest): Promise<MountEntry> {
@@ -342,7 +362,7 @@ export class MountService implements Mounts {
         'disable it again once the leases can be revoked, or discard them with ' +
         `sys/leases/revoke-force/${prefix}; to fix its configuration first, write tainted=false to ` +
         `sys/mounts/${prefix}tune`;
-      throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy}`, error);
+      throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy} (condition: mount-tainted)`, error);
     }
     await this.#change(entry.uuid, { isGoing: true });
     if (live?.type.cleanUp && live.unavailable === undefined && !isHeld(live)) {
@@ -482,7 +502,11 @@ export class MountService implements Mounts {
     try {
       await this.#deps.revokeLeases(namespace, '');
     } catch (error) {
-      throw leasesLeft(namespace.path, 'the namespace cannot be deleted until they are revoked', error);
+      throw leasesLeft(
+        namespace.path,
+        'the namespace cannot be deleted until they are revoked (condition: revocation-failing)',
+        error,
+      );
     }
     const isOwn = (entry: MountEntry): boolean => this.#running.builtIn(entry) === undefined;
     const entries = this.#running.entriesOf(namespace.id);
@@ -495,7 +519,8 @@ export class MountService implements Mounts {
   async #store(entry: MountEntry): Promise<void> {
     const former = this.#running.entry(entry.uuid);
     const hasMoved = former !== undefined && former.namespace.id !== entry.namespace.id;
-    const isAtWork = entry.namespace.id !== ROOT_NAMESPACE.id && hasWork(await this.#running.typeOf(entry));
+    const isAtWork =
+      entry.namespace.id !== ROOT_NAMESPACE.id && (entry.tainted || hasWork(await this.#running.typeOf(entry)));
     const isNewThere = hasMoved || former?.path !== entry.path;
     const { transactor, hasNamespace } = this.#deps;
     await transactor.run(async (transaction) => {
@@ -514,6 +539,7 @@ export class MountService implements Mounts {
       transaction.put(mountRecordKey(entry), encodeJson(entry));
       indexHold(transaction, former, entry);
       if (isAtWork) transaction.put(atWorkKey(entry), EMPTY);
+      else if (former?.tainted) transaction.delete(atWorkKey(entry));
     });
   }
 

@@ -17,6 +17,7 @@ import { mountDependents } from './mount-dependents.ts';
 import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
 import { claimWellKnown } from './well-known.ts';
+import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
 
 /** The mount tables, and the engines that serve them. */
 export const mounts = definePart({
@@ -59,6 +60,7 @@ export const mounts = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: mountDependents,
+  conditions: [mountTainted, mountUnavailable, taskFailing],
   paths: importHoldPaths,
 });
 

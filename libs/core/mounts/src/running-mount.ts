@@ -261,12 +261,12 @@ export class RunningMount {
     const fault = faultOf({ prefix: path, entry: this.#entry }, hook, error);
     if (error instanceof UnknownType) {
       log.error('mount is unavailable', fault);
-      return `the mount at ${path} has type ${this.#entry.type}, which this Coffer version does not support`;
+      return `the mount at ${path} has type ${this.#entry.type}, which this Coffer version does not support (condition: mount-unavailable)`;
     }
     log.error('mount is unavailable; retrying', { ...fault, pauseMs });
     this.#cancelRetry?.();
     this.#cancelRetry = clock.after(pauseMs, () => void this.make());
-    return `the mount at ${path} ${TOLD[hook]}; the server is retrying, see its log for the cause`;
+    return `the mount at ${path} ${TOLD[hook]}; the server is retrying, see its log for the cause (condition: mount-unavailable)`;
   }
 
   /** Shows the router what is known now. */

@@ -1,3 +1,4 @@
+import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise, SerialQueue } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import type { Barrier } from '@coffer/barrier';
@@ -30,6 +31,8 @@ const REST_MS = 10 * 60_000;
  * again: the memory of a node is that of the namespaces in use.
  */
 export class StoredMounts {
+  /** Resolves once the namespaces with background work are loaded. */
+  working = Promise.resolve();
   readonly #deps: StoredMountsDeps;
   /** By namespace id; undefined once all its mounts are there. */
   readonly #awake = new Map<string, Promise<void> | undefined>();
@@ -52,7 +55,7 @@ export class StoredMounts {
 
   async start(): Promise<void> {
     await this.awaken(ROOT_NAMESPACE);
-    void this.#awakenWorking();
+    this.working = this.#awakenWorking();
     this.#stopResting = this.#deps.clock.every(REST_MS, () => this.#rest());
   }
 
@@ -149,7 +152,7 @@ export class StoredMounts {
       if (this.#ended) return;
       const { log, clock } = this.#deps;
       log[levelOf(error)]('failed to start mounts with background tasks; retrying', { error });
-      clock.after(FOLLOW_AGAIN_MS, () => void this.#awakenAll(namespaceIds));
+      await sleep(clock, FOLLOW_AGAIN_MS).then(() => this.#awakenAll(namespaceIds));
     }
   }
 
@@ -195,7 +198,7 @@ export class StoredMounts {
   /** Another state has taken the place of the one that was read. */
   replaced(): void {
     this.#unreadable.clear();
-    void this.#awakenWorking();
+    this.working = this.#awakenWorking();
     for (const id of this.#awake.keys()) this.#follow(() => this.#loadAll(id));
   }
 

@@ -4,7 +4,7 @@ import { world } from './quota-world.fixture.ts';
 
 const full = (path: string, name: string): unknown => [
   429,
-  `request path "${path}": lease count quota exceeded: "${name}"`,
+  `request path "${path}": lease count quota exceeded: "${name}" (condition: lease-quota-full)`,
 ];
 
 describe('sys/quotas/lease-count', () => {

@@ -55,7 +55,7 @@ export class LeaseCounts {
 
   /** A part of the count with room. Undefined where there is none, which stays true for the transaction. */
   async roomIn(
-    tx: Transaction,
+    tx: Pick<Transaction, 'getParsed'>,
     { countId, maxLeases }: Pick<LeaseLimit, 'countId' | 'maxLeases'>,
   ): Promise<number | undefined> {
     const first = this.#anyPart();

@@ -1,3 +1,4 @@
+import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type {
@@ -149,11 +150,19 @@ export class LeaseQuotas {
 
   #refuse({ namespace, path }: LeasePlace, { name }: LeaseLimit): never {
     this.#deps.meter?.count('quota.lease_count.violation', { name });
-    const text = `request path "${namespace.path}${path}": lease count quota exceeded: "${name}"`;
+    const text = `request path "${namespace.path}${path}": lease count quota exceeded: "${name}" (condition: lease-quota-full)`;
     throw new RequestError('lease-quota-exceeded', text);
   }
 
   // ---- sys/quotas
+
+  async *fullQuotas(): AsyncGenerator<LeaseLimit> {
+    await this.#deps.requireLoaded();
+    for (const { limit } of (await this.#deps.table()).all()) {
+      await loopShare();
+      if ((await this.#counts.roomIn(this.#deps.backend, limit)) === undefined) yield limit;
+    }
+  }
 
   /** Leases that a quota counts now. */
   sum(tx: Transaction, limit: LeaseLimit): Promise<number> {

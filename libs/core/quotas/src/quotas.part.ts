@@ -3,6 +3,7 @@ import { leaseCountPaths } from './lease-count.path.ts';
 import { quotaConfigPath } from './quota-config.path.ts';
 import { QuotaService } from './quota-service.ts';
 import { rateLimitPaths } from './rate-limit.path.ts';
+import { leaseQuotaFull } from './quotas.conditions.ts';
 
 /** Limits how many requests a client may send, and how many leases there are. */
 export const quotas = definePart({
@@ -23,6 +24,7 @@ export const quotas = definePart({
     service.leaseQuotas.deactivate();
   },
   stop: (service) => service.stop(),
+  conditions: [leaseQuotaFull],
   paths: [quotaConfigPath, ...rateLimitPaths, ...leaseCountPaths],
   stages: { 'rate-limit': (service, asked) => service.judge(asked) },
 });

@@ -7,6 +7,7 @@ import { destinationPaths } from './destinations.path.ts';
 import { githubAppPaths } from './github-apps.path.ts';
 import { statusPaths } from './status.path.ts';
 import { SyncService } from './sync-service.ts';
+import { syncFailing } from './sync-failure.conditions.ts';
 
 /** Copies secrets to external stores, and keeps the copies current. */
 export const sync = definePart({
@@ -18,5 +19,6 @@ export const sync = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.deactivate(),
   dependents: ({ deps }, search) => copyDependents(deps, search),
+  conditions: [syncFailing],
   paths: [...configPaths, ...destinationPaths, ...associationPaths, ...statusPaths, ...githubAppPaths],
 });

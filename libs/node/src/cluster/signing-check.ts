@@ -65,7 +65,7 @@ export class SigningCheck {
   async #check(faults: KeyFaults): Promise<void> {
     const { clock, log } = this.#deps;
     const others = this.#others();
-    if (others.length === 0) return;
+    if (others.length === 0 && this.#deps.ha.state().role !== 'active') return;
     this.#nextMs = Infinity;
     let pauseMs = PAUSE_MS.failing;
     try {

@@ -5,11 +5,15 @@ import { storageConditions } from '../cluster/storage.conditions.ts';
 import { integrityConditions } from '../integrity/integrity.conditions.ts';
 import { listenerCertificateExpiry } from '../monitoring/listener.conditions.ts';
 import { formatHold } from '../upgrade.conditions.ts';
+import { linkConditions } from '../replication/link.conditions.ts';
+import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
 import type { NodeCondition } from './node-subject.ts';
 
 export const NODE_CONDITIONS: readonly NodeCondition[] = [
   ...sealConditions,
+  ...linkConditions,
+  snapshotFailing,
   ...membershipConditions,
   ...storageConditions,
   ...integrityConditions,

@@ -130,7 +130,9 @@ export class ServingSecondary implements PerformanceSecondary {
     if (cause.code === 'rejected') return unavailable(`the primary rejects this secondary: ${cause.message}`);
     if (!this.isDisconnected()) return new ForwardFailure('unsent', cause.message, { cause });
     const reason = this.notServingReason() ?? 'the request needs it';
-    return unavailable(`this performance secondary cannot reach the primary, and ${reason}`);
+    return unavailable(
+      `this performance secondary cannot reach the primary, and ${reason} (condition: replication-lagging)`,
+    );
   }
 
   async #call(call: ForwardCall, client: AbortSignal, withinMs: number): Promise<ForwardReply> {

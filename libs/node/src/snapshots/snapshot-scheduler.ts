@@ -94,6 +94,11 @@ export class SnapshotScheduler implements SnapshotSchedules {
     return { schedules: all.length, failing, resting };
   }
 
+  async failingNames(): Promise<readonly string[]> {
+    await this.#loads.drain();
+    return [...this.#running].flatMap(([name, { rests, result }]) => (!rests && result.consecutiveErrors ? name : []));
+  }
+
   changed(): void {
     this.#loads
       .take(() => this.#load())

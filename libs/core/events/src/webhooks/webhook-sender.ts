@@ -30,6 +30,7 @@ export class WebhookSender {
   readonly #webhook: Webhook;
   readonly #client: WebhookClient;
   readonly #end = new AbortController();
+  #backoff = new AbortController();
   #news = Promise.withResolvers<void>();
   #deliveredMs: number | undefined;
   #fault: string | undefined;
@@ -69,7 +70,8 @@ export class WebhookSender {
         const pauseMs = backoffMs(this.#attempts - 1, FIRST_PAUSE_MS, PAUSE_MS_MAX);
         const about = { webhook: name, namespace: namespace.path, pauseMs, error };
         log.warn('webhook delivery failed; retrying', about);
-        await sleep(clock, pauseMs, signal).catch(() => undefined);
+        this.#backoff = new AbortController();
+        await sleep(clock, pauseMs, this.#backoff.signal).catch(() => undefined);
       }
     }
   }
@@ -116,6 +118,10 @@ export class WebhookSender {
     this.#attempts = 0;
   }
 
+  retryNow(): void {
+    this.#backoff.abort();
+  }
+
   /** Something more waits. */
   wake(): void {
     this.#news.resolve();
@@ -125,6 +131,7 @@ export class WebhookSender {
   stop(): void {
     this.#end.abort(new Error('the webhook was stopped on this node'));
     this.#client.close();
+    this.retryNow();
     this.wake();
   }
 }

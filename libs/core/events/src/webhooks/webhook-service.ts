@@ -126,6 +126,10 @@ export class WebhookService {
     for (const id of served) if (!wanted.has(id)) await this.queue.clear(id);
   }
 
+  async all(): Promise<readonly Webhook[]> {
+    return (await readListeners(this.#deps.backend)).webhooks;
+  }
+
   async list(tx: Transaction, namespace: NamespaceRef): Promise<readonly Webhook[]> {
     const { webhooks } = await readListeners(tx);
     return webhooks.filter((webhook) => webhook.namespace.path === namespace.path);
@@ -189,6 +193,7 @@ export class WebhookService {
     const event = missedEvent(random.uuid(), clock.nowMs(), webhook.namespace, 0);
     try {
       await client.send(event.id, liveEvent({ ...event, type: 'events/test' }).json, signal);
+      this.#senders.get(webhook.id)?.sender.retryNow();
       return undefined;
     } catch (error) {
       if (error instanceof RequestError) return error.message;

@@ -58,6 +58,7 @@ export class MountDuties {
     for (const queue of this.#shift?.queues ?? []) queue.stop();
     this.#shift = undefined;
     this.tasks.failing.clear();
+    this.tasks.hasLoadedFailures = false;
     if (live && pause !== 'drill') this.#begin(live, pause !== undefined);
   }
 

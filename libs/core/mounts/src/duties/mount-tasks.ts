@@ -1,4 +1,4 @@
-import { NO_JITTER, assert, backoffMs, whenReady } from '@coffer/kernel';
+import { NO_JITTER, assert, backoffMs, loopShare, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
 import { MountView, encodeJson, parseFrozen } from '@coffer/core-records';
@@ -39,6 +39,8 @@ export class MountTasks implements Tasks {
   readonly index: DueIndex;
   /** Kind and name of those whose last attempt has failed or was postponed. */
   readonly failing = new Set<string>();
+  /** Whether `failing` includes the failures under former leaders. */
+  hasLoadedFailures = false;
   readonly #deps: DutyDeps;
   readonly #intents: MountIntents;
   readonly #records: string;
@@ -78,6 +80,26 @@ export class MountTasks implements Tasks {
     return whenReady(store.getParsed(this.#records + id, parseTask), (before) => {
       if (before) this.#replace(store, id, before, undefined);
     });
+  }
+
+  /** When each task whose last attempt has failed was to run. @throws StorageError */
+  async failedSinceMs(): Promise<readonly number[]> {
+    const { barrier, clock } = this.#deps;
+    const ids = new Set(this.failing);
+    // A task that has failed is due again within the longest pause.
+    const to = this.index.key(clock.nowMs() + PAUSE_MS_MAX + AHEAD_MS_MIN, '');
+    if (!this.hasLoadedFailures)
+      for (const key of await barrier.keys({ from: this.index.prefix, to })) ids.add(this.index.nameOf(key));
+    const times: number[] = [];
+    for (const id of ids) {
+      await loopShare();
+      const task = (await barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
+      if (!task?.failures) continue;
+      this.failing.add(id);
+      times.push(task.wantedMs);
+    }
+    this.hasLoadedFailures = true;
+    return times;
   }
 
   #replace(store: Transaction, id: string, before: StoredTask | undefined, next: StoredTask | undefined): void {
@@ -154,8 +176,8 @@ export class MountTasks implements Tasks {
         plannedMs: clock.nowMs(),
       });
     }
-    this.failing.delete(id);
     await this.#move(id, dueMs, undefined);
+    this.failing.delete(id);
   }
 
   async #mayRun({ type }: LiveMount, id: string): Promise<boolean> {

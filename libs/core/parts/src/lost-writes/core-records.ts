@@ -15,7 +15,9 @@ import { lostTokensAndLeases } from './tokens-and-leases.ts';
 const DERIVED = [
   ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due'].map((index) => `sys/token/${index}/`),
   'sys/token/expiry-watermarks',
-  ...['due', 'away', 'token', 'irrevocable', 'batch-owner', 'unconfirmed'].map((index) => `sys/expire/${index}/`),
+  ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'unconfirmed'].map(
+    (index) => `sys/expire/${index}/`,
+  ),
   'sys/wrapping/response/',
   'sys/wrapping/owner/',
   'sys/control-group/',

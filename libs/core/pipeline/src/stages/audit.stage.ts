@@ -194,7 +194,8 @@ function written(entry: Promise<void> | void): Promise<void> {
 }
 
 function failAudit(cause: unknown): never {
-  throw new RequestError('audit-failed', undefined, { cause });
+  const text = 'no audit device accepted the request (condition: audit-device-failing)';
+  throw new RequestError('audit-failed', text, { cause });
 }
 
 /**

@@ -48,7 +48,8 @@ export function routeOnSecondary(run: UnsealedRun, { node }: StageContext): Forw
 /** For what cannot be forwarded, such as an open stream. @throws RequestError `unavailable` on a stale copy */
 export function requireServing({ onSecondary }: UnsealedRun, node: NodeStatus): void {
   const reason = onSecondary ? undefined : node.replicationGate?.()?.performance?.notServingReason();
-  if (reason !== undefined) throw unavailable(`this performance secondary is not serving: ${reason}`);
+  if (reason !== undefined)
+    throw unavailable(`this performance secondary is not serving: ${reason} (condition: secondary-not-serving)`);
 }
 
 /**

@@ -37,6 +37,7 @@ export function mountType(kind: 'secret' | 'auth', deps: HostDeps, processes: Pr
       help,
       api: pluginApi,
       started: (mount) => mount.started(),
+      hasFailed: (mount) => mount.hasFailed(),
       released: (mount) => mount.released(),
       reload: (mount) => mount.reload(),
     },

@@ -115,6 +115,11 @@ export class PluginMount {
     await (this.#deps.effects?.pause() ? this.reload() : this.#current?.catch(forOperators));
   }
 
+  async hasFailed(): Promise<boolean> {
+    if (this.#failures === 0) await Promise.allSettled([this.#current]);
+    return this.#failures > 0;
+  }
+
   /** The new process starts first: where that fails, the old one goes on serving. */
   async reload(): Promise<void> {
     if (!this.leads) throw notActive();
@@ -174,7 +179,7 @@ export class PluginMount {
       if (running?.backend.isUsable && fits(running.entry, this.entry)) return running.backend;
       if (hasStarted || (!running && this.context.clock.monotonicMs() < this.#retryMs)) {
         // Anybody may send a login, so the cause stays in the log.
-        const text = `the plugin of ${this.context.path()} is not running; see the server's log for the cause`;
+        const text = `the plugin of ${this.context.path()} is not running; see the server's log for the cause (condition: mount-unavailable)`;
         throw new RequestError('outside-failed', text, { retryAfterSeconds: 1 });
       }
       hasStarted = true;
