@@ -49,7 +49,7 @@ function probeEngine() {
   const creating = defineIntent('user', { undo: () => undefined });
   const rotation = defineTask('rotation', { rotates: true, run: record('rotate') });
   const signing = defineTask('signing', { runsWhileHeld: true, run: record('sign') });
-  const validation = defineTask('validation', { runsWhileUnconfirmed: true, run: record('validate') });
+  const validation = defineTask('validation', { work: 'validation', run: record('validate') });
   const handlers = {
     creds: (_, __, { outside }) =>
       outside(creating, (begin) => begin({}).then(record('create'))).then(() => ({ data: {} })),

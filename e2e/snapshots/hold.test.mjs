@@ -79,9 +79,9 @@ it("leaves production's database users alone through a failover and a restart, u
   await drill.restart();
   for (const node of drill.nodes) await eventually('it is held', async () => (await healthOf(drill, node)) === 472);
   assert.equal(await metric(drill, 'replication_dr_paused'), 1);
-  await drill.refuses('GET', 'database/creds/short', undefined, 400, /drill/);
-  await drill.refuses('POST', 'database/rotate-root/pg', {}, 400, /drill/);
-  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 500, /drill/);
+  await drill.refuses('GET', 'database/creds/short', undefined, 400, /in a restore hold/);
+  await drill.refuses('POST', 'database/rotate-root/pg', {}, 400, /in a restore hold/);
+  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 500, /in a restore hold/);
   await drill.refuses('POST', `${DR}/primary/enable`, {}, 400, /on hold/);
   await drill.must('PUT', 'sys/policy/all', { policy: 'path "*" { capabilities = ["read", "update", "delete"] }' });
   const token = (await drill.must('POST', 'auth/token/create', { policies: ['all'] })).auth.client_token;

@@ -2,7 +2,7 @@ import { SerialQueue, assert } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
-import type { Router } from '@coffer/core-api';
+import type { ClusterPauses, Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
 import type { FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
@@ -320,8 +320,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return this.#replication.isStarting || unconfirmedOf(this.#replication.records) !== undefined;
   }
 
-  isDrill(): boolean {
-    return this.#replication?.pause() === 'drill';
+  get effects(): ClusterPauses | undefined {
+    return this.#life.effects;
   }
 
   leader(): LeaderStatus {

@@ -1,3 +1,5 @@
+import type { ExternalEffects } from '@coffer/core-api';
+import { pauseOf } from '@coffer/core-records';
 import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { timed } from '@coffer/metrics';
@@ -52,7 +54,7 @@ export class ServiceLifecycle {
   #services: NodeServices | undefined;
   #info: ClusterInfo | undefined;
   #activeEpoch: number | undefined;
-  /** On the leader. `paused`: active, but for background work with external effects. */
+  /** On the leader. `paused`: active, but the snapshot schedules have not started. */
   #activity: 'inactive' | 'paused' | 'active' = 'inactive';
 
   constructor(deps: ServiceLifecycleDeps) {
@@ -91,6 +93,10 @@ export class ServiceLifecycle {
       holdingSites: () => replication?.holdingSites() ?? [],
       isSecondary: () => replication?.mode === 'secondary',
     });
+  }
+
+  get effects(): ExternalEffects | undefined {
+    return this.replication?.waits;
   }
 
   /** Undefined while sealed. */
@@ -170,10 +176,10 @@ export class ServiceLifecycle {
       if (isNew || this.#activity !== 'inactive') this.#deactivate(services);
       return;
     }
-    const isPaused = replication?.pause() !== undefined;
-    if (this.#activity === 'inactive') await this.#activate(services, isPaused);
-    else if (this.#activity === 'paused' && !isPaused) await services.sequence.resume();
-    else return;
+    if (this.#activity === 'inactive') await this.#activate(services);
+    else await services.sequence.resume(this.effects);
+    if (this.#activity === 'active') return;
+    const isPaused = pauseOf(this, 'snapshot') !== undefined;
     this.#activity = isPaused ? 'paused' : 'active';
     const system = services.router.mount(ROOT_NAMESPACE, 'sys/');
     if (system && !isPaused) this.#deps.snapshots()?.schedules.start(system.context);
@@ -187,7 +193,7 @@ export class ServiceLifecycle {
     this.formats.stop();
   }
 
-  async #activate(services: NodeServices, isPaused: boolean): Promise<void> {
+  async #activate(services: NodeServices): Promise<void> {
     const { clock, meter, log } = this.#deps.parts;
     const begunMs = clock.monotonicMs();
     try {
@@ -198,7 +204,7 @@ export class ServiceLifecycle {
       if (isRestoreMark(mark)) await services.audit.recordRestore();
       if (mayLackWrites(mark)) await services.sync.pauseAfter(isRestoreMark(mark) ? 'restore' : 'promotion');
       await rotateRestored(this.#deps.barrier, log);
-      await services.sequence.activate(isPaused);
+      await services.sequence.activate(this.effects);
       await this.formats.start();
     } catch (error) {
       meter.took('core.leadership_setup_failed', clock.monotonicMs() - begunMs);
@@ -220,7 +226,7 @@ export class ServiceLifecycle {
       clock: this.clockHold.clock,
       compatibility: () => this.compatibility.state,
       ha: this.#servicesHa,
-      effects: this.replication?.waits,
+      effects: this.effects,
       builtIn,
       barrier,
       offLoop,

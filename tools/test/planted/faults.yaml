@@ -113,8 +113,8 @@ drill-sends-test-webhook:
   kind: fix
   reverts: ad768aa50
   file: libs/core/events/src/webhooks/webhook-service.ts
-  find: effects?.pause() === 'drill'
-  replace: 'false'
+  find: rejectIfPaused(this.#deps, 'external-call',
+  replace: rejectIfPaused({}, 'external-call',
   test:
     file: e2e/replication/site-rules.test.mjs
     name: a drill changes nothing outside until it is resumed
@@ -167,8 +167,8 @@ stale-read-without-leader:
 
 drill-tokens-outlive-drill:
   kind: access
-  file: libs/core/tokens/src/tokens.part.ts
-  find: effects?.pause() === 'drill'
+  file: libs/core/tokens/src/batch-keys.ts
+  find: warningOf(this.#deps, 'issuance') !== undefined
   replace: 'false'
   test:
     file: e2e/replication/site-rules.test.mjs

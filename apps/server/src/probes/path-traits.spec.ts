@@ -10,6 +10,9 @@ import { Secret, systemClock } from '@coffer/kernel';
 import { PROBED_LOGIN, probedNode, probedNodeWith } from './probed-node.fixture.ts';
 import type { ProbedNode } from './probed-node.fixture.ts';
 
+const startDrill = () =>
+  jest.spyOn(node.node, 'effects', 'get').mockReturnValue({ hasPause: (reason) => reason === 'dr-drill' });
+
 /** What the last handler got. */
 let seen: RequestContext | undefined;
 
@@ -81,6 +84,7 @@ const type: EngineType<null> = {
     pathWith('any-patch', { anyPatch: true }),
     pathWith('headers', { headers: ['content-type'] }),
     pathWith('answer-headers', { answerHeaders: ['replay-nonce'] }),
+    pathWith('signs', { work: 'credential-signing' }),
     pathWith('drill-rejects', { inDrill: 'reject' }),
     pathWith('drill-warns', { inDrill: 'warn' }),
     pathWith('never-wrapped', { neverWrapped: true }),
@@ -274,14 +278,20 @@ const PROBES: Readonly<Record<Exclude<keyof PathTraits, keyof ServerTraits>, () 
     expect([headers['replay-nonce'], headers['set-cookie']]).toEqual(['n', undefined]);
     expect((await node.ask('GET', 'probe/plain')).headers).not.toHaveProperty('replay-nonce');
   },
+  async work() {
+    const drill = startDrill();
+    const statuses = await both('signs', (path) => node.ask('GET', path));
+    drill.mockRestore();
+    expect(statuses).toEqual([400, 200]);
+  },
   async inDrill() {
     const outcomes = async () => [
       await both('drill-rejects', (path) => node.ask('GET', path)),
       (await node.ask('GET', 'probe/drill-warns')).body.warnings,
     ];
-    node.node.isDrill = () => true;
+    const drill = startDrill();
     const during = await outcomes();
-    node.node.isDrill = () => false;
+    drill.mockRestore();
     expect(during).toEqual([[400, 200], [expect.stringContaining('valid in production')]]);
     expect(await outcomes()).toEqual([[200, 200], null]);
   },

@@ -2029,6 +2029,7 @@ type SysReadReplicationDrStatusResult = Envelope & {
     readonly require_confirmation?: string;
     readonly state?: string;
     readonly paused?: string;
+    readonly paused_by?: string;
     readonly unconfirmed_by?: readonly string[];
     readonly awaits_confirmation?: boolean;
     readonly unfenced_primaries?: readonly string[];

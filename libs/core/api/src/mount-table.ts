@@ -82,7 +82,7 @@ export interface MountEntry {
   readonly tainted: boolean;
   /** Its removal has begun to take data away: it never serves again. */
   readonly isGoing?: true;
-  /** The ID of the server it was imported from, until the cut-over: see `isHeld`. */
+  /** The ID of the server it was imported from, until the cut-over ends its import hold. */
   readonly heldFor?: string | undefined;
   /** The form of its data (`EngineType.dataVersion`); left out where its type has one form. */
   readonly dataVersion?: number;

@@ -20,6 +20,7 @@ export type WorkKind =
   | BackgroundWork
   | RequestWork
   | 'expiry'
+  | 'token-expiry'
   | 'lease-expiry'
   | 'lease-request'
   | 'external-call'

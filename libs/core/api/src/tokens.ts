@@ -50,7 +50,7 @@ export interface TokenEntry {
   readonly generation?: number | undefined;
   /** Of a batch token: the start of the ID of the cluster that issued it. Since 0.4.0. */
   readonly issuer?: string;
-  /** Of a batch token that is valid only while its issuer is in a disaster recovery drill. */
+  /** Of a batch token that is valid only while its issuer is in a disaster recovery drill or under a restore hold. */
   readonly isDrill?: boolean;
   readonly policies: readonly string[];
   /** Policies given inline (batch tokens carry all of themselves). */

@@ -12,6 +12,7 @@ import type {
   PartStageName,
   PartStages,
   RoutedRequest,
+  WorkKind,
 } from '@coffer/core-api';
 import { servedPaths } from './served-paths.ts';
 
@@ -35,8 +36,8 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly start?: (service: S) => MaybePromise<void>;
   /** The node leads from now on. */
   readonly activate?: (service: S) => MaybePromise<void>;
-  /** Its background work with external effects may begin: after `activate`, or later (`ExternalEffects.pause`). */
-  readonly resume?: (service: S) => MaybePromise<void>;
+  /** Starts its background work, by kind: after `activate`, once no pause of the whole cluster stops that kind. */
+  readonly background?: Readonly<Partial<Record<WorkKind, (service: S) => MaybePromise<void>>>>;
   /** The node no longer leads, or never did. */
   readonly deactivate?: (service: S) => void;
   /** The node was sealed: the keys are gone by now. */
@@ -78,6 +79,11 @@ export interface CorePart<N extends string, S> {
   ) => readonly BuiltInMount[];
 }
 
+export interface BackgroundStart {
+  readonly kind: WorkKind;
+  readonly start: () => MaybePromise<void>;
+}
+
 /** The part of one unsealed node. */
 export interface MadePart<S> {
   readonly service: S;
@@ -85,7 +91,7 @@ export interface MadePart<S> {
   readonly dependents?: DependentFinder | undefined;
   readonly start: () => MaybePromise<void>;
   readonly activate: () => MaybePromise<void>;
-  readonly resume?: () => MaybePromise<void>;
+  readonly background?: readonly BackgroundStart[];
   readonly deactivate: () => void;
   readonly stop: () => MaybePromise<void>;
 }
@@ -107,7 +113,10 @@ export function definePart<const N extends string, S, Needs extends Known = neve
         dependents: dependents && ((search) => dependents(service, search)),
         start: () => spec.start?.(service),
         activate: () => spec.activate?.(service),
-        resume: () => spec.resume?.(service),
+        background: Object.entries(spec.background ?? {}).map(([kind, start]) => ({
+          kind: kind as WorkKind,
+          start: () => start(service),
+        })),
         deactivate: () => spec.deactivate?.(service),
         stop: () => spec.stop?.(service),
       };

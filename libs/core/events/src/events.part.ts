@@ -12,7 +12,7 @@ export const events = definePart({
   create: ({ barrier, log, ...context }) =>
     new EventService({ ...context, backend: barrier, log: log.named('core').named('events') }),
   start: (service) => service.start(),
-  resume: (service) => service.webhooks.activate(),
+  background: { webhook: (service) => service.webhooks.activate() },
   deactivate: (service) => service.webhooks.deactivate(),
   stop: (service) => service.stop(),
   conditions: [webhookFailing],

@@ -1,6 +1,6 @@
 import type { Consequence, Dependent, DependentsSearch, RemovalTarget } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
-import { keyPages } from '@coffer/core-records';
+import { keyPages, pauseOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { folderOf, leasesOf } from './records.ts';
 
@@ -17,7 +17,7 @@ function affected(target: RemovalTarget): readonly [prefixes: readonly string[],
   if (target.kind === 'namespace') return [[''], REVOKED];
   if (target.kind === 'mount') {
     const { entry } = target;
-    return [[prefixOf(entry)], entry.table === 'secret' && entry.heldFor !== undefined ? DROPPED : REVOKED];
+    return [[prefixOf(entry)], entry.table === 'secret' && pauseOf({}, 'lease-request', target) ? DROPPED : REVOKED];
   }
   if (target.kind !== 'objects') return [[], LEFT];
   const prefixes = target.leases?.map((prefix) => target.mount.prefix + prefix) ?? [];

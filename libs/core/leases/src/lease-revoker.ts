@@ -3,7 +3,7 @@ import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isAway } from '@coffer/core-engine-host';
-import { isHeld, keyPages } from '@coffer/core-records';
+import { keyPages, pauseOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import type { LiveMount, Meter, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
@@ -120,8 +120,8 @@ export class LeaseRevoker {
       });
       return;
     }
-    // It stays in the index, where `resumeDue` finds it again.
-    if (await this.#holderOf(lease)) return;
+    // It stays in the index, where `resumeDue` finds it again. The queue has allowed for a clock hold.
+    if (lease.secret && pauseOf({ effects: this.#deps.effects }, 'lease-expiry', await this.#mountOf(lease))) return;
     if (lease.tokenEnded && (await this.#deps.hasToken(lease.saltedTokenId))) return this.#reinstate(name);
     if (lease.secret && trustedMs(this.#deps.clock) - dueMs < PACED_MS) await this.#pace.next();
     try {
@@ -138,18 +138,22 @@ export class LeaseRevoker {
     }
   }
 
-  /** The held mount of a secret's lease. Tokens end regardless of a hold, since that has no external effect. */
-  async #holderOf({ secret, namespace, mountAccessor }: StoredLease): Promise<LiveMount | undefined> {
+  /** The mount of a secret's lease. Tokens end regardless of a hold, since that has no external effect. */
+  async #mountOf({ secret, namespace, mountAccessor }: StoredLease): Promise<LiveMount | undefined> {
     if (!secret) return undefined;
     await this.#deps.awaken(namespace);
-    const mount = this.#deps.router().byAccessor(mountAccessor);
-    return isHeld(mount) ? mount : undefined;
+    return this.#deps.router().byAccessor(mountAccessor);
   }
 
   /** The mount of a lease, if that is held. */
   async heldBy({ namespaceId, id }: LeaseName): Promise<LiveMount | undefined> {
     const lease = await this.#deps.backend.getParsed(idKey(namespaceId, id), parseLease);
     return lease && this.#holderOf(lease);
+  }
+
+  async #holderOf(lease: StoredLease): Promise<LiveMount | undefined> {
+    const mount = await this.#mountOf(lease);
+    return pauseOf(this.#deps, 'lease-request', mount) && mount;
   }
 
   /** Removes a lease without revoking its secret. */

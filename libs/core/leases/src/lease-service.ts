@@ -3,7 +3,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import { heldError, idIn, isHeld, keyPages, mayWriteRows, readDataFormat } from '@coffer/core-records';
+import { idIn, keyPages, mayWriteRows, pauseOf, readDataFormat, rejectIfPaused } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
@@ -99,8 +99,14 @@ export class LeaseService implements LeaseManager {
 
   /** On becoming active: begins, in the background, to deal with what is due. */
   activate(): void {
-    this.#due.start();
+    this.resumeDue();
+    this.startQueue();
     this.#revoker.activate();
+  }
+
+  /** Enough for tokens to expire. The queue skips the leases of secrets while those are paused. */
+  startQueue(): void {
+    this.#due.start();
   }
 
   deactivate(): void {
@@ -179,7 +185,7 @@ export class LeaseService implements LeaseManager {
     if (!mount?.type.secretTypes?.some(({ type }) => type === secret.type))
       throw badRequest(`lease_id: expected the path of an engine with secrets of type "${secret.type}"`);
     const before = await tx.getParsed(idKey(namespace.id, id), parseLease);
-    if (before && !isHeld(mount)) return;
+    if (before && !pauseOf(this.#deps, 'lease-request', mount)) return;
     if (before) deleteLease(tx, before);
     const saltedTokenId = token ? this.#deps.saltedIdOf(token) : '';
     const path = id.slice(0, id.lastIndexOf('/'));
@@ -265,8 +271,8 @@ export class LeaseService implements LeaseManager {
   ): Promise<void> {
     const name = { namespaceId: namespace.id, id };
     const held = await this.#revoker.heldBy(name);
-    if (held && !options.force && !options.dropHeld) throw heldError(held.entry, 'revoke leases');
-    if (held) return this.#revoker.discard(name);
+    if (held && (options.force || options.dropHeld)) return this.#revoker.discard(name);
+    rejectIfPaused(this.#deps, 'lease-request', 'revoke leases', held);
     if (!options.sync) return this.#revoker.makeDue([name]);
     await this.#revoker.beginNow([name]);
     await this.#revoker.revokeNow(name, options.force ?? false);
@@ -302,7 +308,7 @@ export class LeaseService implements LeaseManager {
     else for await (const names of pages) await this.#revoker.makeDue(names);
     // Last, so that the leases of other mounts under the prefix are revoked all the same.
     const [held] = kept;
-    if (held) throw heldError(held.entry, 'revoke leases');
+    rejectIfPaused(this.#deps, 'lease-request', 'revoke leases', held);
   }
 
   /** The pages without the leases of held mounts, which go to `onHeld`. */

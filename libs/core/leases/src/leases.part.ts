@@ -10,7 +10,20 @@ export const leases = definePart({
   name: 'leases',
   needs: ['mounts'],
   uses: ['namespaces', 'quotas', 'router', 'tokens'],
-  create: ({ barrier, transactor, clock, random, log, meter, mounts, namespaces, quotas, router, tokens, settings }) =>
+  create: ({
+    barrier,
+    transactor,
+    clock,
+    random,
+    log,
+    meter,
+    mounts,
+    namespaces,
+    quotas,
+    router,
+    tokens,
+    ...context
+  }) =>
     new LeaseService({
       backend: barrier,
       transactor,
@@ -22,13 +35,14 @@ export const leases = definePart({
       log: log.named('core').named('leases'),
       awaken: (namespace) => mounts.awaken(namespace),
       meter,
-      irrevocableSecondsMax: settings.irrevocableLeaseSecondsMax,
+      effects: context.effects,
+      irrevocableSecondsMax: context.settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
       hasToken: async (saltedId) => (await tokens().bySaltedId(saltedId)) !== undefined,
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),
   start: (service) => service.start(),
-  resume: (service) => service.activate(),
+  background: { 'token-expiry': (service) => service.startQueue(), 'lease-expiry': (service) => service.activate() },
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: (_, search) => leaseDependents(search),

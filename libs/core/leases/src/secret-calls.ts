@@ -2,15 +2,15 @@ import type { Clock, Random } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LeaseTerms, RequestContext, SecretType } from '@coffer/sdk';
 import { callEngine, leaseEnd, nothingOutside } from '@coffer/core-engine-host';
-import { MountView, heldError, isHeld } from '@coffer/core-records';
-import type { CoreRequestContext, LeaseEntry, LiveMount, Router } from '@coffer/core-api';
+import { MountView, rejectIfPaused } from '@coffer/core-records';
+import type { CoreRequestContext, LeaseEntry, LiveMount, PauseSources, Router } from '@coffer/core-api';
 import type { LeaseMoment } from '@coffer/core-engine-host';
 import type { Transaction } from '@coffer/storage';
 
 /** How long an engine may take for one revocation or renewal. */
 const DEADLINE_MS = 60_000;
 
-export interface SecretCallDeps {
+export interface SecretCallDeps extends PauseSources {
   readonly router: () => Router;
   readonly clock: Clock;
   readonly random: Random;
@@ -73,7 +73,7 @@ function contextOf(
 export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: LeaseEntry): Promise<string[]> {
   const found = find(deps, lease);
   const { mount, type } = found;
-  if (isHeld(mount)) throw heldError(mount.entry, 'revoke leases');
+  rejectIfPaused(deps, 'lease-request', 'revoke leases', mount);
   const moment = { issuedMs: lease.issuedMs, nowMs: deps.clock.nowMs() };
   const call = { hook: 'revoke', limitMs: DEADLINE_MS, until: [mount.context.signal] };
   const warnings: string[] = [];
@@ -96,7 +96,7 @@ export async function renewSecret(
 ): Promise<{ readonly terms: LeaseTerms; readonly mount: LiveMount; readonly warnings: readonly string[] }> {
   const found = find(deps, lease);
   if (found.mount.entry.tainted) throw new RequestError('bad-request', 'the mount of the lease is being disabled');
-  if (isHeld(found.mount)) throw heldError(found.mount.entry, 'renew leases');
+  rejectIfPaused(deps, 'lease-request', 'renew leases', found.mount);
   const { renew } = found.type;
   if (!renew) throw new RequestError('bad-request', 'lease is not renewable');
   const { mount } = found;

@@ -1,5 +1,5 @@
 import { workForCore } from '@coffer/core-engine-host';
-import { tenantOf } from '@coffer/core-records';
+import { pauseMessage, pauseName, pauseOf, tenantOf } from '@coffer/core-records';
 import { meterByName } from '@coffer/metrics';
 import type { PartContext } from '@coffer/core-api';
 import { KeyedLock, LogGate, Semaphore, ecdsaFromDer, messageOf, within } from '@coffer/kernel';
@@ -73,7 +73,8 @@ export class KeyOperations {
     const missing = (reason: string): Error => badRequest(`managed key "${key.name}": no key was found: ${reason}`);
     if (key.pinned) throw missing('it was deleted or renamed, and is never generated again');
     if (!key.options.allow_generate_key) throw missing('create it in the HSM or KMS, or set allow_generate_key');
-    if (this.#context.effects?.pause() === 'drill') throw missing('none is generated in a disaster recovery drill');
+    const pause = pauseOf(this.#context, 'external-call');
+    if (pause) throw missing(pauseMessage(pause, `none is generated in a ${pauseName(pause)}`));
     // Two managed keys may name the same label.
     return this.#generations.run(`${key.namespace.id}/${key.type}`, () =>
       this.#use(key, GENERATION_MS_MAX, async (connection, signal) => {

@@ -3,7 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { callEngine } from '@coffer/core-engine-host';
-import { encodeJson, isHeld, placeOf } from '@coffer/core-records';
+import { encodeJson, pauseOf, placeOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
 import type {
@@ -133,7 +133,7 @@ export class MountService implements Mounts {
     await this.reloaded();
     await this.#createBuiltIn();
     await this.hold.report();
-    if (!this.#deps.effects?.pause()) this.#rounds.start();
+    this.#rounds.start();
     this.#running.lead();
     // Not waited for: this node may still be in the middle of another change.
     this.#movesSettled = this.#mover
@@ -151,7 +151,6 @@ export class MountService implements Mounts {
 
   /** Begins what `activate` left out during a pause. */
   resume(): void {
-    this.#rounds.start();
     this.#running.resume();
   }
 
@@ -365,7 +364,7 @@ export class MountService implements Mounts {
       throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy} (condition: mount-tainted)`, error);
     }
     await this.#change(entry.uuid, { isGoing: true });
-    if (live?.type.cleanUp && live.unavailable === undefined && !isHeld(live)) {
+    if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', live)) {
       const call = { hook: 'cleanUp', limitMs: CLEAN_UP_MS_MAX };
       await callEngine(live, clock, call, (signal) => live.type.cleanUp?.(live.engine, signal));
     }

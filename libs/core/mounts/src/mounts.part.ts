@@ -1,14 +1,16 @@
-import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { SystemView } from '@coffer/sdk';
 import { definePart } from '@coffer/core-define-part';
 import {
   MountView,
   OPENED_ADDRESSES_PREFIX,
   ReadOnlyMountView,
-  heldError,
   openedAddresses,
+  pauseError,
+  pauseWarning,
   readDataFormat,
   tenantOf,
+  warningOf,
 } from '@coffer/core-records';
 import type { Identity, MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
 import { hasLease } from './has-lease.ts';
@@ -56,17 +58,13 @@ export const mounts = definePart({
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),
-  resume: (service) => service.resume(),
+  background: { 'derived-data': (service) => service.resume(), maintenance: (service) => service.resume() },
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: mountDependents,
   conditions: [mountTainted, mountUnavailable, taskFailing],
   paths: importHoldPaths,
 });
-
-const DRILL =
-  'this cluster is in a disaster recovery drill, so secrets engines cannot connect to other servers ' +
-  'or run external plugins: sys/replication/dr/resume ends the drill, and release-hold that of a restore';
 
 const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
 
@@ -76,6 +74,7 @@ function systemView(
   { passwords, router, identity }: { passwords: Passwords; router: Router; identity: Identity },
 ): SystemView {
   const { systemTtl } = settings;
+  const sources = { effects };
   return {
     defaultLeaseTtlSeconds: () => entry().tuning.defaultLeaseTtlSeconds || systemTtl.defaultSeconds,
     maxLeaseTtlSeconds: () => entry().tuning.maxLeaseTtlSeconds || systemTtl.maxSeconds,
@@ -94,14 +93,13 @@ function systemView(
       const workload = { namespace, childIssuer: 'plugins', subject, keyName: tuning.identityTokenKey } as const;
       return identity.pluginToken(workload, { audience, ttlSeconds, apiAddress });
     },
-    isDrill: () => effects?.pause() === 'drill',
-    connectionRefusal: () => {
-      // An auth method needs its provider to check a login, which changes nothing there.
-      const { heldFor, table } = entry();
-      if (table !== 'secret') return undefined;
-      if (effects?.pause() === 'drill') return badRequest(DRILL);
-      return heldFor === undefined ? undefined : heldError(entry(), 'connect to other servers');
-    },
+    issuanceWarning: (consequence) => pauseWarning(sources, 'issuance', consequence),
+    isDrill: () => warningOf(sources, 'issuance') !== undefined,
+    // An auth method needs its provider to check a login, which changes nothing there.
+    connectionRefusal: () =>
+      entry().table === 'secret'
+        ? pauseError(sources, 'external-call', 'connect to other servers', { entry: entry() })
+        : undefined,
     replicated: async () => effects?.confirm(),
     tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {

@@ -1,8 +1,7 @@
-import { isClockHeld } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { callEngine, faultOf } from '@coffer/core-engine-host';
-import { isHeld } from '@coffer/core-records';
-import type { LiveMount, Meter } from '@coffer/core-api';
+import { pauseOf, workOfPeriodic } from '@coffer/core-records';
+import type { LiveMount, Meter, PauseSources } from '@coffer/core-api';
 
 const ROUND_MS = 60_000;
 const PERIODIC_MS_MAX = 5 * 60_000;
@@ -13,6 +12,7 @@ const PERIODIC_MS_MAX = 5 * 60_000;
  */
 export class PeriodicRounds {
   readonly #clock: Clock;
+  readonly #sources: PauseSources;
   readonly #log: Log;
   readonly #meter: Meter | undefined;
   readonly #mounts: () => readonly LiveMount[];
@@ -23,10 +23,11 @@ export class PeriodicRounds {
   readonly #underWay = new Set<string>();
 
   constructor(
-    deps: { readonly clock: Clock; readonly log: Log; readonly meter?: Meter },
+    deps: PauseSources & { readonly clock: Clock; readonly log: Log; readonly meter?: Meter },
     mounts: () => readonly LiveMount[],
   ) {
     this.#clock = deps.clock;
+    this.#sources = deps;
     this.#log = deps.log.named('rounds');
     this.#meter = deps.meter;
     this.#mounts = mounts;
@@ -47,8 +48,7 @@ export class PeriodicRounds {
   #round(): void {
     for (const mount of this.#mounts()) {
       const { type, unavailable, starting, entry } = mount;
-      if (isHeld(mount)) continue;
-      if (isClockHeld(this.#clock) && !type.periodicDuringClockHold) continue;
+      if (pauseOf(this.#sources, workOfPeriodic(type), mount)) continue;
       if (type.periodic && unavailable === undefined && !starting && !this.#underWay.has(entry.uuid))
         void this.#visit(mount);
     }

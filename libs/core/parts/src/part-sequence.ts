@@ -1,6 +1,8 @@
+import type { ClusterPauses } from '@coffer/core-api';
+import { pauseOf } from '@coffer/core-records';
 import { isPromise } from '@coffer/kernel';
 import type { Log, MaybePromise } from '@coffer/kernel';
-import type { MadePart } from '@coffer/core-define-part';
+import type { BackgroundStart, MadePart } from '@coffer/core-define-part';
 
 export interface NamedPart extends Omit<MadePart<unknown>, 'service' | 'stages'> {
   readonly name: string;
@@ -15,6 +17,8 @@ export class PartSequence {
   readonly #log: Log;
   /** The last one first. */
   readonly #started: NamedPart[] = [];
+  /** Background work that a pause has kept from starting. */
+  readonly #waiting = new Set<BackgroundStart>();
 
   /** @param parts each after those that it needs */
   constructor(parts: readonly NamedPart[], log: Log) {
@@ -30,19 +34,24 @@ export class PartSequence {
     }
   }
 
-  /** The node leads. @param isPaused `resume` follows later @throws what a part throws */
-  async activate(isPaused = false): Promise<void> {
+  /** The node leads. @throws what a part throws */
+  async activate(effects?: ClusterPauses): Promise<void> {
+    this.#waiting.clear();
     for (const part of this.#parts) {
       const active = part.activate();
       if (isPromise(active)) await active;
-      const resumed = isPaused ? undefined : part.resume?.();
-      if (isPromise(resumed)) await resumed;
+      for (const work of part.background ?? []) this.#waiting.add(work);
+      if (this.#waiting.size > 0) await this.resume(effects);
     }
   }
 
-  /** The pause that `activate` began with is over. @throws what a part throws */
-  async resume(): Promise<void> {
-    for (const part of this.#parts) await part.resume?.();
+  /** On the active node: starts the background work whose pause is over. @throws what a part throws */
+  async resume(effects?: ClusterPauses): Promise<void> {
+    for (const work of this.#waiting) {
+      if (pauseOf({ effects }, work.kind)) continue;
+      await work.start();
+      this.#waiting.delete(work);
+    }
   }
 
   /** It does not, or no longer. */

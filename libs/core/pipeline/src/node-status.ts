@@ -3,6 +3,7 @@ import type {
   Activity,
   AuditBroker,
   Authorizer,
+  ClusterPauses,
   Dependents,
   Identity,
   LeaseManager,
@@ -122,8 +123,7 @@ export interface NodeStatus {
   readonly ha: () => HaState;
   /** Undefined unless replication is enabled. */
   readonly replicationGate?: () => ReplicationGate | undefined;
-  /** Whether the cluster is in a disaster recovery drill. */
-  readonly isDrill?: () => boolean;
+  readonly effects?: ClusterPauses | undefined;
   readonly formats?: FormatGate;
   /** False until an upgraded standby has learned which release its cluster ran. */
   readonly knowsCompatibility?: () => boolean;

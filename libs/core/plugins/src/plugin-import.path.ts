@@ -1,5 +1,5 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
-import { MountView, isHeld } from '@coffer/core-records';
+import { MountView, pauseOf } from '@coffer/core-records';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PluginService } from './plugin-service.ts';
 
@@ -26,7 +26,8 @@ export const importPath = definePath('plugins/import', {
       needRootToken(context, "import a plugin's data");
       const { transaction, request } = coreContext(context);
       const mount = deps.router.mount(request.namespace, sent.mount);
-      const isOpen = mount?.prefix === sent.mount && mount.entry.external !== undefined && isHeld(mount);
+      const isOpen =
+        mount?.prefix === sent.mount && mount.entry.external !== undefined && pauseOf(deps, 'plugin-start', mount);
       if (!isOpen || !(await deps.mounts().stillServes(transaction, mount.entry)))
         throw badRequest('mount: expected the path of an external plugin that an import has on hold');
       if (sent.key === '' || sent.key.split('/').includes('..'))

@@ -2,21 +2,8 @@ import { badRequest } from '@coffer/sdk';
 import type { Request, RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { encodeJson, parseFrozen } from './json-record.ts';
-import { prefixOf } from '@coffer/core-router';
-import type { MountEntry } from '@coffer/core-api';
 
 export const SOURCE_ID = /^[\w-]{1,64}$/;
-
-/** Whether the mount is a copy whose external credentials still belong to the server it was imported from. */
-export const isHeld = (mount: { readonly entry: MountEntry } | undefined): boolean =>
-  mount?.entry.heldFor !== undefined;
-
-/** @param action what is rejected, such as `renew its leases` */
-export const heldError = (entry: MountEntry, action: string): RequestError =>
-  badRequest(
-    `the imported mount ${prefixOf(entry)} cannot ${action} before the cut-over: use the source server, ` +
-      'or run "coffer operator import cut-over"',
-  );
 
 /** @throws RequestError `bad-request` that names the field */
 export function checkSourceId(field: string, id: string): string {

@@ -9,6 +9,8 @@ export * from './key-pages.ts';
 export * from './mount-view.ts';
 export * from './namespace-place.ts';
 export * from './opened-addresses.ts';
+export * from './pauses/declared-work.ts';
+export * from './pauses/pause-messages.ts';
 export * from './pauses/pause-table.ts';
 export * from './row-form.ts';
 export * from './storage-layout.ts';

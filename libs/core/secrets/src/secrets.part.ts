@@ -12,7 +12,7 @@ export const secrets = definePart({
   create: (context) =>
     new SecretsService({ ...context, backend: context.barrier, log: context.log.named('core').named('secrets') }),
   start: (service) => service.start(),
-  resume: (service) => service.monitorExpiry(),
+  background: { maintenance: (service) => service.monitorExpiry() },
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   paths: [searchPath, ...transferPaths, ...usagePaths],

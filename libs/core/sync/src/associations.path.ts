@@ -1,3 +1,4 @@
+import { rejectIfPaused } from '@coffer/core-records';
 import type { CoreRemoval, CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { asFolder, backoffMs, sleep, trustedMs } from '@coffer/kernel';
@@ -107,7 +108,7 @@ async function outcome(
 ): Promise<ResponseOf<typeof response>> {
   const { barrier, clock } = service.deps;
   const stored = await readConfig(barrier);
-  const paused = service.pauseReason(stored);
+  const paused = service.pausedMessage(stored);
   const untilMs = clock.monotonicMs() + (paused ? 0 : WAIT_MS_MAX);
   const [found, left] = await service.removals.watch(association.id, async () => {
     for (let polls = 0; ; polls++) {
@@ -240,8 +241,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
       summary: 'Preview an association',
       response: returns.data({ changes: schema.array('One entry for each name at the destination.', CHANGE) }),
       handler: async (service: SyncService, fields, context) => {
-        if (service.deps.effects?.pause() === 'drill')
-          throw badRequest('this cluster is in a disaster recovery drill, so it connects to no sync destination');
+        rejectIfPaused(service.deps, 'external-call', 'preview a sync');
         const proposal = await propose(service.deps, fields, coreContext(context));
         const { signal } = context.request;
         return { afterCommit: async () => ({ data: { changes: await preview(service, proposal, signal) } }) };

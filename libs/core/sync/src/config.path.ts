@@ -1,3 +1,4 @@
+import { pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { coreContext } from '@coffer/core-authorizer';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
@@ -24,7 +25,7 @@ const shown = (service: SyncService, stored: Config): ResponseOf<typeof response
   data: {
     disabled: stored.disabled,
     queue_capacity: stored.queueCapacity,
-    paused_reason: service.pauseReason(stored) ?? '',
+    paused_reason: service.pausedMessage(stored) ?? '',
     needs_resume: stored.pausedBy !== undefined,
   },
 });
@@ -82,14 +83,14 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
       response,
       handler: async (service: SyncService, { overwrite }, context) => {
         const { transaction } = coreContext(context);
-        if (service.deps.effects?.pause() === 'drill')
-          throw badRequest('first end the disaster recovery drill, or release the restore hold');
+        const pause = pauseOf(service.deps, 'external-call');
+        if (pause) throw badRequest(pauseMessage(pause, `first end the ${pauseName(pause)}`));
         const { wasDrill, ...before } = await readConfig(transaction);
         const rolledBackMs = wasDrill ? context.nowMs : before.rolledBackMs;
         const after = { ...before, rolledBackMs, pausedBy: undefined, overwritesNewer: overwrite };
         config.put(viewOf(context), after);
         requestRefresh(service.deps, transaction, ALL_DESTINATIONS);
-        const reason = service.pauseReason(after);
+        const reason = service.pausedMessage(after);
         if (reason) context.warn(reason);
         return shown(service, after);
       },

@@ -151,7 +151,7 @@ async function remove(
         return { warnings: [`the copies of ${count} secrets were left at the destination`] };
       },
     };
-  const paused = service.pauseReason(await readConfig(context.transaction));
+  const paused = service.pausedMessage(await readConfig(context.transaction));
   const failures = force ? 'copies that cannot be deleted are left' : 'its associations show any failure';
   const started = `the destination is deleted after the copies of its ${count} secrets; ${failures}`;
   const warnings = paused ? [started, paused] : [started];

@@ -2,7 +2,7 @@
 import type { CoreRequestContext, IndirectAccess, LiveMount } from '@coffer/core-api';
 import { isVisible, permits, requireAccess } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
-import { ReadOnlyMountView, heldError, isHeld } from '@coffer/core-records';
+import { ReadOnlyMountView, pauseError } from '@coffer/core-records';
 import { asFolder, trustedMs, withoutSlashes } from '@coffer/kernel';
 import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
 import type { SyncSource, SyncedValue } from '@coffer/sdk';
@@ -109,5 +109,6 @@ export async function readSource(
 
 /** The source server of an import syncs these secrets until the cut-over. @throws RequestError `unavailable` */
 export function refuseHeld(mount: LiveMount | undefined): void {
-  if (mount && isHeld(mount)) throw new RequestError('unavailable', heldError(mount.entry, 'sync secrets').message);
+  const error = pauseError({}, 'sync', 'sync secrets', mount);
+  if (error) throw new RequestError('unavailable', error.message);
 }

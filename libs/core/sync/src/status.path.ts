@@ -33,7 +33,7 @@ async function ofDestination(
   const config = await readConfig(barrier);
   const rows: Rows = {};
   let [count, last, hasOmitted] = [0, '', false];
-  let paused = service.pauseReason(config);
+  let paused = service.pausedMessage(config);
   const page = (next: string | null): ResponseOf<typeof ofDestinationResponse> => {
     if (hasOmitted) context.warn(OMITTED);
     return {
@@ -78,7 +78,7 @@ async function ofSecret(
     const entry = { type, name, external_names: externalNames(shown.association), ...outcomeOf(shown) };
     return [shown.target.destination, entry] as const;
   });
-  const paused = service.pauseReason(await readConfig(service.deps.barrier)) ?? '';
+  const paused = service.pausedMessage(await readConfig(service.deps.barrier)) ?? '';
   return { data: { associated_destinations: Object.fromEntries(entries), paused_reason: paused } };
 }
 

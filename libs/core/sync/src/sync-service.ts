@@ -6,7 +6,7 @@ import type {
   SecretsSync,
   SyncedCopy,
 } from '@coffer/core-api';
-import { countKeys } from '@coffer/core-records';
+import { countKeys, pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { SerialQueue, trustedMs } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -32,7 +32,6 @@ const PAUSES = {
   disabled: 'secrets sync is disabled in sys/sync/config',
   restore: `secrets sync is paused because this cluster was restored from a snapshot, so ${RESUME}`,
   promotion: `secrets sync is paused because this cluster took over without a handover, so ${RESUME}`,
-  drill: 'secrets sync is paused during a disaster recovery drill or a restore hold',
   unverified:
     'secrets sync is paused until this cluster has confirmed that it is still the primary: if no other cluster is, ' +
     'write sys/replication/dr/resume',
@@ -82,7 +81,7 @@ export class SyncService implements SecretsSync {
       .take(async () => {
         const stored = await config.get(readerIn(barrier, ROOT_NAMESPACE.id));
         if (!stored || term !== this.#unsubscribe) return cancel();
-        const isPaused = this.pauseReason(stored) !== undefined;
+        const isPaused = stored.disabled || pauseOf(this.deps, 'sync', stored) !== undefined;
         this.#reconciler ??= new Reconciler(this.deps, this.connections, this.removals);
         if (isPaused) this.#reconciler.pause();
         else this.#reconciler.start();
@@ -96,14 +95,17 @@ export class SyncService implements SecretsSync {
   }
 
   /** Why nothing is sent, if so. */
-  pauseReason({ disabled, pausedBy }: Config): string | undefined {
-    const cause = this.deps.effects?.pause() ?? pausedBy ?? (disabled ? 'disabled' : undefined);
-    return cause && PAUSES[cause];
+  pausedMessage(stored: Config): string | undefined {
+    const reason = pauseOf(this.deps, 'sync', stored);
+    if (!reason) return stored.disabled ? PAUSES.disabled : undefined;
+    if (reason === 'sync-paused' && stored.pausedBy) return pauseMessage(reason, PAUSES[stored.pausedBy]);
+    if (reason === 'primary-unconfirmed') return pauseMessage(reason, PAUSES.unverified);
+    return pauseMessage(reason, `secrets sync is paused during a ${pauseName(reason)}`);
   }
 
   /** Call it before `activate`, if the state may lack writes that were synced. @throws StorageError */
   async pauseAfter(pausedBy: NonNullable<Config['pausedBy']>): Promise<void> {
-    const { barrier, transactor, clock, log, effects } = this.deps;
+    const { barrier, transactor, clock, log } = this.deps;
     if ((await barrier.list(DUE_PREFIX, { limit: 1 })).length === 0) return;
     await transactor.run(async (tx) =>
       config.put(viewIn(tx, ROOT_NAMESPACE.id), {
@@ -111,7 +113,7 @@ export class SyncService implements SecretsSync {
         pausedBy,
         rolledBackMs: clock.nowMs(),
         overwritesNewer: false,
-        wasDrill: effects?.pause() === 'drill',
+        wasDrill: pauseOf(this.deps, 'external-call') !== undefined,
       }),
     );
     log.warn(PAUSES[pausedBy]);

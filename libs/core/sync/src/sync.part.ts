@@ -15,7 +15,7 @@ export const sync = definePart({
   needs: NEEDS,
   uses: ['events'],
   create: (deps) => new SyncService({ ...deps, log: deps.log.named('core').named('sync') }),
-  resume: (service) => service.activate(),
+  background: { sync: (service) => service.activate() },
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.deactivate(),
   dependents: ({ deps }, search) => copyDependents(deps, search),

@@ -1,3 +1,4 @@
+import type { ClusterPauses } from '@coffer/core-api';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { InitRequest, InitResult, SealStatus } from '@coffer/barrier';
 import type { NodeAddress } from '@coffer/storage';
@@ -108,8 +109,7 @@ export interface NodeOperations {
   isStale?(): boolean;
   /** Whether this cluster is a DR primary that a silent secondary may have replaced. */
   isUnconfirmed?(): boolean;
-  /** Whether this cluster is a former secondary in a drill, to which load balancers must send no clients. */
-  isDrill?(): boolean;
+  readonly effects?: ClusterPauses | undefined;
   leader(): LeaderStatus;
   haNodes(): readonly HaNode[];
   /** What key holders do together. */

@@ -79,7 +79,7 @@ function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore)
         noEffect: 'values are stored uncompressed, and read back the same',
       }),
     },
-    inDrill: 'warn',
+    work: 'key-use',
     help: { synopsis: 'Reads and writes storage entries directly.' },
     ...traits,
     read: {

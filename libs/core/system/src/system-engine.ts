@@ -31,7 +31,7 @@ export function systemEngine(
     ...(duties
       ? {
           start: (mount): Promise<void> => mount.transact((view) => recordVersion(view, duties, mount.clock.nowMs())),
-          periodicDuringClockHold: true,
+          periodicWork: 'maintenance',
           periodic: async (mount): Promise<void> => {
             const config = await mount.view.getJson<RotationConfig>(ROTATION_CONFIG_KEY);
             await rotateIfDue(duties.barrier(), config ?? ROTATION_DEFAULTS, mount.clock.nowMs());

@@ -1,5 +1,5 @@
-import { encodeJson, parseFrozen } from '@coffer/core-records';
-import type { BatchTokenFacts } from '@coffer/core-api';
+import { encodeJson, parseFrozen, warningOf } from '@coffer/core-records';
+import type { BatchTokenFacts, ClusterPauses } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -43,8 +43,7 @@ export interface BatchKeyDeps {
   readonly clusterId: () => string;
   /** See `PartContext.raftClusterId`. */
   readonly raftClusterId: () => string | undefined;
-  /** Whether this cluster is in a disaster recovery drill. */
-  readonly isDrill: () => boolean;
+  readonly effects?: ClusterPauses | undefined;
 }
 
 /**
@@ -58,10 +57,15 @@ export class BatchKeys {
     this.#deps = deps;
   }
 
+  /** Whether the tokens that are issued now end with a pause. */
+  get isTemporary(): boolean {
+    return warningOf(this.#deps, 'issuance') !== undefined;
+  }
+
   /** A drill counts as another cluster, so that a former primary does not return to its old key afterwards. */
   get #ownId(): string {
-    const { raftClusterId, clusterId, isDrill } = this.#deps;
-    return (raftClusterId() ?? clusterId()) + (isDrill() ? '/drill' : '');
+    const { raftClusterId, clusterId } = this.#deps;
+    return (raftClusterId() ?? clusterId()) + (this.isTemporary ? '/drill' : '');
   }
 
   /** Names this cluster in its tokens. */

@@ -15,7 +15,7 @@ import type {
 } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
-import { authOf } from './token-auth.ts';
+import { authOf, issuanceWarning } from './token-auth.ts';
 import { loginMetadata } from './login-metadata.ts';
 import { loginTokenType } from './token-type.ts';
 
@@ -104,7 +104,8 @@ export async function logIn(
   const created = await tokens.create(tx, token, from.role);
   const identityPolicies = entityId === '' ? [] : await deps.identity().policiesOf(entityId, mount.namespace, tx);
   const auth = authOf(created.entry, created.token.reveal(), ttlSeconds, identityPolicies);
-  return { auth: withOrigin(auth, login, entity), warnings };
+  const warning = issuanceWarning(created.entry, live);
+  return { auth: withOrigin(auth, login, entity), warnings: warning ? [...warnings, warning] : warnings };
 }
 
 /** @throws RequestError where the token would be valid at no address */

@@ -1,4 +1,4 @@
-import type { TokenEntry } from '@coffer/core-api';
+import type { LiveMount, TokenEntry } from '@coffer/core-api';
 import { clientName } from '@coffer/kernel';
 import type { TokenAuth } from '@coffer/sdk';
 
@@ -28,3 +28,9 @@ export function authOf(
     ...(entry.type === 'batch' && { issuedMs: entry.createdMs }),
   };
 }
+
+/** For a new token that will stop working when a drill or a restore hold ends. */
+export const issuanceWarning = ({ type }: TokenEntry, { context }: LiveMount): string | undefined =>
+  type === 'batch'
+    ? context.system.issuanceWarning?.('the batch token works only on this cluster, and only until that ends')
+    : undefined;

@@ -241,13 +241,13 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
 
   /** `lookup` for a revocation. It also finds a token that would be valid again if a clock jump were corrected. */
   async lookupToRevoke(token: Secret<string>, request: ShownBy): Promise<TokenEntry | undefined> {
-    const { backend, clock, isDrill } = this.#deps;
+    const { backend, clock } = this.#deps;
     const entry = await this.lookup(token, request);
     const text = token.reveal();
     if (entry || text.length > TOKEN_LENGTH_MAX) return entry;
     const saltedId = this.#salts.ofToken(text);
     if (!text.startsWith(BATCH_PREFIX)) return this.expiredByJump(saltedId);
-    const record = this.#batch.open(text, await this.batchKeys.read(backend), isDrill());
+    const record = this.#batch.open(text, await this.batchKeys.read(backend), this.batchKeys.isTemporary);
     if (!record || record.expiresMs <= confirmedMs(clock)) return undefined;
     const mayReturn = record.expiresMs <= clock.nowMs() || (record.parent && (await this.expiredByJump(record.parent)));
     return mayReturn ? { ...record, saltedId } : undefined;
@@ -365,7 +365,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     assert(expiresMs > 0 && !policies.includes('root'), 'a batch token ends and is not root');
     const key = await this.batchKeys.current(tx);
     const issuer = this.batchKeys.issuerIn(tx, key);
-    const sealed = { ...record, renewable: false, issuer, ...(this.#deps.isDrill() && { isDrill: true }) };
+    const sealed = { ...record, renewable: false, issuer, ...(this.batchKeys.isTemporary && { isDrill: true }) };
     // Outside of the transaction, so that pruning makes no login conflict.
     const generation = await currentGeneration(this.#deps.backend);
     const text = this.#batch.seal({ ...sealed, generation }, key);
@@ -528,7 +528,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
 
   #openBatch(text: string, saltedId: string): MaybePromise<TokenEntry | undefined> {
     return whenReady(this.batchKeys.read(this.#deps.backend), (keys) => {
-      const record = this.#batch.open(text, keys, this.#deps.isDrill());
+      const record = this.#batch.open(text, keys, this.batchKeys.isTemporary);
       if (!record || this.#ended(record)) return undefined;
       this.#salts.remember(text, saltedId);
       const entry: TokenEntry = Object.freeze({ ...record, saltedId });
@@ -550,7 +550,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     isDrill,
     issuer,
   }: Pick<TokenEntry, 'expiresMs' | 'isDrill'> & Pick<BatchTokenFacts, 'issuer'>): boolean {
-    if (isDrill && !(this.#deps.isDrill() && issuer === this.batchKeys.issuer)) return true;
+    if (isDrill && !(this.batchKeys.isTemporary && issuer === this.batchKeys.issuer)) return true;
     return expiresMs > 0 && this.#deps.clock.nowMs() >= expiresMs;
   }
 }

@@ -38,7 +38,7 @@ export const tokens = definePart({
       derive: (purpose, length) => barrier.derive(purpose, length),
       clusterId,
       raftClusterId,
-      isDrill: () => effects?.pause() === 'drill',
+      effects,
       leases: () => leases,
       quotas,
       tenantQuotas,

@@ -1,6 +1,6 @@
 import type { LeasesByToken, TokenEntry, TokenStore, TokenTaker } from '@coffer/core-api';
-import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
-import { isClockHeld, trustedMs, whenReady } from '@coffer/kernel';
+import { encodeJson, keyPages, parseFrozen, pauseOf } from '@coffer/core-records';
+import { trustedMs, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { raiseWatermark } from './expiry-watermarks.ts';
@@ -91,7 +91,7 @@ export class UiSessions {
       untilMs > nowMs ||
       (entry && (await this.#isNeeded(saltedId, record))) ||
       // The token and its dependents may only appear expired.
-      isClockHeld(this.#deps.clock) ||
+      pauseOf(this.#deps, 'expiry') !== undefined ||
       // Nothing but this record rejects the batch token of an ended session.
       (!entry && record.retainUntilMs > 0 && !(await raiseWatermark(tx, nowMs)));
     if (isKept) {

@@ -157,7 +157,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     derive: (purpose, length) => new Secret(new Uint8Array(hkdfSync('sha256', 'key', '', purpose, length))),
     clusterId: () => 'first',
     raftClusterId: () => site.id,
-    isDrill: () => site.isDrill,
+    effects: { hasPause: (reason) => reason === 'dr-drill' && site.isDrill },
     leases: () => leases,
     quotas: () => quotas,
     tenantQuotas: () => ({ admitLogin: () => Promise.resolve(undefined) }),

@@ -1,3 +1,4 @@
+import type { ClusterPauses } from '@coffer/core-api';
 import { workForCore } from '@coffer/core-engine-host';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
 import type { ReplicationGate, StatePosition } from '@coffer/core-pipeline';
@@ -138,8 +139,8 @@ export class NodeReplication {
     return site.epoch !== undefined && raft.committed.endOfTerm(site.epoch) < raft.appliedIndex();
   }
 
-  pause(): ReturnType<WriteWaits['pause']> {
-    return this.waits.pause();
+  get effects(): ClusterPauses {
+    return this.waits;
   }
 
   /** What this node is to its services. */

@@ -1,3 +1,4 @@
+import { isInEffect } from '@coffer/core-records';
 import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
 import type { PerformanceConfig, ReplicationConfig } from '@coffer/replication';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
@@ -38,7 +39,8 @@ const unfencedWarning = (id: string): string =>
 const differsWarning = (id: string): string =>
   `the copy of "${id}" differed at the last comparison, so its promotion needs force=true. If this cluster has the ` +
   'right data, promote it again';
-const STILL_HELD = 'a restore is on hold, which only "coffer operator raft snapshot release-hold" ends';
+const STILL_HELD =
+  'a restore is on hold, which only "coffer operator raft snapshot release-hold" ends (condition: restore-hold)';
 const CONFIRMATION_REQUIRED =
   'require_confirmation: while this primary waits for a secondary, logins and other requests return 503. If no other ' +
   'cluster is the primary then, write sys/replication/dr/resume or, without a token, create the file dr-resume in ' +
@@ -204,11 +206,11 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     sudo: true,
     fields: {},
     async run(_, { site, replication }) {
-      const { isHeld } = replication.records;
-      if (isHeld && replication.mode === 'disabled') throw badRequest(STILL_HELD);
-      const wasDrill = replication.pause() === 'drill';
+      const isRestoreHold = isInEffect(replication, 'restore-hold');
+      if (isRestoreHold && replication.mode === 'disabled') throw badRequest(STILL_HELD);
+      const wasDrill = isInEffect(replication, 'dr-drill');
       await site.resume();
-      if (isHeld) return { warnings: [STILL_HELD] };
+      if (isRestoreHold) return { warnings: [STILL_HELD] };
       const warning =
         'the drill has ended, and this cluster is no part of its former replication set: it cannot fence the former ' +
         'primary. Keep that cluster and its other secondaries stopped, empty them, and link them as new secondaries';

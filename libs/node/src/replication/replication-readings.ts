@@ -1,3 +1,4 @@
+import { pauseOf } from '@coffer/core-records';
 import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
 import { awaitsConfirmation, enabledSite, performanceOf, unconfirmedOf } from '@coffer/replication';
@@ -33,8 +34,9 @@ function performanceReadings({ records, serving }: NodeReplication): readonly Re
 
 /** Those of the active node; none in a cluster that has never been replicated and is not on hold. */
 export function replicationReadings(replication: NodeReplication): readonly Reading[] {
-  if (!replication.leader || !(replication.records.site ?? replication.records.isHeld)) return [];
-  const paused = gauge('replication.dr.paused', Number(replication.pause() !== undefined));
+  const pause = pauseOf(replication, 'maintenance');
+  if (!replication.leader || !(replication.records.site ?? pause)) return [];
+  const paused = gauge('replication.dr.paused', Number(pause !== undefined));
   const site = enabledSite(replication.records);
   if (!site) return [paused];
   const common = [

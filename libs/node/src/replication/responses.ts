@@ -35,6 +35,7 @@ export const statusShape = {
   require_confirmation: schema.string('When a primary serves no clients while a secondary is silent.').optional(),
   state: schema.string('State of replication.').optional(),
   paused: schema.string('Why external effects are paused; empty if they are not.').optional(),
+  paused_by: schema.string('While paused, the condition: restore-hold, dr-drill or primary-unconfirmed.').optional(),
   unconfirmed_by: schema.strings('Silent secondaries, which may have replaced this primary.').optional(),
   awaits_confirmation: schema.bool('Whether it serves no clients until they respond.').optional(),
   unfenced_primaries: schema.strings('Former primaries that may still serve clients.').optional(),

@@ -1,4 +1,5 @@
 import { unlink } from 'node:fs/promises';
+import { isInEffect } from '@coffer/core-records';
 import { AssertionFailure, LogGate } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { awaitsConfirmation, unconfirmedOf } from '@coffer/replication';
@@ -58,7 +59,7 @@ export class ResumeFile {
   #reasonToIgnore(): string | undefined {
     const { records, mode, leader } = this.#replication;
     if (mode !== 'primary' || isReplaced(records)) return 'this cluster is not the DR primary';
-    const waits = awaitsConfirmation(records) || this.#replication.pause() === 'unverified';
+    const waits = awaitsConfirmation(records) || isInEffect(this.#replication, 'primary-unconfirmed');
     if (!waits) return 'this cluster does not wait for a secondary';
     return leader ? undefined : 'this is not the active node';
   }

@@ -1,3 +1,4 @@
+import { isInEffect } from '@coffer/core-records';
 import { operationTokenField, operationTokenPaths } from '@coffer/core-system';
 import {
   asSecondary,
@@ -194,7 +195,7 @@ export const secondaryPaths = (available: Available): readonly PathDeclaration<u
       const warning =
         'this cluster is now in a drill: writes to it are discarded when it is linked again. Its sys/health returns ' +
         '472, so that load balancers send it no clients';
-      return replication.pause() === 'drill'
+      return isInEffect(replication, 'dr-drill')
         ? { warnings: [warning, ...primaryWarnings(set, isPrimaryTold)] }
         : undefined;
     },

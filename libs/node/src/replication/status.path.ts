@@ -1,3 +1,4 @@
+import { pauseOf } from '@coffer/core-records';
 import {
   LOST_WRITES_KEY,
   awaitsConfirmation,
@@ -55,6 +56,12 @@ const peerData = (peer: PeerReport): Infer<typeof peerShape> => ({
   replication_primary_canary_age_ms: text(peer.lagMs),
 });
 
+/** Programs know a restore hold as `paused: drill`. */
+function pauseData(replication: NodeReplication): { paused: string; paused_by: string } | undefined {
+  const reason = pauseOf(replication, 'maintenance');
+  return reason && { paused: reason === 'primary-unconfirmed' ? 'unverified' : 'drill', paused_by: reason };
+}
+
 function primaryData(replication: NodeReplication, kind: Kind) {
   const secondaries = secondaryReports(replication).filter(({ performance }) => kind === 'dr' || performance);
   const spool = spoolOf(replication);
@@ -72,7 +79,8 @@ function primaryData(replication: NodeReplication, kind: Kind) {
       lag_bytes: peer.lagBytes,
       ...(peer.performance && { max_staleness: peer.performance.maxStalenessMs / 1000 }),
     })),
-    paused: replication.pause() ?? '',
+    paused: '',
+    ...pauseData(replication),
     unconfirmed_by: unconfirmedOf(replication.records)?.siteIds ?? [],
     awaits_confirmation: awaitsConfirmation(replication.records),
     unfenced_primaries: unfencedPrimaries(replication.records),
@@ -127,7 +135,7 @@ async function statusOf(replication: NodeReplication | undefined, kind: Kind): P
   if (kind === 'performance' && replication?.performanceMode === 'disabled') return DISABLED;
   if (replication?.mode === 'secondary') await replication.plugins.refresh();
   const site = replication && enabledSite(replication.records);
-  if (!site) return replication?.pause() ? { ...DISABLED, paused: replication.pause() } : DISABLED;
+  if (!site) return { ...DISABLED, ...(replication && pauseData(replication)) };
   const state = replication.deps.raft.state();
   if (state.role === 'standby' && state.leader) throw new StorageError('not-active', 'the active node has the status');
   const { set } = replication.records;

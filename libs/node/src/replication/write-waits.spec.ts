@@ -45,9 +45,9 @@ describe('a secondary that is connected and does not confirm', () => {
   it('postpones a rotation, although it had every earlier write', async () => {
     const { state, waits } = primary(false);
     const write = () => Promise.resolve(void state.applied++);
-    expect(await waits.mayRotate(write)).toBe(false);
+    expect(await waits.probeSecondary(write)).toBe(false);
     state.confirmed = Infinity;
-    expect(await waits.mayRotate(write)).toBe(true);
+    expect(await waits.probeSecondary(write)).toBe(true);
   });
 });
 

@@ -3,7 +3,7 @@ import type { ClusterPause, ExternalEffects } from '@coffer/core-api';
 import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';
 import type { Records, ReplicationConfig, Site } from '@coffer/replication';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
 import { mountOfKey } from './describe-key.ts';
@@ -43,13 +43,6 @@ export class WriteWaits implements ExternalEffects {
     return reason === 'primary-unconfirmed' && site?.pausedUntilMs !== undefined;
   }
 
-  pause(): ReturnType<ExternalEffects['pause']> {
-    const { site, isHeld } = this.#records();
-    if (isHeld) return 'drill';
-    if (site?.mode === 'disabled') return site.isDrill ? 'drill' : undefined;
-    return site?.pausedUntilMs === undefined ? undefined : 'unverified';
-  }
-
   /** Undefined while nothing waits: by the settings, or since no secondary has a copy and `strict` is off. */
   #config(): ReplicationConfig | undefined {
     const records = this.#records();
@@ -61,12 +54,6 @@ export class WriteWaits implements ExternalEffects {
   }
 
   admit(): void {
-    if (this.pause() === 'drill')
-      throw badRequest('this cluster is in a disaster recovery drill, so it changes nothing in other systems');
-    this.#requireSecondary();
-  }
-
-  #requireSecondary(): void {
     if (!this.#config()?.strict || this.#leader()?.shipper.acknowledgements.mayCome !== false) return;
     const text = 'replication is strict and no DR secondary is connected, so the change was not made';
     throw new RequestError('unavailable', text, { retryAfterSeconds: 1 });
@@ -77,7 +64,7 @@ export class WriteWaits implements ExternalEffects {
     if (config) await this.#confirmAll(config);
   }
 
-  async mayRotate(write: () => Promise<void>): Promise<boolean> {
+  async probeSecondary(write: () => Promise<void>): Promise<boolean> {
     const config = this.#config();
     if (!config) return true;
     const acknowledgements = this.#leader()?.shipper.acknowledgements;
@@ -88,8 +75,7 @@ export class WriteWaits implements ExternalEffects {
 
   /** See `ReplicationGate.admit`. A withdrawal is never rejected: containing a leak must not depend on the link. */
   admitRequest(effect: WriteEffect | undefined): void {
-    if (effect === 'irreversible' || (effect === 'ordinary' && this.#config()?.wait === 'all'))
-      this.#requireSecondary();
+    if (effect === 'irreversible' || (effect === 'ordinary' && this.#config()?.wait === 'all')) this.admit();
   }
 
   /** See `ReplicationGate.confirm`. */
@@ -142,7 +128,7 @@ export class WriteWaits implements ExternalEffects {
       if (place && mounts?.live(place.uuid)?.type.keyPrefixes?.some((prefix) => place.within.startsWith(prefix)))
         uuids.add(place.uuid);
     }
-    if (uuids.size > 0) this.#requireSecondary();
+    if (uuids.size > 0) this.admit();
     return [...uuids].map((uuid) => this.markers.newOp(uuid));
   }
 

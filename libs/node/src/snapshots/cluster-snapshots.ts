@@ -86,6 +86,7 @@ export interface NodeSnapshots extends SnapshotOperations, SnapshotReader {
     /** The node is active. */
     start(storage: ScheduleStorage): void;
     stop(): void;
+    readonly isPaused: SnapshotScheduler['isPaused'];
     readonly figures: ScheduleFigures;
     failingNames(): Promise<readonly string[]>;
   };

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { pauseMessage, pauseOf } from '@coffer/core-records';
 import { SCHEDULES, SCHEDULE_RESULTS, containerUrl, googleOrigin } from '@coffer/core-system';
 import type {
   ScheduleResult,
@@ -42,9 +43,11 @@ const NEVER: ScheduleResult = { consecutiveErrors: 0, lastStartMs: 0, lastEndMs:
 const RETRY_MS = 60_000;
 
 /** Shown as an error: nobody should take its silence for success. */
-const RESTS =
+const RESTS = pauseMessage(
+  'snapshot-paused',
   'paused after a restore from another cluster, which may use the same destination: write the configuration ' +
-  'again to resume snapshots';
+    'again to resume snapshots',
+);
 
 interface Running {
   readonly schedule: SnapshotSchedule;
@@ -85,6 +88,11 @@ export class SnapshotScheduler implements SnapshotSchedules {
 
   cluster(): string {
     return this.#deps.cluster();
+  }
+
+  /** Whether the schedule itself is paused. During a pause of the cluster, the scheduler is not started. */
+  isPaused({ cluster = this.#deps.stateCluster() }: SnapshotSchedule): boolean {
+    return pauseOf({ ownClusterId: this.#deps.cluster }, 'snapshot', { cluster }) !== undefined;
   }
 
   get figures(): ScheduleFigures {
@@ -129,11 +137,10 @@ export class SnapshotScheduler implements SnapshotSchedules {
       former?.cancel();
       const stored = await storage.view.getJson<ScheduleResult>(SCHEDULE_RESULTS + name);
       if (this.#storage !== storage) return;
-      const { cluster, stateCluster, log } = this.#deps;
-      const home = schedule.cluster ?? stateCluster();
+      const { log } = this.#deps;
       const running: Running = {
         schedule,
-        rests: home !== undefined && home !== cluster(),
+        rests: this.isPaused(schedule),
         result: notAhead(former?.result ?? stored ?? NEVER, this.#deps.clock.nowMs()),
         cancel: () => undefined,
         startMs: 0,

@@ -14,6 +14,7 @@ import type { SecretType } from './secret-type.ts';
 import type { SyncSource } from './sync-source.ts';
 import type { TaskType } from './work/task.ts';
 import type { ReadableView, StorageView } from './storage-view.ts';
+import type { BackgroundWork } from './work/work-kind.ts';
 
 /**
  * `anywhere`: also at addresses that the mount's configuration names. `own-places`: only at those that the node's
@@ -54,7 +55,13 @@ export interface SystemView {
    * `identityTokenOf`.
    */
   readonly identityToken?: (audience: string, ttlSeconds: number) => Promise<string>;
-  /** Whether the cluster is in a disaster recovery drill. Most engines need only `PathTraits.inDrill`. */
+  /**
+   * For an engine that makes what it issues unusable in a disaster recovery drill or under a restore hold.
+   *
+   * @returns a warning with the cause and `consequence`; undefined on any other cluster
+   */
+  readonly issuanceWarning?: (consequence: string) => string | undefined;
+  /** Whether `issuanceWarning` returns one. Most engines need only `PathTraits.work`. */
   readonly isDrill?: () => boolean;
   /** Why the mount may not connect to other servers at present, if so. `connectOutside` enforces it. */
   readonly connectionRefusal?: () => Error | undefined;
@@ -243,7 +250,9 @@ export interface EngineType<E = unknown> {
    * `MountContext.transact`.
    */
   periodic?(engine: E, signal: AbortSignal): MaybePromise<void>;
-  /** `periodic` deletes and revokes nothing, so it is also called while cleanup is on hold after a clock jump. */
+  /** Decides when `periodic` is paused; `scheduled` if left out. */
+  readonly periodicWork?: Exclude<BackgroundWork, 'rotation'>;
+  /** The earlier form of `periodicWork: 'maintenance'`. */
   readonly periodicDuringClockHold?: true;
   /**
    * Auth methods: whether and how a login may be renewed; undefined leaves the token as it is, without a word, and

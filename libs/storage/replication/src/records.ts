@@ -288,7 +288,7 @@ export interface Records {
   /** Undefined until the bootstrap of a secondary is done. */
   readonly set: ReplicationSet | undefined;
   readonly position: Position | undefined;
-  /** A snapshot was restored on hold: the cluster is in a drill, whatever its role. */
+  /** A snapshot was restored on hold: the cluster has no external effects, whatever its role. */
   readonly isHeld?: boolean;
 }
 

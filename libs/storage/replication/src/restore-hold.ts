@@ -6,7 +6,10 @@ import type { SiteContext } from './site-context.ts';
 /** The hold is not copied, so a held state must reach no other site. @throws ReplicationError */
 export function requireNoHold({ isHeld }: Records): void {
   if (isHeld)
-    throw rejected('a cluster that was restored on hold is not replicated until "operator raft snapshot release-hold"');
+    throw rejected(
+      'a cluster that was restored on hold is not replicated until "operator raft snapshot release-hold" ' +
+        '(condition: restore-hold)',
+    );
 }
 
 /** Ends the hold of a restore, if there is one. */

@@ -15,6 +15,9 @@ import { SecondaryStatus } from './secondary-gate.tsx';
 const RESUME = `${DR}/resume`;
 const DISABLE = `${DR}/primary/disable`;
 
+const RESTORE_HOLD =
+  'A restore hold pauses lease expiry, rotations and webhooks until "coffer operator raft snapshot release-hold".';
+
 const SUMMARIES = {
   disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',
   primary: 'This cluster is the DR primary.',
@@ -64,6 +67,7 @@ function DisablePrimary(): ReactElement | undefined {
 /** Replication on a cluster that serves clients. Any other shows `SecondaryGate` instead. */
 export function Replication(): ReactElement {
   const { data: status, error, refetch } = useReplication();
+  const isRestoreHold = status?.paused_by === 'restore-hold';
   return (
     <>
       <PageHead title="Replication">
@@ -71,7 +75,8 @@ export function Replication(): ReactElement {
       </PageHead>
       {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
       {status && <Conflict status={status} />}
-      {status?.paused ? <Paused reason={status.paused} /> : undefined}
+      {isRestoreHold && <p>{RESTORE_HOLD}</p>}
+      {status?.paused && !isRestoreHold ? <Paused reason={status.paused} /> : undefined}
       {status?.serving === true && <SecondaryStatus status={status} />}
       {status?.mode === 'disabled' && <EnableReplication />}
       {status?.mode === 'primary' && <Secondaries status={status} />}

@@ -1,7 +1,8 @@
+import { pauseOf } from '@coffer/core-records';
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import { reauthorize } from '@coffer/core-authorizer';
 import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
-import { KeyedHash, Semaphore, isClockHeld, usingThenWipe } from '@coffer/kernel';
+import { KeyedHash, Semaphore, usingThenWipe } from '@coffer/kernel';
 import { RequestError, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { NodeScans } from '../search/node-scans.ts';
@@ -108,7 +109,7 @@ export class IncidentService {
     const { clock, sites } = this.#deps;
     const unfenced = sites.others().filter(({ isUnfenced }) => isUnfenced);
     return [
-      ...(isClockHeld(clock) ? [CLOCK_HOLD] : []),
+      ...(pauseOf({ clock }, 'expiry') ? [CLOCK_HOLD] : []),
       ...unfenced.map(({ name }) => `the former primary "${name}" is not fenced: the credentials may be in use there`),
     ];
   }

@@ -1,5 +1,5 @@
-import { tenantOf } from '@coffer/core-records';
-import type { ExternalEffects } from '@coffer/core-api';
+import { isInEffect, pauseMessage, pauseOf, rejectIfPaused, tenantOf } from '@coffer/core-records';
+import type { ClusterPauses } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -24,13 +24,15 @@ export interface WebhookServiceDeps {
   readonly liveEvent: (event: EventRecord) => LiveEvent;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
-  readonly effects?: Pick<ExternalEffects, 'pause'> | undefined;
+  readonly effects?: ClusterPauses | undefined;
 }
 
 /** Shown as an error: nobody should take its silence for success. */
-const RESTS =
+const RESTS = pauseMessage(
+  'webhook-paused',
   'paused because a snapshot of another cluster was restored, which may send the same events: write the ' +
-  'webhook again to resume';
+    'webhook again to resume',
+);
 
 /** Each webhook is matched against each event, and all of them are one record. */
 const SLOTS_MAX = 200;
@@ -114,7 +116,7 @@ export class WebhookService {
     this.deliveries.retain([...wanted.keys()]);
     for (const webhook of webhooks) {
       if (this.#senders.has(webhook.id)) continue;
-      if (this.rests(webhook)) {
+      if (pauseOf(this.#deps, 'webhook', webhook)) {
         this.#deps.log.warn('webhook is paused', { name: webhook.name, reason: RESTS });
         continue;
       }
@@ -171,9 +173,8 @@ export class WebhookService {
   }
 
   /** Whether another cluster sends its messages, which the state was restored from. */
-  rests({ cluster }: Webhook): boolean {
-    const own = this.#deps.ownClusterId();
-    return own !== undefined && cluster !== undefined && cluster !== own;
+  rests(webhook: Webhook): boolean {
+    return isInEffect(this.#deps, 'webhook-paused', webhook);
   }
 
   /** On the active node; undefined where another one leads by now. */
@@ -185,9 +186,8 @@ export class WebhookService {
 
   /** Sends a message that says nothing. @returns why it was not taken; undefined where it was */
   async test(webhook: Webhook, signal: AbortSignal): Promise<string | undefined> {
-    const { backend, clock, random, liveEvent, effects } = this.#deps;
-    if (effects?.pause() === 'drill')
-      throw badRequest('this cluster is in a disaster recovery drill, so it sends no webhook');
+    const { backend, clock, random, liveEvent } = this.#deps;
+    rejectIfPaused(this.#deps, 'external-call', 'send webhooks');
     const { allowedAddresses } = await readListeners(backend);
     const client = new WebhookClient(webhook, allowedAddresses, clock);
     const event = missedEvent(random.uuid(), clock.nowMs(), webhook.namespace, 0);

@@ -75,7 +75,7 @@ export function oidcTokenPaths(deps: IdentityPathDeps): readonly PathDeclaration
   return [
     definePath('oidc/token/:name', {
       fields: { name: field.name('Name of the role.', { word: true }) },
-      inDrill: 'reject',
+      work: 'credential-signing',
       help: { synopsis: "Generates a signed identity token for the caller's entity." },
       secretAnswer: true,
       read: {

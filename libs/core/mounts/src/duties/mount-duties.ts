@@ -1,7 +1,7 @@
 import { faultOf } from '@coffer/core-engine-host';
-import { isHeld } from '@coffer/core-records';
+import { pauseOf, workOfTask } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
-import type { LiveMount } from '@coffer/core-api';
+import type { LiveMount, PauseReason, WorkKind } from '@coffer/core-api';
 import type { DueQueueDeps } from '@coffer/core-scheduler';
 import type { AppliedBatch } from '@coffer/storage';
 import { MountIntents } from './mount-intents.ts';
@@ -15,13 +15,14 @@ const LOOK_AGAIN_MS = 1000;
  */
 const PUT_OFF_LOOK_MS = 10 * 60_000;
 
-type QueueRules = Pick<DueQueueDeps, 'laneOf' | 'placesOf' | 'runsDuringClockHold'>;
+type QueueRules = Pick<DueQueueDeps, 'laneOf' | 'placesOf'>;
 
 /** One instance that does its duties. */
 interface Shift {
   live: LiveMount;
-  /** Another site may be the primary, so only tasks without external effects run. */
-  readonly isPaused: boolean;
+  /** A pause has left due work in the index. */
+  hasSkipped: boolean;
+  hasAdopted: boolean;
   readonly end: AbortController;
   readonly queues: readonly DueQueue[];
 }
@@ -46,60 +47,68 @@ export class MountDuties {
 
   /** @param live the instance that serves on the active node; undefined where none does */
   follow(live: LiveMount | undefined): void {
-    const pause = this.#deps.effects?.pause();
-    const isResumed = this.#shift?.isPaused === true && !pause;
-    if (this.#shift && this.#shift.live.context === live?.context && !isResumed) {
-      const isReleased = isHeld(this.#shift.live) && !isHeld(live);
+    if (this.#shift && this.#shift.live.context === live?.context) {
       this.#shift.live = live;
-      if (isReleased) for (const queue of this.#shift.queues) queue.look();
-      return;
+      return this.#resume(this.#shift);
     }
     this.#shift?.end.abort(new Error('the mount is no longer active on this node'));
     for (const queue of this.#shift?.queues ?? []) queue.stop();
     this.#shift = undefined;
     this.tasks.failing.clear();
     this.tasks.hasLoadedFailures = false;
-    if (live && pause !== 'drill') this.#begin(live, pause !== undefined);
+    if (live) this.#begin(live);
   }
 
-  #begin(live: LiveMount, isPaused: boolean): void {
+  #begin(live: LiveMount): void {
     const { intentTypes = [], taskTypes = [] } = live.type;
     const end = new AbortController();
     const until = [end.signal, live.context.signal];
     const typeOf = (kind: string) => taskTypes.find((type) => type.kind === kind);
-    const undoes = intentTypes.length > 0 && !isPaused;
-    const mayRun = (task: ReturnType<typeof typeOf>): boolean =>
-      task?.runsWhileHeld ?? (!isHeld(shift.live) && (!isPaused || task?.runsWhileUnconfirmed === true));
-    const queueOf = (duties: MountIntents | MountTasks, rules: QueueRules): DueQueue =>
+    const queueOf = (
+      duties: MountIntents | MountTasks,
+      workOf: (name: string) => WorkKind,
+      rules?: QueueRules,
+    ): DueQueue =>
       new DueQueue({
         reader: this.#deps.barrier,
         clock: this.#deps.clock,
         log: this.#deps.log,
         index: duties.index,
         ...rules,
-        // What is skipped stays in the index, where `follow` finds it again after the cut-over or the pause.
-        settle: (name, dueMs) =>
-          mayRun(duties === this.tasks ? typeOf(MountTasks.kindOf(name)) : undefined)
-            ? this.#noted(duties.settleDue(shift.live, name, dueMs, until))
-            : Promise.resolve(),
+        runsDuringClockHold: (name) => !pauseOf({ clock: this.#deps.clock }, workOf(name)),
+        settle: (name, dueMs) => {
+          if (!this.#pauseOf(workOf(name), shift)) return this.#noted(duties.settleDue(shift.live, name, dueMs, until));
+          shift.hasSkipped = true;
+          return Promise.resolve();
+        },
       });
     const byKind = {
       laneOf: MountTasks.kindOf,
       placesOf: (kind: string) => typeOf(kind)?.atOnce,
-      runsDuringClockHold: (id: string) => {
-        const type = typeOf(MountTasks.kindOf(id));
-        return type?.runsDuringClockHold ?? type?.runsWhileHeld ?? false;
-      },
     };
     const queues = [
-      ...(undoes ? [queueOf(this.intents, { runsDuringClockHold: () => true })] : []),
-      ...(taskTypes.length > 0 ? [queueOf(this.tasks, byKind)] : []),
+      ...(intentTypes.length > 0 ? [queueOf(this.intents, () => 'maintenance')] : []),
+      ...(taskTypes.length > 0 ? [queueOf(this.tasks, (id) => workOfTask(typeOf(MountTasks.kindOf(id))), byKind)] : []),
     ];
-    const shift: Shift = { live, isPaused, end, queues };
+    const shift: Shift = { live, hasSkipped: false, hasAdopted: false, end, queues };
     this.#shift = shift;
     for (const queue of queues) queue.start();
-    if (undoes) void this.#adopt(live, end.signal);
+    this.#resume(shift);
     if (taskTypes.length > 0) this.#keepInTime(live, end.signal);
+  }
+
+  /** Without the clock hold, whose end the queues watch for themselves. */
+  #pauseOf(kind: WorkKind, { live }: Shift): PauseReason | undefined {
+    return pauseOf({ effects: this.#deps.effects }, kind, live);
+  }
+
+  /** A pause may have ended. */
+  #resume(shift: Shift): void {
+    if (shift.hasSkipped) for (const queue of shift.queues) queue.look();
+    shift.hasSkipped = false;
+    if (shift.hasAdopted || !shift.live.type.intentTypes?.length || this.#pauseOf('maintenance', shift)) return;
+    shift.hasAdopted = true;
+    void this.#adopt(shift.live, shift.end.signal);
   }
 
   /** The clock of a node that leads alone may be set at any moment. */

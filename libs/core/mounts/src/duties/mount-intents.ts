@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { callEngine, faultOf, isAway, currentIntents, workForCore } from '@coffer/core-engine-host';
-import { MountView, encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import { MountView, encodeJson, keyPages, parseFrozen, rejectIfPaused } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueTime } from '@coffer/core-scheduler';
 import type { ExternalEffects, LiveMount } from '@coffer/core-api';
 import type { ParsingReader } from '@coffer/core-records';
@@ -84,6 +84,7 @@ export class MountIntents implements Intents {
     const resource = resourceOf(type, data);
     if (begun && resource !== undefined) await this.#locks.attempt(resource, begun.finished);
     const { effects } = this.#deps;
+    rejectIfPaused(this.#deps, 'external-call', 'change other systems');
     effects?.admit();
     const id = randomUUID();
     begun?.add(id);

@@ -1,7 +1,7 @@
 import { NO_JITTER, assert, backoffMs, loopShare, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
-import { MountView, encodeJson, parseFrozen } from '@coffer/core-records';
+import { MountView, encodeJson, isRotation, parseFrozen, pauseOf } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
 import type { StorageView, Tasks } from '@coffer/sdk';
@@ -158,10 +158,10 @@ export class MountTasks implements Tasks {
 
   async #runStored(mount: LiveMount, id: string, dueMs: number, until: readonly AbortSignal[]): Promise<void> {
     const { barrier, log, clock } = this.#deps;
-    const mayRun = await this.#mayRun(mount, id);
+    const lacksSecondary = !(await this.#probeSecondary(mount, id));
     const stored = (await barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
     if (stored?.dueMs !== dueMs) return this.#move(id, dueMs, undefined);
-    if (!mayRun) return this.#postpone(mount, id, stored);
+    if (pauseOf({}, 'rotation', { lacksSecondary })) return this.#postpone(mount, id, stored);
     try {
       await this.#run(mount, id, stored, until);
     } catch (error) {
@@ -180,10 +180,11 @@ export class MountTasks implements Tasks {
     this.failing.delete(id);
   }
 
-  async #mayRun({ type }: LiveMount, id: string): Promise<boolean> {
+  /** It costs a write, so it is only done for a rotation that nothing else pauses. */
+  async #probeSecondary({ type }: LiveMount, id: string): Promise<boolean> {
     const { effects, transactor } = this.#deps;
-    if (!effects || !type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id))?.rotates) return true;
-    return effects.mayRotate(() =>
+    if (!effects || !isRotation(type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id)))) return true;
+    return effects.probeSecondary(() =>
       transactor.run(async (transaction) => {
         const task = await transaction.getParsed(this.#records + id, parseTask);
         if (task) transaction.put(this.#records + id, encodeJson(task));

@@ -7,8 +7,8 @@ it('an intent is admitted, stored and replicated before its effect may begin', a
   const stored = () => store.keys({ from: '', to: '~' }).length;
   const counts: Record<string, number> = {};
   const effects = {
-    pause: () => undefined,
-    mayRotate: () => Promise.resolve(true),
+    hasPause: () => false,
+    probeSecondary: () => Promise.resolve(true),
     admit: () => void (counts.admit = stored()),
     confirm() {
       counts.confirm = stored();

@@ -1,8 +1,11 @@
+import type { PauseSources } from '@coffer/core-api';
 import { OutsideWork } from '@coffer/core-engine-host';
-import { heldError, isHeld } from '@coffer/core-records';
+import { pauseError } from '@coffer/core-records';
 import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, StorageView } from '@coffer/sdk';
 import type { ServingRun } from '../run.ts';
+
+const MOUNT_ONLY: PauseSources = {};
 
 /** A handler's changes to external systems. Each happens once, and is rolled back unless the request commits. */
 export class ExternalEffects {
@@ -35,8 +38,9 @@ export class ExternalEffects {
       );
     // A login may ask its identity provider: that changes no credential of the source server.
     const isLogin = route.mount.entry.table === 'auth' && route.path?.unauthenticated;
-    if (isHeld(route.mount) && !isLogin)
-      return Promise.reject(heldError(route.mount.entry, 'create or change external credentials'));
+    // The cluster's pauses apply later, when the work records an intent or connects.
+    const error = pauseError(MOUNT_ONLY, 'external-call', 'create or change external credentials', route.mount);
+    if (error && !isLogin) return Promise.reject(error);
     this.#work ??= new OutsideWork(route.mount, route.mount.context.clock, request);
     return this.#work.do(intent, (begin, signal) => reauthorization.guard(() => work(begin, signal)));
   }

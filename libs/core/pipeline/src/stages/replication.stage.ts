@@ -9,7 +9,7 @@ import { unlessOpened } from './opened-path.stage.ts';
 const UNCONFIRMED =
   'this DR primary may have been replaced: it serves no clients until its secondaries respond ' +
   '(require_confirmation). If no other cluster is the primary, write sys/replication/dr/resume or, without a token, ' +
-  'create the file dr-resume in the Raft storage directory (path) of the active node';
+  'create the file dr-resume in the Raft storage directory (path) of the active node (condition: primary-unconfirmed)';
 
 /** An unconfirmed primary serves no login, so key holders must be able to generate a token. */
 const isAboutSite = ({ aboutNode, path, request }: UnsealedRun): boolean =>

@@ -1,3 +1,4 @@
+import { pauseOf, warningOf, workOfPath } from '@coffer/core-records';
 import { askEngine } from '@coffer/core-engine-host';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
@@ -7,11 +8,11 @@ import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import { ConditionalWrite, IF_MATCH_HEADER, wantsEtag, withEtag } from '../serve/conditional-write.ts';
 import type { StageContext } from '../stage.ts';
-import { serveInDrill } from './drill.stage.ts';
 import { hold } from './hold.stage.ts';
 import { requireHandler } from './locate.stage.ts';
 import { serveLogin } from './lockout.stage.ts';
 import { guardLongResponse } from './long-response.ts';
+import { serveDuringPause } from './pause.stage.ts';
 import { reauthorizedAtEnd } from './reauthorize.ts';
 import { asBefore } from './recall.stage.ts';
 import { serve } from './serve.stage.ts';
@@ -37,8 +38,9 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
     (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome, context.node)) : serve(run)).then((outcome) =>
       guardLongResponse(run, context, outcome),
     );
-  const { inDrill } = run.path;
-  return forOneUse(run, inDrill && context.node.isDrill?.() ? () => serveInDrill(inDrill, work) : work);
+  const kind = workOfPath(run.path);
+  const isAffected = kind && (pauseOf(context.node, kind) ?? warningOf(context.node, kind));
+  return forOneUse(run, isAffected ? () => serveDuringPause(context.node, kind, work) : work);
 }
 
 /** Whether the handler's transaction is all that the request does. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineOverdue, callEngine, workFor } from '@coffer/core-engine-host';
-import { heldError, isHeld } from '@coffer/core-records';
+import { pauseOf, rejectIfPaused } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
 import { KeyedLock, backoffMs } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
@@ -94,14 +94,13 @@ export class PluginMount {
 
   /** A plugin may do background work of its own. While the cluster's is paused, only a request starts it. */
   restart(): void {
-    if (this.leads && !isHeld(this)) void (this.#deps.effects?.pause() ? this.close() : this.#replace());
+    if (this.leads) void (pauseOf(this.#deps, 'maintenance', this) ? this.close() : this.#replace());
   }
 
   /** Nothing could keep a plugin from acting on other systems, so none runs in a drill or under an import's hold. */
   #checkMayRun(): void {
-    const refusal = isHeld(this)
-      ? heldError(this.entry, 'start its plugin')
-      : this.context.system.connectionRefusal?.();
+    rejectIfPaused(this.#deps, 'plugin-start', 'start its plugin', this);
+    const refusal = this.context.system.connectionRefusal?.();
     if (refusal) throw refusal;
   }
 
@@ -112,7 +111,7 @@ export class PluginMount {
   }
 
   async started(): Promise<void> {
-    await (this.#deps.effects?.pause() ? this.reload() : this.#current?.catch(forOperators));
+    await (pauseOf(this.#deps, 'maintenance') ? this.reload() : this.#current?.catch(forOperators));
   }
 
   async hasFailed(): Promise<boolean> {
@@ -123,7 +122,7 @@ export class PluginMount {
   /** The new process starts first: where that fails, the old one goes on serving. */
   async reload(): Promise<void> {
     if (!this.leads) throw notActive();
-    if (isHeld(this)) return;
+    if (pauseOf(this.#deps, 'plugin-start', this)) return;
     this.#checkMayRun();
     const before = await this.#current?.catch(() => undefined);
     before?.backend.session.retire();

@@ -16,6 +16,8 @@ export const PAUSE_TABLE: Readonly<Record<WorkKind, Row>> = {
   // A CRL that a copy renews would be valid in production, without production's later revocations.
   'derived-data': { stops: COPY },
   expiry: { stops: ['clock-hold'] },
+  // A successor may have renewed the token, and its revocation here would be reported as a lost write.
+  'token-expiry': { stops: ['primary-unconfirmed', 'clock-hold'] },
   'lease-expiry': { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold'] },
   'lease-request': { stops: ['import-hold'] },
   'external-call': { stops: [...COPY, 'import-hold'] },

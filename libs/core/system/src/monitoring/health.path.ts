@@ -1,3 +1,4 @@
+import { pauseOf } from '@coffer/core-records';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { DataOf, Infer, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
@@ -55,7 +56,7 @@ function unavailability(node: NodeOperations, status: SealStatus): Unavailabilit
   if (isUnwell(node)) return 'unhealthy';
   if (node.starting()) return 'sealed';
   if (node.isStale?.()) return 'stale';
-  return drMode(node) === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
+  return drMode(node) === 'secondary' || pauseOf(node, 'load-balancing') ? 'secondary' : undefined;
 }
 
 /** What `sys/health` tells by its body and its status code. */

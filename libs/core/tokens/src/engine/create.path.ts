@@ -18,7 +18,7 @@ import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
 import { withCreators } from '../creators.ts';
 import { TOKEN_LENGTH_MAX } from '../salts.ts';
-import { authOf } from '../token-auth.ts';
+import { authOf, issuanceWarning } from '../token-auth.ts';
 import { callerOf } from './caller.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { roles } from './role.ts';
@@ -308,6 +308,8 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
     if (name !== 'root' && !(await deps.policies().get(token.namespace, name)))
       context.warn(`Policy "${name}" does not exist`);
   }
+  const warning = issuanceWarning(created.entry, coreContext(context).mount);
+  if (warning) context.warn(warning);
   const { entityId } = created.entry;
   const identityPolicies =
     entityId === '' ? [] : await deps.identity().policiesOf(entityId, token.namespace, transaction);

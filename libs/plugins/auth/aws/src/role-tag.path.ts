@@ -22,7 +22,7 @@ export const roleTagPath = definePath('role/:role/tag', {
     }),
     disallow_reauthentication: field.bool('Whether the instance may log in only once.', { default: false }),
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: { synopsis: 'Creates a role tag, which restricts an instance further than its role does.' },
   effect: 'ordinary',
   update: {

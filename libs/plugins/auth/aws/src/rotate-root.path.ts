@@ -20,7 +20,7 @@ export const makingKey = defineIntent('access-key', {
 
 /** Removes the former key of the mount, by the new one: AWS may take a while to know it. */
 export const removingFormerKey = defineTask('former-key', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   run: async (aws: AwsMount, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
     // An operator may have configured it again meanwhile.

@@ -23,7 +23,7 @@ export const addingSecret = defineIntent('client-secret', {
 
 /** Switches to the new secret once Entra ID accepts it, and then removes the former one. */
 export const switchingSecret = defineTask('switch-secret', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   run: async (azure: AzureMount, nextKeyId: string, { signal }) => {
     const { mount } = azure;
     const config = await configs.get(mount.view);

@@ -20,7 +20,7 @@ async function withGeneratedSecret({ mount, fallbacks }: AzureMount): Promise<Co
 
 /** Rotates a generated secret in the last tenth of its lifetime: its expiry would lock the mount out. */
 export const renewingSecret = defineTask('renew-secret', {
-  rotates: true,
+  work: 'rotation',
   run: async (azure: AzureMount, _name, { signal }): Promise<void> => {
     const { mount } = azure;
     const stored = await configs.get(mount.view);

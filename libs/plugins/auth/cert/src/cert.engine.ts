@@ -23,7 +23,7 @@ export class CertMethod implements EngineType<CertLogins> {
   readonly lostWrites = { records: { 'cert/': lostAccessRecord('role', 'certs/') } };
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
-  readonly periodicDuringClockHold = true;
+  readonly periodicWork = 'maintenance';
 
   create(mount: MountContext): CertLogins {
     return new CertLogins(mount);

@@ -22,7 +22,7 @@ export const creatingKey = defineIntent('account-key', { undo: deleteKey });
 
 /** Authenticates with the new key, so the former one stays until Google accepts that. */
 export const deletingFormerKey = defineTask('former-key', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   run: async (gcp: GcpMount, name: string, { signal }) => {
     const [keyId = '', email = ''] = name.split('/');
     await gcp.mount.system.replicated?.();

@@ -25,7 +25,7 @@ type Outcome = (present: Certificate) => {
 };
 
 export const tending = defineTask('tend', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   // Route 53 takes five requests a second, and authorities a few more.
   atOnce: 4,
   run: async (acme: Acme, name, { signal }) => {

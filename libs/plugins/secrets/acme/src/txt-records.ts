@@ -57,7 +57,7 @@ export const addingRecords = defineIntent('txt-records', {
 });
 
 export const removingRecords = defineTask('remove-records', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   run: async ({ mount, zones }: Acme, orderId, { signal }) => {
     const found = await laid.get(mount.view, orderId);
     if (!found) return;

@@ -147,7 +147,7 @@ function checkEndpoints({ iamEndpoint, stsEndpoint, stsFallbackEndpoints = [], s
 
 /** Removes the former key of the mount, by the new one: AWS may take a while to know it. */
 export const removingFormerKey = defineTask('former-key', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   run: async (aws: Aws, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
     await aws.mount.system.replicated?.();

@@ -7,7 +7,7 @@ import { retireKey, staticRoles } from './static-role.ts';
 
 /** Gives a user who stays another key when its time has come. */
 export const rotatingKey = defineTask('static-role', {
-  rotates: true,
+  work: 'rotation',
   async run(aws: Aws, name: string, { signal }): Promise<void> {
     const { mount } = aws;
     const role = await staticRoles.get(mount.view, name);

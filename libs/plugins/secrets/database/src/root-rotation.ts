@@ -18,7 +18,7 @@ export const activeRotation = (connection: Connection | undefined): Rotation | u
 
 /** Changes the password of a connection's own user when it is due. */
 export const rootRotation = defineTask('connection', {
-  rotates: true,
+  work: 'rotation',
   async run(database: Database, name: string, { dueMs, signal }): Promise<void> {
     const { mount } = database;
     const rotation = activeRotation(await connections.get(mount.view, name));

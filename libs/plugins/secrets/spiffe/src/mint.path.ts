@@ -47,7 +47,7 @@ export const mintPath = definePath('role/:name/mintjwt', {
     name: field.name('Name of the role.', { word: true }),
     audience: field.commaStrings('Audiences of the JWT-SVID.', { required: true, default: [] }),
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: { synopsis: 'Issues a JWT-SVID for the caller.' },
   secretAnswer: true,
   effect: 'ordinary',

@@ -70,7 +70,7 @@ export const signPath = definePath('sign/:role', {
     public_key: field.string('Public key to sign, in authorized_keys format.', { default: '' }),
     ...termFields,
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: { synopsis: 'Signs an SSH public key.' },
   update: {
     summary: 'The signed certificate',
@@ -94,7 +94,7 @@ export const issuePath = definePath('issue/:role', {
     key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
     ...termFields,
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: {
     synopsis: 'Generates an SSH key pair with a certificate.',
     description: 'The private key is returned once and not stored. Prefer sign if the client can generate its own key.',

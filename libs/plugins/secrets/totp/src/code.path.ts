@@ -30,7 +30,7 @@ export const codePath = definePath('code/:name', {
     name: field.name('Name of the key.'),
     code: field.string('The TOTP code to validate.', { secret: true }),
   },
-  inDrill: 'warn',
+  work: 'key-use',
   help: {
     synopsis: 'Generates or validates a TOTP code.',
     description:

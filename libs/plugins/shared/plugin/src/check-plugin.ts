@@ -33,6 +33,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs' | 'preview', string | 
   rawBody: REMOVE,
   streamedBody: REMOVE,
   anyPatch: REMOVE,
+  work: REMOVE,
   inDrill: REMOVE,
   localLogin: REMOVE,
   neverWrapped: REMOVE,

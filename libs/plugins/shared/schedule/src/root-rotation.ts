@@ -180,7 +180,7 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
   }
 
   const task = defineTask('root-rotation', {
-    rotates: true,
+    work: 'rotation',
     run: (engine: E, _name, run): Promise<void> =>
       rotate(engine, run).catch(async (error: unknown) => {
         await recordFailure(engine.mount, error);

@@ -56,7 +56,7 @@ export function defineStaticPassword<E extends { readonly mount: MountContext },
   const { records, make, change, isSet, keep, event } = spec;
 
   const rotation = defineTask('static-role', {
-    rotates: true,
+    work: 'rotation',
     async run(engine: E, name: string, { dueMs, signal }): Promise<void> {
       const { mount } = engine;
       const role = await records.get(mount.view, name);

@@ -99,6 +99,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   anyPatch: true,
   headers: true,
   answerHeaders: true,
+  work: true,
   inDrill: true,
   localLogin: true,
   neverWrapped: true,

@@ -13,6 +13,7 @@ import type { Removal, RemovalContext } from './removal.ts';
 import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
 import type { Previewer } from './write-preview.ts';
+import type { RequestWork } from '../work/work-kind.ts';
 
 export type Handler<E, F extends Fields> = (
   engine: E,
@@ -145,10 +146,9 @@ export interface PathTraits extends ServerTraits {
    * mount is tuned to let them or not. In lower case.
    */
   readonly answerHeaders?: readonly string[];
-  /**
-   * For a path that signs with a key, or exports one: a disaster recovery drill has production's keys. `reject` where
-   * the result is a credential, `warn` otherwise.
-   */
+  /** For a path that signs with a key, or exports one: decides whether a pause rejects it or adds a warning. */
+  readonly work?: RequestWork;
+  /** The earlier form of `work`: `reject` is `credential-signing`, and `warn` is `key-use`. */
   readonly inDrill?: 'reject' | 'warn';
   /**
    * For a login that a performance secondary may try itself, if its operator opts in. The handler changes nothing in

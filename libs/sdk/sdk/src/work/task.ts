@@ -2,6 +2,7 @@ import { assert } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountContext } from '../engine.ts';
 import type { StorageView } from '../storage-view.ts';
+import type { BackgroundWork } from './work-kind.ts';
 
 /** One attempt at a task. */
 export interface TaskRun {
@@ -20,25 +21,13 @@ export interface TaskType<E> {
   readonly run: (engine: E, name: string, run: TaskRun) => MaybePromise<void>;
   /** How many of a mount run at the same time; 16 if left out. More for those that wait for strangers' servers. */
   readonly atOnce?: number;
-  /**
-   * It also runs in an imported mount before the cut-over, where other tasks wait. Only for tasks that call no other
-   * server and write nothing but derived data, such as a CRL or an index.
-   */
+  /** Decides when it is paused; `scheduled` if left out. It has no effect in an external plugin. */
+  readonly work?: BackgroundWork;
+  /** The earlier form of `work: 'derived-data'`. */
   readonly runsWhileHeld?: true;
-  /**
-   * It also runs after a clock jump, when other tasks wait. Only for tasks that finish what a request began, or that
-   * delete and revoke nothing by `nowMs()`. `runsWhileHeld` implies it.
-   */
+  /** The earlier form of `work: 'maintenance'`. */
   readonly runsDuringClockHold?: true;
-  /**
-   * It also runs on a disaster recovery primary that has restarted without its secondary, where other tasks wait. Only
-   * for tasks that clients wait for, and that change nothing in other systems. `runsWhileHeld` implies it.
-   */
-  readonly runsWhileUnconfirmed?: true;
-  /**
-   * It replaces a credential or key that a promoted disaster recovery secondary would need, so it is postponed while no
-   * secondary confirms writes. The tasks of external plugins are not postponed.
-   */
+  /** The earlier form of `work: 'rotation'`. */
   readonly rotates?: true;
 }
 

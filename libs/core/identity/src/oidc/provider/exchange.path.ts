@@ -178,7 +178,7 @@ async function exchange(
 export function exchangePath(deps: IdentityPathDeps): PathDeclaration<null> {
   return definePath('oidc/provider/:name/token', {
     fields,
-    inDrill: 'reject',
+    work: 'credential-signing',
     protocolParameters: /^(scope|state|resource|audience)$/,
     help: { synopsis: 'OIDC token endpoint: exchanges an authorization code for tokens.' },
     unauthenticated: true,

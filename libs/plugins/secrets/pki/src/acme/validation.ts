@@ -97,8 +97,7 @@ const withChallenge = (authorization: Authorization, changed: Challenge): Author
  * of slow servers delays the proofs of who sent it.
  */
 export const validating = defineTask('acme-validation', {
-  runsDuringClockHold: true,
-  runsWhileUnconfirmed: true,
+  work: 'validation',
   atOnce: NETWORKS_AT_ONCE,
   async run(pki: Pki, network: string, { signal }): Promise<void> {
     const { mount } = pki;

@@ -33,7 +33,7 @@ const PUBLISH_EVERY_MS = 300_000;
 
 /** Sets the gauges of `publish_stored_certificate_count_metrics`. */
 export const publishingCounts = defineTask('certificate-counts', {
-  runsWhileHeld: true,
+  work: 'derived-data',
   async run({ mount }: Pki): Promise<void> {
     const { stored, revoked } = await countCertificates(mount.view);
     const labels = { backend: mount.uuid };

@@ -10,7 +10,7 @@ const progress = singleton<{ readonly after: string; readonly isWhole: boolean }
 
 /** Puts older certificates into the order by their ends, page by page. */
 export const orderingByEnd = defineTask('order-by-end', {
-  runsWhileHeld: true,
+  work: 'derived-data',
   run: ({ mount }: Pki, name: string): Promise<void> =>
     pieceByPiece(mount, orderPage, (view, atMs) => orderingByEnd.at(mount, view, name, atMs)),
 });

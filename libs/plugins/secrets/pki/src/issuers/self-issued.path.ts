@@ -32,7 +32,7 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
         { default: false },
       ),
     },
-    inDrill: 'reject',
+    work: 'credential-signing',
     help: {
       synopsis:
         'Cross-signs a self-issued root certificate, so that clients that trust the issuer also trust that root.',

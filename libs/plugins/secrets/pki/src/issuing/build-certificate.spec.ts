@@ -5,7 +5,9 @@ import { PkiEngine } from '../pki.engine.ts';
 
 it("issues no certificate in a drill that chains to production's CA", async () => {
   let isDrill = false;
-  const engine = await openEngine(new PkiEngine(), { system: { isDrill: () => isDrill } });
+  const engine = await openEngine(new PkiEngine(), {
+    system: { issuanceWarning: (text) => (isDrill ? `drill: ${text}` : undefined) },
+  });
   const subject = { common_name: 'a.example', key_type: 'ec', ttl: '1h' };
   const certificateOf = async (path: string, more: object) => {
     const response = await engine.update(path, { ...subject, ...more });

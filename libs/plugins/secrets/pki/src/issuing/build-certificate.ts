@@ -27,8 +27,7 @@ export interface Issued {
 /** The poison extension of RFC 6962, section 3.1: it is critical, and no verifier accepts it. */
 const POISON_OID = '1.3.6.1.4.1.11129.2.4.3';
 const DER_NULL = Uint8Array.of(5, 0);
-const DRILL_WARNING =
-  'this cluster is in a disaster recovery drill: the certificate has a critical extension that makes verifiers reject it';
+const UNUSABLE = 'the certificate has a critical extension that makes verifiers reject it, now and afterwards';
 
 /** Signs a certificate with a number of chance. @throws RequestError for one that is too long */
 export async function issueCertificate(
@@ -38,10 +37,11 @@ export async function issueCertificate(
   { offLoop, warn }: Pick<RequestContext, 'offLoop' | 'warn'>,
 ): Promise<Issued> {
   const content = { ...parts, ...parts.validity };
-  // A drill has production's CA keys, and production could not revoke what it never stored.
-  if (system.isDrill?.()) {
+  // A copy has production's CA keys, and production could not revoke what it never stored.
+  const warning = system.issuanceWarning?.(UNUSABLE);
+  if (warning) {
     content.extensions = [extensions.extension(POISON_OID, true, DER_NULL), ...parts.extensions];
-    warn(DRILL_WARNING);
+    warn(warning);
   }
   const { der, serialNumber } = await newCertificate(random, signer, content, offLoop);
   if (der.length > DOCUMENT_BYTES_MAX)

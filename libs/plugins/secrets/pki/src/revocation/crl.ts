@@ -280,7 +280,7 @@ async function askForLong(mount: MountContext, view: StorageView, { id, what, be
 
 /** Signs outside of any transaction, which each revocation would have begin again. */
 export const signingLongLists = defineTask('long-lists', {
-  runsWhileHeld: true,
+  work: 'derived-data',
   run: ({ mount, crlSigning }: Pki, id: string): Promise<void> => crlSigning.run(id, () => signAskedFor(mount, id)),
 });
 
@@ -338,7 +338,7 @@ const DELTAS = 'delta';
 
 /** Signs lists again: a client takes none that has ended. */
 export const renewingLists = defineTask('lists', {
-  runsWhileHeld: true,
+  work: 'derived-data',
   run: async (pki: Pki, name: string): Promise<void> => {
     const { mount } = pki;
     const offLoop: OffLoop = (work, ...args) => mount.offLoop(work, ...args);

@@ -99,7 +99,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
       display: { editType: 'textarea' },
     }),
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: { synopsis: 'Combines several CRLs of one issuer into one.' },
   effect: 'ordinary',
   update: {
@@ -184,7 +184,7 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
     revoked_certs: field.slice('Objects with serial_number, revocation_time and extensions.'),
     extensions: field.slice('Objects with id, critical and value (in base64).'),
   },
-  inDrill: 'reject',
+  work: 'credential-signing',
   help: { synopsis: 'Signs a CRL built from the entries in the request.' },
   effect: 'ordinary',
   update: {

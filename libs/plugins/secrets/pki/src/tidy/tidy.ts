@@ -82,7 +82,7 @@ export const begun = (task: TidyStatus['task'], wish: TidyWish, startedMs: numbe
 
 /** Removes what has ended, a few records at a time. Each transaction stores how far it is. */
 export const tidying = defineTask('tidy', {
-  runsDuringClockHold: true,
+  work: 'maintenance',
   async run({ mount, startup }: Pki, name: string): Promise<void> {
     const task = name === 'auto' ? 'auto' : 'asked';
     if (task === 'auto' && mount.clock.nowMs() < startup.tidyFromMs)

@@ -8,7 +8,7 @@ import { backupResponse } from '../responses.ts';
 
 export const backupPath = definePath('backup/:name', {
   fields: { name: field.name('Name of the key.', { word: true }) },
-  inDrill: 'warn',
+  work: 'key-use',
   help: { synopsis: 'Returns a plaintext backup of a key with all its versions.' },
   secretAnswer: true,
   read: {

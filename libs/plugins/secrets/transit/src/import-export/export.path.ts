@@ -50,7 +50,7 @@ export const exportPath = definePath('export/:type/:name/:version?', {
     version: field.string('Version number or "latest". Default: all versions.'),
     format: field.string('Output format: raw, der or pem. The default depends on the key type.', { default: '' }),
   },
-  inDrill: 'warn',
+  work: 'key-use',
   help: { synopsis: 'Exports a key, if its configuration allows it.' },
   secretAnswer: true,
   read: {

@@ -151,7 +151,7 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
     version: field.string('Version number or "latest". Default: all versions.'),
     hash: field.string('Hash function for RSA-OAEP.', { default: 'SHA256' }),
   },
-  inDrill: 'warn',
+  work: 'key-use',
   help: { synopsis: 'Exports a key wrapped for import into another mount (BYOK).' },
   read: {
     summary: 'The wrapped key',

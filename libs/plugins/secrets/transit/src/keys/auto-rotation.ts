@@ -8,7 +8,7 @@ import type { Transit } from '../transit.ts';
 
 /** Gives a key another version when its time has come. */
 const rotatingKey = defineTask('key', {
-  rotates: true,
+  work: 'rotation',
   async run({ mount }: Transit, name: string): Promise<void> {
     const before = await keys.get(mount.view, name);
     if (!before || before.autoRotateSeconds === 0) return;

@@ -60,7 +60,7 @@ export const csrPath = definePath('keys/:name/csr', {
     ...common,
     csr: field.string('Template CSR in PEM format, whose subject and extensions are copied.', { default: '' }),
   },
-  inDrill: 'warn',
+  work: 'key-use',
   help: { synopsis: 'Creates a CSR for a key.' },
   update: {
     summary: 'A CSR signed by the key',

@@ -49,7 +49,7 @@ const both = <T>(make: (end: '' | '/:urlalgorithm') => T): readonly T[] => [make
 export const signPaths = both((end) =>
   definePath(`sign/:name${end}`, {
     fields: { ...inputFields, ...signatureFields },
-    inDrill: 'warn',
+    work: 'key-use',
     help: { synopsis: 'Signs data.' },
     update: {
       summary: 'Sign',
@@ -94,7 +94,7 @@ export const hmacPaths = both((end) =>
       }),
       algorithm: field.string('Hash algorithm.', { default: 'sha2-256' }),
     },
-    inDrill: 'warn',
+    work: 'key-use',
     help: { synopsis: 'Generates an HMAC of data.' },
     update: {
       summary: 'Generate an HMAC',
