@@ -1,4 +1,5 @@
 import type { ClientSettings, HeldResponse } from '@coffer/api-client';
+import { shellWord } from '@coffer/kernel';
 
 /**
  * The headers with which a request can be collected by its accessor, should it be held. Other logins of the entity may
@@ -54,8 +55,7 @@ export function howToCollect(
   { accessor, request }: HeldResponse,
   namespace: string | undefined,
 ): string {
-  const word = (text: string): string => (/^[\w./=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
-  const rest = [...(namespace ? [`-namespace=${namespace}`] : []), accessor].map(word).join(' ');
+  const rest = [...(namespace ? [`-namespace=${namespace}`] : []), accessor].map(shellWord).join(' ');
   return [
     'The request has not run: it is waiting for approval.',
     `  Follow it:      ${program} approval show ${rest}`,

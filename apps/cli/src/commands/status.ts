@@ -3,6 +3,7 @@ import type { ApiResponse } from '@coffer/api-client';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix, failure } from '../command-error.ts';
 import { titledTable } from '../output/table.ts';
+import { conditionsLine } from './status-conditions.ts';
 
 /** Rows of a seal's status, as `status` and `operator unseal` print them. */
 function sealRows(seal: ApiResponse, leader: ApiResponse): readonly (readonly string[])[] {
@@ -84,7 +85,9 @@ const status: Command = {
   name: 'status',
   synopsis: 'Print seal and HA status',
   usage: '[options]',
-  help: 'Prints whether the server is sealed, and its HA status. Exit code: 0 if unsealed, 2 if sealed, 1 for an error.\n\n    $ vault status',
+  help:
+    'Prints whether the server is sealed, and its HA status. If something else is wrong, the table is followed by ' +
+    'one line on standard error. Exit code: 0 if unsealed, 2 if sealed, 1 for an error.\n\n    $ vault status',
   http: true,
   output: 'format',
   // 2 stands for a sealed server
@@ -98,7 +101,11 @@ const status: Command = {
     );
     if (!seal) throw new CommandError('Error checking seal status: empty response', 1);
     printSeal(context, seal, await leaderOf(context));
-    return seal.sealed === true ? 2 : 0;
+    if (seal.sealed === true) return 2;
+    // Scripts parse both streams as one JSON or YAML document.
+    const line = context.print.format === 'table' && (await conditionsLine(context.probe.settings, context.program));
+    if (line) context.print.error(line);
+    return 0;
   },
 };
 

@@ -3,7 +3,7 @@ import type { CancelTimer, Log } from '@coffer/kernel';
 import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { conditionData } from './condition.ts';
+import { conditionData, limited } from './condition.ts';
 import type { Condition } from './condition.ts';
 import { evaluate } from './evaluate.ts';
 import type { Evaluation, Query } from './evaluate.ts';
@@ -84,15 +84,15 @@ export class ConditionMonitor {
     }));
     const unknownCodes = new Set(dated.filter(({ isUnknown }) => isUnknown).map(({ type }) => type.code));
     this.#known = new Map(dated.map((condition) => [keyOf(condition), condition]));
-    for (const [key, condition] of this.#known)
-      if (!before.has(key))
-        this.#log.warn(`condition ${condition.isUnknown ? 'unknown' : 'active'}`, logFields(condition));
-    for (const [key, condition] of before) {
-      const { type, node, namespace, path, isUnknown } = condition;
-      // After a loss of leadership, it is no longer evaluated here, which does not mean that it has ended.
-      if (this.#known.has(key) || !codes.includes(type.code) || isUnknown || unknownCodes.has(type.code)) continue;
+    for (const condition of limited(dated.filter((one) => !before.has(keyOf(one)))))
+      this.#log.warn(condition.isUnknown ? 'condition unknown' : 'condition active', logFields(condition));
+    // What is no longer evaluated here, as after a loss of leadership, has not therefore ended.
+    const hasCleared = (one: Condition): boolean =>
+      !this.#known.has(keyOf(one)) && codes.includes(one.type.code) && !unknownCodes.has(one.type.code);
+    for (const { type, node, namespace, path } of limited(
+      [...before.values()].filter((one) => !one.isUnknown && hasCleared(one)),
+    ))
       this.#log.info('condition cleared', withoutEmpty({ code: type.code, node, namespace: namespace?.path, path }));
-    }
     return { codes, conditions: dated };
   }
 }

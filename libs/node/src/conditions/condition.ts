@@ -36,3 +36,16 @@ export function conditionData(condition: Condition): ConditionData {
     runbook: type.runbook,
   };
 }
+
+const PER_CODE_MAX = 100;
+
+/** Keeps the first conditions of each code, and one that counts the rest. */
+export function limited(conditions: readonly Condition[]): readonly Condition[] {
+  return [...Map.groupBy(conditions, ({ type }) => type.code).values()].flatMap((all) => {
+    const rest = all.slice(PER_CODE_MAX);
+    if (!rest[0]) return all;
+    const message = `${String(rest.length)} more with this code are not listed.`;
+    const isUnknown = rest.every((condition) => condition.isUnknown);
+    return [...all.slice(0, PER_CODE_MAX), { type: rest[0].type, message, isUnknown }];
+  });
+}

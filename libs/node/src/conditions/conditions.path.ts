@@ -1,9 +1,10 @@
 import { conditionShape } from '@coffer/core-system';
+import type { NodeOperations } from '@coffer/core-system';
 import { definePath, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { ClusterConditions, NodeReport } from './cluster-conditions.ts';
 import { NODE_UNREACHABLE } from './condition-types.ts';
-import { conditionData } from './condition.ts';
+import { conditionData, limited } from './condition.ts';
 import type { Condition, ConditionData } from './condition.ts';
 import { visibleConditions } from './visible-conditions.ts';
 
@@ -20,6 +21,15 @@ const WITHOUT_LEADER: Condition = {
   type: NODE_UNREACHABLE,
   isUnknown: true,
   message: 'No active node responded, so the conditions of the cluster and its namespaces are unknown.',
+};
+
+const ON_SECONDARY =
+  'This cluster is a replication secondary. Only the primary reports the conditions of namespaces and their mounts.';
+
+const WITHOUT_PRIMARY: Condition = {
+  ...WITHOUT_LEADER,
+  message: ON_SECONDARY,
+  remedy: 'Run the check on the primary.',
 };
 
 function statusOf({ status, severity }: ConditionData): Status {
@@ -44,7 +54,10 @@ const response = returns.data({
 });
 
 /** `sys/conditions`. Each node serves it itself, so that it works without a quorum. */
-export const conditionsPath = (cluster: ClusterConditions): PathDeclaration<unknown> =>
+export const conditionsPath = (
+  cluster: ClusterConditions,
+  node: Pick<NodeOperations, 'replicationMode'>,
+): PathDeclaration<unknown> =>
   definePath('conditions', {
     fields: {},
     help: { synopsis: 'Lists what is wrong with the cluster, or with a namespace and its descendants.' },
@@ -62,11 +75,15 @@ export const conditionsPath = (cluster: ClusterConditions): PathDeclaration<unkn
         const within = context.request.namespace;
         const reports = await cluster.collect({ kind: 'conditions', within });
         const missing = reports.some(({ isLeader }) => isLeader) ? [] : [WITHOUT_LEADER];
+        if (node.replicationMode?.() === 'secondary') {
+          if (within.path === '') context.warn(ON_SECONDARY);
+          else missing.push(WITHOUT_PRIMARY);
+        }
         const visible = visibleConditions(reports.flatMap(conditionsOf), context);
-        const conditions = [...visible, ...missing].map(conditionData).sort(byUrgency);
-        const nodes = (within.path === '' ? reports : []).map(({ node, failure }) => ({
-          id: node.nodeId,
-          api_address: node.apiAddress,
+        const conditions = [...limited(visible), ...missing].map(conditionData).sort(byUrgency);
+        const nodes = (within.path === '' ? reports : []).map(({ node: { nodeId, apiAddress }, failure }) => ({
+          id: nodeId,
+          api_address: apiAddress,
           responded: failure === undefined,
         }));
         return { data: { status: conditions[0] ? statusOf(conditions[0]) : 'ok', conditions, nodes } };

@@ -26,22 +26,26 @@ export function reasonOf(error: unknown): string {
 }
 
 /** @returns undefined for a server that has no conditions @throws ApiError, ConnectionError */
-async function publicConditions(settings: ClientSettings): Promise<readonly Condition[] | undefined> {
+export async function publicConditions(settings: ClientSettings): Promise<readonly Condition[] | undefined> {
   const client = new ApiClient({ ...settings, token: undefined, mfa: [], namespace: undefined });
   const health = await client.send({ method: 'GET', path: 'sys/health', query: HEALTH_QUERY, reportsWarnings: true });
   return health?.conditions as readonly Condition[] | undefined;
 }
 
-/** As much as the token, if any, and the server's state allow. @throws ApiError, ConnectionError without any response */
+/** @throws ApiError, ConnectionError */
+export async function listConditions(settings: ClientSettings): Promise<Listed> {
+  // A token that needs approval is denied, since a held request has no list.
+  const headers = { 'X-Coffer-Approval': 'check' };
+  const response = await new ApiClient(settings).send({ method: 'GET', path: 'sys/conditions', headers });
+  return response?.data as Listed;
+}
+
+/** As much as the token and the server's state allow. @throws ApiError, ConnectionError if `sys/health` fails */
 export async function readConditions(settings: ClientSettings): Promise<Conditions> {
   const conditions = await publicConditions(settings);
   if (!conditions) return { conditions: [], nodes: [], error: 'this server does not report conditions' };
   try {
-    const response = await new ApiClient({ ...settings, retriesMax: 0 }).send({
-      method: 'GET',
-      path: 'sys/conditions',
-    });
-    return response?.data as Listed;
+    return await listConditions({ ...settings, retriesMax: 0 });
   } catch (error) {
     return { conditions, nodes: [], error: `reading sys/conditions failed: ${reasonOf(error)}` };
   }

@@ -1,0 +1,63 @@
+/** What the shipped program prints and logs while a node hangs, is sealed, or runs an older release. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { RELEASE_TIMING, releaseOf, serverCommandOf } from '../releases/releases.mjs';
+import { check } from './condition-test.mjs';
+
+const conditionsAt = (cluster, node, token) => check(cluster, node, token, ['-conditions-only']);
+
+test('a node that hangs is unknown, and status keeps its output and exit code', async (t) => {
+  const cluster = await Cluster.start();
+  t.after(() => cluster.stop());
+  await eventually('no condition', async () => (await conditionsAt(cluster, cluster.nodes[0])).exitCode === 0);
+  const [hung, standby] = await cluster.standbys();
+  assert.equal((await conditionsAt(cluster, standby, '')).exitCode, 3);
+  assert.equal((await cluster.cli(standby, ['status'])).stderr, '');
+
+  hung.process.signal('SIGSTOP');
+  try {
+    const { conditions } = await conditionsAt(cluster, standby);
+    const unknown = conditions.filter(({ status }) => status === 'unknown').map(({ code, node }) => [code, node]);
+    assert.deepEqual(unknown, [['node-unreachable', hung.id]]);
+    const { code, stdout, stderr } = await cluster.cli(standby, ['status']);
+    assert.equal(code, 0);
+    assert.doesNotMatch(stdout, /condition/i);
+    assert.match(stderr, /^WARNING! Conditions: .+\. Run "coffer operator check"\.\n$/);
+    assert.equal((await cluster.cli(standby, ['status', '-format=json'])).stderr, '');
+  } finally {
+    hung.process.signal('SIGCONT');
+  }
+});
+
+test('the log has a condition after the start, and its end', async (t) => {
+  const cluster = await Cluster.start({ nodes: 1 });
+  t.after(() => cluster.stop());
+  const [node] = cluster.nodes;
+  await node.process.end();
+  const offset = node.process.log.length;
+  const count = (pattern) => node.process.log.slice(offset).match(pattern)?.length;
+  const active = /condition active.*node-sealed.*coffer operator unseal/g;
+  await cluster.launch(node);
+  await eventually('the condition is logged', () => count(active));
+  await cluster.unseal(node);
+  await eventually('its end is logged', () => count(/condition cleared.*node-sealed/g));
+  assert.equal(count(active), 1);
+});
+
+test('a leader of 0.5.0 is unknown, asked directly or through an upgraded standby', async (t) => {
+  const cluster = await Cluster.start({ command: await serverCommandOf(releaseOf('b65a16bd')), ...RELEASE_TIMING });
+  t.after(() => cluster.stop());
+  const [standby, older] = await cluster.standbys();
+  await cluster.upgrade(standby);
+  await cluster.ready();
+  const { exitCode, conditions } = await conditionsAt(cluster, standby);
+  assert.equal(exitCode, 3);
+  assert.equal(conditions.find(({ node }) => node === older.id).remedy, 'Upgrade the node.');
+  assert.equal((await conditionsAt(cluster, older)).exitCode, 3);
+
+  const token = (await cluster.must('POST', 'auth/token/create', { num_uses: 1 })).auth.client_token;
+  for (const node of cluster.nodes) assert.equal((await cluster.cli(node, ['status'], token)).code, 0);
+  assert.equal((await cluster.must('POST', 'auth/token/lookup', { token })).data.num_uses, 1);
+});
