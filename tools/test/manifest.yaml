@@ -395,6 +395,8 @@ tasks:
   in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
+  in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
+  in-process/conditions/pauses-restore: { tier: rotating, seconds: 45, cores: 0.5 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
   in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }

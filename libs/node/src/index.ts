@@ -21,3 +21,4 @@ export * from './monitoring/time-leads.ts';
 export { RESTORE_HOLD_KEY } from '@coffer/replication';
 export type { ReplicationParts } from './replication/replication-deps.ts';
 export { CONDITION_TYPES } from './conditions/condition-types.ts';
+export { ServiceLifecycle } from './service-lifecycle.ts';

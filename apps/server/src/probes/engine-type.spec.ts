@@ -134,6 +134,8 @@ const aloneType: EngineType<null> = {
     }),
   ],
   create: () => null,
+  periodic: () => void calls.push('a minute of maintenance'),
+  periodicWork: 'maintenance',
 };
 
 /** Users of this type are locked out, as those of `userpass`, whose name it has. */
@@ -317,6 +319,13 @@ const TYPE_PROBES: Readonly<
     await mount();
     node.minute();
     await called('a minute');
+  },
+  async periodicWork() {
+    await mount();
+    node.time.errorMs = 86_400_000;
+    node.minute();
+    await called('a minute of maintenance').finally(() => (node.time.errorMs = 0));
+    expect(calls).not.toContain('a minute');
   },
   async periodicDuringClockHold() {
     await authMount();

@@ -3,6 +3,7 @@ import { EventService } from './event-service.ts';
 import { subscribePath } from './subscribe.path.ts';
 import { webhookPaths } from './webhooks/webhooks.path.ts';
 import { webhookFailing } from './webhooks/delivery.conditions.ts';
+import { webhookPaused } from './webhooks/webhook-pause.conditions.ts';
 
 /** What mounts do, told to those who listen. */
 export const events = definePart({
@@ -15,6 +16,6 @@ export const events = definePart({
   background: { webhook: (service) => service.webhooks.activate() },
   deactivate: (service) => service.webhooks.deactivate(),
   stop: (service) => service.stop(),
-  conditions: [webhookFailing],
+  conditions: [webhookPaused, webhookFailing],
   paths: [subscribePath, ...webhookPaths],
 });

@@ -112,14 +112,8 @@ export class ImportHold {
     return found;
   }
 
-  /** Logs a warning if any mount is held. */
-  async report(): Promise<void> {
-    const { length } = await this.#deps.barrier.list(HELD);
-    if (length === 0) return;
-    this.#deps.log.warn(
-      'imported mounts are on hold: they revoke no leases and rotate no credentials until "operator import cut-over"',
-      { mounts: length },
-    );
+  async count(): Promise<number> {
+    return (await this.#deps.barrier.list(HELD)).length;
   }
 
   /**

@@ -6,7 +6,7 @@ import type { MountService } from './mount-service.ts';
 type Inspect = (mount: LiveMount, service: MountService) => MaybePromise<Finding | undefined>;
 
 /** A namespace stays loaded while it has a mount with tasks, an external plugin or a tainted mount. */
-const eachMount = (inspect: Inspect) => async (service: MountService) => {
+export const eachMount = (inspect: Inspect) => async (service: MountService) => {
   const findings: Finding[] = [];
   for (const mount of await service.loaded()) {
     const result = inspect(mount, service);

@@ -132,7 +132,6 @@ export class MountService implements Mounts {
     // The active node cannot forward requests for the mounts that it lacks.
     await this.reloaded();
     await this.#createBuiltIn();
-    await this.hold.report();
     this.#rounds.start();
     this.#running.lead();
     // Not waited for: this node may still be in the middle of another change.

@@ -20,6 +20,7 @@ import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
 import { claimWellKnown } from './well-known.ts';
 import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
+import { importHold, rotationPostponed } from './mount-pause.conditions.ts';
 
 /** The mount tables, and the engines that serve them. */
 export const mounts = definePart({
@@ -62,7 +63,7 @@ export const mounts = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: mountDependents,
-  conditions: [mountTainted, mountUnavailable, taskFailing],
+  conditions: [importHold, rotationPostponed, mountTainted, mountUnavailable, taskFailing],
   paths: importHoldPaths,
 });
 

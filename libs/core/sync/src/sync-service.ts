@@ -116,7 +116,7 @@ export class SyncService implements SecretsSync {
         wasDrill: pauseOf(this.deps, 'external-call') !== undefined,
       }),
     );
-    log.warn(PAUSES[pausedBy]);
+    log.warn(pauseMessage('sync-paused', PAUSES[pausedBy]));
   }
 
   async markChanged(tx: Transaction, { namespace, accessor }: EventOrigin, event: MountEvent): Promise<void> {

@@ -8,6 +8,7 @@ import { githubAppPaths } from './github-apps.path.ts';
 import { statusPaths } from './status.path.ts';
 import { SyncService } from './sync-service.ts';
 import { syncFailing } from './sync-failure.conditions.ts';
+import { syncPaused } from './sync-pause.conditions.ts';
 
 /** Copies secrets to external stores, and keeps the copies current. */
 export const sync = definePart({
@@ -19,6 +20,6 @@ export const sync = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.deactivate(),
   dependents: ({ deps }, search) => copyDependents(deps, search),
-  conditions: [syncFailing],
+  conditions: [syncPaused, syncFailing],
   paths: [...configPaths, ...destinationPaths, ...associationPaths, ...statusPaths, ...githubAppPaths],
 });

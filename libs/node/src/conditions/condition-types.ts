@@ -7,6 +7,8 @@ import { listenerCertificateExpiry } from '../monitoring/listener.conditions.ts'
 import { formatHold } from '../upgrade.conditions.ts';
 import { linkConditions } from '../replication/link.conditions.ts';
 import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
+import { pauseConditions } from '../replication/pause.conditions.ts';
+import { snapshotPaused } from '../snapshots/snapshot-pause.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
 import type { NodeCondition } from './node-subject.ts';
 
@@ -16,6 +18,8 @@ export const NODE_CONDITIONS: readonly NodeCondition[] = [
   snapshotFailing,
   ...membershipConditions,
   ...storageConditions,
+  ...pauseConditions,
+  snapshotPaused,
   ...integrityConditions,
   formatHold,
   listenerCertificateExpiry,

@@ -1,7 +1,7 @@
 import { NO_JITTER, assert, backoffMs, loopShare, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
-import { MountView, encodeJson, isRotation, parseFrozen, pauseOf } from '@coffer/core-records';
+import { MountView, encodeJson, isInEffect, isRotation, parseFrozen, pauseOf } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
 import type { StorageView, Tasks } from '@coffer/sdk';
@@ -18,6 +18,8 @@ interface StoredTask {
   readonly failures: number;
   /** When its time was chosen; absent in those of early versions. */
   readonly plannedMs?: number;
+  /** Its last attempt was postponed. */
+  readonly lacksSecondary?: boolean | undefined;
 }
 
 const TASK_MS_MAX = 60_000;
@@ -83,7 +85,16 @@ export class MountTasks implements Tasks {
   }
 
   /** When each task whose last attempt has failed was to run. @throws StorageError */
-  async failedSinceMs(): Promise<readonly number[]> {
+  failedSinceMs(): Promise<readonly number[]> {
+    return this.#overdueSinceMs(({ failures }) => failures > 0);
+  }
+
+  /** The same for postponed rotations. */
+  postponedSinceMs(): Promise<readonly number[]> {
+    return this.#overdueSinceMs((task) => isInEffect({}, 'rotation-postponed', task));
+  }
+
+  async #overdueSinceMs(matches: (task: StoredTask) => boolean): Promise<readonly number[]> {
     const { barrier, clock } = this.#deps;
     const ids = new Set(this.failing);
     // A task that has failed is due again within the longest pause.
@@ -94,9 +105,9 @@ export class MountTasks implements Tasks {
     for (const id of ids) {
       await loopShare();
       const task = (await barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
-      if (!task?.failures) continue;
+      if (!task?.failures && !task?.lacksSecondary) continue;
       this.failing.add(id);
-      times.push(task.wantedMs);
+      if (matches(task)) times.push(task.wantedMs);
     }
     this.hasLoadedFailures = true;
     return times;
@@ -173,6 +184,7 @@ export class MountTasks implements Tasks {
         ...stored,
         dueMs: clock.nowMs() + pauseMs,
         failures: stored.failures + 1,
+        lacksSecondary: undefined,
         plannedMs: clock.nowMs(),
       });
     }
@@ -194,12 +206,20 @@ export class MountTasks implements Tasks {
 
   #postpone({ entry, prefix }: LiveMount, id: string, stored: StoredTask): Promise<void> {
     const { log, clock } = this.#deps;
-    const level = this.failing.has(id) ? 'debug' : 'warn';
+    const level = stored.lacksSecondary ? 'debug' : 'warn';
     const fields = { mount: entry.namespace.path + prefix, task: id };
-    log[level]('scheduled rotation postponed until a DR secondary confirms writes', fields);
+    log[level](
+      'scheduled rotation postponed until a DR secondary confirms writes (condition: rotation-postponed)',
+      fields,
+    );
     this.failing.add(id);
     const pauseMs = Math.min(Math.max(POSTPONED_MS_MIN, POSTPONED_MS_EACH * this.failing.size), PAUSE_MS_MAX);
-    return this.#move(id, stored.dueMs, { ...stored, dueMs: clock.nowMs() + pauseMs, plannedMs: clock.nowMs() });
+    return this.#move(id, stored.dueMs, {
+      ...stored,
+      lacksSecondary: true,
+      dueMs: clock.nowMs() + pauseMs,
+      plannedMs: clock.nowMs(),
+    });
   }
 
   async #run(mount: LiveMount, id: string, stored: StoredTask, until: readonly AbortSignal[]): Promise<void> {

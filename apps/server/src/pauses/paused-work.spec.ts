@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs';
+import { jest } from '@jest/globals';
+import type { PauseReason, WorkKind } from '@coffer/core-api';
+import { PAUSE_TABLE, isRotation, pauseOf, warningOf, workOfTask } from '@coffer/core-records';
+import { observeWork } from './probe-work.fixture.ts';
+
+const REASONS: readonly PauseReason[] = [
+  'import-hold',
+  'dr-drill',
+  'restore-hold',
+  'primary-unconfirmed',
+  'clock-hold',
+  'sync-paused',
+  'rotation-postponed',
+  'webhook-paused',
+  'snapshot-paused',
+];
+const CELLS = { x: 'stops', w: 'warns', '.': 'runs' };
+
+/** One column for each of `REASONS`. */
+// prettier-ignore
+const EXPECTED: Readonly<Record<WorkKind, string>> = {
+  'scheduled':          'xxxxx....',
+  'rotation':           'xxxxx.x..',
+  'maintenance':        'xxxx.....',
+  'validation':         'xxx......',
+  'derived-data':       '.xx......',
+  'expiry':             '....x....',
+  'token-expiry':       '...xx....',
+  'lease-expiry':       'xxxxx....',
+  'lease-request':      'x........',
+  'external-call':      'xxx......',
+  'plugin-start':       'x........',
+  'credential-signing': '.xx......',
+  'key-use':            '.ww......',
+  'issuance':           '.ww......',
+  'load-balancing':     '.xx......',
+  'sync':               'xxxx.x...',
+  'webhook':            '.xxx...x.',
+  'snapshot':           '.xxx....x',
+};
+const KINDS = Object.keys(EXPECTED) as WorkKind[];
+const expected = (kind: WorkKind, reason: PauseReason): string =>
+  CELLS[EXPECTED[kind][REASONS.indexOf(reason)] as keyof typeof CELLS];
+
+afterEach(() => jest.restoreAllMocks());
+
+it.each(REASONS)('the table has the cells of %s', (reason) => {
+  const sources = {
+    effects: { hasPause: (asked: PauseReason) => asked === reason },
+    clock: { trust: { isHeld: () => reason === 'clock-hold' } as never },
+    ownClusterId: () => 'own',
+  };
+  for (const kind of KINDS) {
+    const subject = {
+      entry: { heldFor: reason === 'import-hold' ? 'vault' : undefined } as never,
+      cluster: reason === `${kind}-paused` ? 'other' : 'own',
+      pausedBy: reason === 'sync-paused' ? ('restore' as const) : undefined,
+      lacksSecondary: reason === 'rotation-postponed',
+    };
+    const cell = expected(kind, reason);
+    const found = { kind, stops: pauseOf(sources, kind, subject), warns: warningOf(sources, kind) };
+    expect(found).toEqual({ kind, ...(cell !== 'runs' && { [cell]: reason }) });
+  }
+});
+
+// The last two reasons need Raft: see `e2e/conditions/pauses-restore.test.mjs`.
+it.each(REASONS.slice(0, -2))('a node does the work that %s allows, and no other', async (reason) => {
+  const { outcomes, messages } = await observeWork(reason);
+  expect(outcomes).toEqual(outcomes.map(([kind]) => [kind, expected(kind, reason)]));
+  for (const message of messages) {
+    expect(message).toContain(`(condition: ${reason})`);
+    expect(message.includes('drill')).toBe(reason === 'dr-drill');
+  }
+});
+
+it('maps the released flags of a task onto kinds', () => {
+  const tasks = [{}, { rotates: true }, { runsWhileHeld: true }, { runsDuringClockHold: true, rotates: true }] as const;
+  expect(tasks.map(workOfTask)).toEqual(['scheduled', 'rotation', 'derived-data', 'maintenance']);
+  expect(tasks.map(isRotation)).toEqual([false, true, false, true]);
+});
+
+it('is documented', () => {
+  const page = readFileSync(new URL('../../../../docs/operations/paused-work.md', import.meta.url), 'utf8');
+  const rows = page.slice(page.indexOf('| Kind')).matchAll(/^\| `(.+?)` *\|.*\|(.*)\|(.*)\|$/gm);
+  const codes = (cell = ''): string[] | undefined => cell.match(/[a-z-]+/g)?.slice();
+  const table = rows.map(([, kind, stops, warns]) => [kind, { stops: codes(stops), warns: codes(warns) }]);
+  expect(Object.fromEntries(table)).toEqual(PAUSE_TABLE);
+});

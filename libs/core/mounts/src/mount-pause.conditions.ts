@@ -1,0 +1,34 @@
+import type { ConditionType } from '@coffer/core-api';
+import { END_COMMANDS, isRotation } from '@coffer/core-records';
+import { eachMount } from './mount-failure.conditions.ts';
+import type { MountService } from './mount-service.ts';
+
+export const importHold: ConditionType<MountService> = {
+  code: 'import-hold',
+  severity: 'warning',
+  scope: 'cluster',
+  effect: 'The mounts issue, revoke and rotate no external credentials.',
+  remedy: 'Finish the import, and stop each source that "coffer operator import status" lists. The cut-over is final.',
+  runbook: 'getting-started/migrate-from-vault.md#cut-over',
+  detect: async ({ hold }) => {
+    const count = await hold.count();
+    const message = `An import holds ${String(count)} of the mounts until its cut-over.`;
+    return count > 0 ? [{ message, command: [END_COMMANDS['import-hold'], '-yes'] }] : [];
+  },
+};
+
+export const rotationPostponed: ConditionType<MountService> = {
+  code: 'rotation-postponed',
+  severity: 'warning',
+  scope: 'namespace',
+  effect: 'Credentials and keys stay in use beyond their rotation period.',
+  remedy: 'Reconnect a DR secondary, or revoke one that is lost. The rotations then run within 5 minutes.',
+  runbook: 'operations/paused-work.md#reasons',
+  detect: eachMount(({ prefix, entry, type }, service) => {
+    const duties = type.taskTypes?.some(isRotation) ? service.duties(entry.uuid) : undefined;
+    return duties?.tasks.postponedSinceMs().then((times) => {
+      const message = `No DR secondary confirms writes, which delays ${String(times.length)} of the rotations of ${prefix}.`;
+      return times.length > 0 ? { message, sinceMs: times.reduce((a, b) => Math.min(a, b)) } : undefined;
+    });
+  }),
+};
