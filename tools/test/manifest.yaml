@@ -397,6 +397,11 @@ tasks:
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 45, cores: 0.5 }
+  in-process/conditions/deliveries: { tier: core, seconds: 25, cores: 0.5, needs: [netns] }
+  in-process/conditions/leases: { tier: rotating, seconds: 40, cores: 0.5, needs: [redis] }
+  in-process/conditions/missing-files: { tier: rotating, seconds: 50, cores: 0.5, needs: [softhsm] }
+  in-process/conditions/replication-failover: { tier: rotating, seconds: 55, cores: 0.5 }
+  in-process/conditions/replication-links: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
   in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }

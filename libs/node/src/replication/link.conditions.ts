@@ -20,21 +20,22 @@ function ofSite(inspect: Inspect): NodeCondition['detect'] {
   };
 }
 
-const lag: Inspect = (replication, site) => {
-  if (report.hasDiverged(replication, site)) return undefined;
-  const primary = report.primaryReport(replication);
-  const isSecondary = site.mode === 'secondary';
-  if (isSecondary && !primary) return { message: 'This secondary follows no primary.' };
-  const peers = isSecondary && primary ? [primary] : report.secondaryReports(replication);
+/** @param isFirstAttempt a secondary has not failed to connect, so its copy's age says nothing about the link */
+export function lagOf(peers: readonly report.PeerReport[], isFirstAttempt?: boolean): Finding | undefined {
   // A first copy may take long, and a link is down for a moment whenever either site elects a leader.
   const late = peers.filter(({ isConnected, wal, lagMs, isLagKnown }) =>
     isConnected ? wal > 0 && lagMs > LAG_MS_MAX : lagMs >= SILENCE_MS_MAX || !isLagKnown,
   );
-  const isUnknown = late.every(
-    ({ heardMs, lagMs }) => !heardMs && (isSecondary ? !replication.leader?.replica?.error : lagMs < SILENCE_MS_MAX),
-  );
+  const isUnknown = late.every(({ heardMs, lagMs }) => !heardMs && (isFirstAttempt ?? lagMs < SILENCE_MS_MAX));
   const states = late.map(({ id, isConnected }) => `site ${id} ${isConnected ? 'lags' : 'is not connected'}`);
   return late.length > 0 ? { isUnknown, message: `The link to ${states.join(', and that to ')}.` } : undefined;
+}
+
+const lag: Inspect = (replication, site) => {
+  if (site.mode === 'primary') return lagOf(report.secondaryReports(replication));
+  if (report.hasDiverged(replication, site)) return undefined;
+  const primary = report.primaryReport(replication);
+  return primary ? lagOf([primary], !replication.leader?.replica?.error) : { message: 'This site follows no primary.' };
 };
 
 const divergence: Inspect = (replication, site) => {

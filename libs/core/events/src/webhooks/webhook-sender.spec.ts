@@ -5,7 +5,7 @@ import { jest } from '@jest/globals';
 import { encodeJson } from '@coffer/core-records';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { ManualClock, TestStore } from '@coffer/testing';
+import { ManualClock, TestStore, until } from '@coffer/testing';
 import { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
 import { DELIVERIES_MAX, DeliveryLog } from './delivery-log.ts';
@@ -77,6 +77,17 @@ describe('a webhook', () => {
       heard = () => received.length >= times && resolve();
       heard();
     });
+
+  it('ends its delay when it is told to retry', async () => {
+    const { queue, sender } = lead();
+    status = 500;
+    void sender.run();
+    await Promise.all([asked(1), send(queue, 'a')]);
+    await until(() => sender.state.attempts === 1);
+    sender.retryNow();
+    await asked(2);
+    expect(received).toEqual(['a', 'a']);
+  });
 
   it('gets each event in turn, again and again until it takes it', async () => {
     // The largest jitter takes a quarter off each pause.
