@@ -4,6 +4,7 @@ import type { LoginAuth, TokenAuth } from '@coffer/sdk';
 import { decideTtl } from '@coffer/core-engine-host';
 import type {
   Identity,
+  LiveMount,
   LoginEntity,
   LoginMount,
   LoginOrigin,
@@ -11,6 +12,7 @@ import type {
   Router,
   SecondFactor,
   TenantQuotas,
+  TokenEntry,
   TokenStore,
 } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
@@ -104,8 +106,7 @@ export async function logIn(
   const created = await tokens.create(tx, token, from.role);
   const identityPolicies = entityId === '' ? [] : await deps.identity().policiesOf(entityId, mount.namespace, tx);
   const auth = authOf(created.entry, created.token.reveal(), ttlSeconds, identityPolicies);
-  const warning = issuanceWarning(created.entry, live);
-  return { auth: withOrigin(auth, login, entity), warnings: warning ? [...warnings, warning] : warnings };
+  return { auth: withOrigin(auth, login, entity), warnings: withIssuanceWarning(warnings, created.entry, live) };
 }
 
 /** @throws RequestError where the token would be valid at no address */
@@ -133,4 +134,9 @@ function displayName({ path, namespace }: LoginMount, name: string): string {
   const whole = namespace.path === '' ? path : `${namespace.path}auth/${path}`;
   const mount = whole.replace(/\/$/, '').replaceAll('/', '-');
   return name === '' ? mount : `${mount}-${name}`;
+}
+
+function withIssuanceWarning(warnings: readonly string[], token: TokenEntry, mount: LiveMount): readonly string[] {
+  const warning = issuanceWarning(token, mount);
+  return warning ? [...warnings, warning] : warnings;
 }

@@ -1,5 +1,5 @@
 import { END_COMMANDS, isInEffect } from '@coffer/core-records';
-import { awaitsConfirmation, unconfirmedOf } from '@coffer/replication';
+import { PAUSE_MS, awaitsConfirmation, enabledSite, unconfirmedOf } from '@coffer/replication';
 import type { NodeCondition } from '../conditions/node-subject.ts';
 
 const RELEASE = END_COMMANDS['restore-hold'];
@@ -54,9 +54,11 @@ export const pauseConditions: readonly NodeCondition[] = [
         return [
           { message: 'Another site has replaced this primary.', remedy: 'Send clients there. Do not resume this one.' },
         ];
-      if (records && awaitsConfirmation(records)) return [{ message: NOT_SERVING, command: [RESUME] }];
+      const untilMs = records && enabledSite(records)?.pausedUntilMs;
+      const sinceMs = untilMs && untilMs - PAUSE_MS;
+      if (records && awaitsConfirmation(records)) return [{ message: NOT_SERVING, sinceMs, command: [RESUME] }];
       const message = 'This DR primary has restarted without a secondary: background work waits for up to 15 minutes.';
-      return isInEffect(node, 'primary-unconfirmed') ? [{ message, command: [RESUME] }] : [];
+      return isInEffect(node, 'primary-unconfirmed') ? [{ message, sinceMs, command: [RESUME] }] : [];
     },
     // Of a primary that serves clients, the health does not tell whether it is paused or was resumed.
     fromHealth: ({ data, unavailability }) =>

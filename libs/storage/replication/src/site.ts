@@ -46,7 +46,7 @@ import {
 import type { Membership, Moment } from './transitions.ts';
 
 /** How long a primary that was down counts as returning, and may hold back its background work for a secondary. */
-const PAUSE_MS = 15 * 60_000;
+export const PAUSE_MS = 15 * 60_000;
 /** How long a secondary's confirmation lasts, in milliseconds: longer than an election there. */
 const CONFIRMED_MS = 10_000;
 const NAME_LENGTH = 32;
