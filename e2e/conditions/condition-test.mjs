@@ -61,7 +61,7 @@ export function conditionTest(code, cause, setUp) {
       eventually(
         `${code} ${what} through ${node.id}`,
         async () => {
-          const output = await check(cluster, node, token);
+          const output = await check(cluster, node, token, ['-conditions-only']);
           const result = inspect(
             output,
             output.conditions.filter((one) => one.code === code),

@@ -196,13 +196,13 @@ export class Cluster {
   /** Waits until the node has joined, and unseals it. @param {number} withinMs for more data than usual */
   async unseal(node, withinMs) {
     await eventually(`${node.id} is initialised`, async () => {
-      const { body } = await call(node.url, 'GET', 'sys/seal-status');
+      const { body } = await call(node.url, 'GET', 'sys/seal-status', { ca: this.ca });
       return body.initialized;
     });
     const isUnsealed = async () => {
-      const { body } = await call(node.url, 'GET', 'sys/seal-status');
+      const { body } = await call(node.url, 'GET', 'sys/seal-status', { ca: this.ca });
       if (body.sealed === false) return true;
-      const answer = await call(node.url, 'PUT', 'sys/unseal', { body: { key: this.keys[0] } });
+      const answer = await call(node.url, 'PUT', 'sys/unseal', { body: { key: this.keys[0] }, ca: this.ca });
       if (answer.status !== 200)
         throw new Error(`sys/unseal answered ${answer.status}: ${JSON.stringify(answer.body)}`);
       return answer.body.sealed === false;

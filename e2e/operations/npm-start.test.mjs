@@ -1,6 +1,6 @@
 /** `npm start`: three nodes in one command, again and again, with a clear word where it cannot be. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { call, cleanEnvironment } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
-import { eventually, freePorts, node, root } from '../harness/program.mjs';
+import { coffer, eventually, freePorts, node, root } from '../harness/program.mjs';
 
 describe('npm start', () => {
   let data;
@@ -68,6 +68,17 @@ describe('npm start', () => {
     second.child.kill('SIGKILL');
     await second.ended;
     assert.match(second.output, /All nodes have stopped/);
+  });
+
+  it('says why the cluster is not fit for production', async (t) => {
+    const run = start();
+    t.after(() => run.child.kill('SIGINT') && run.ended);
+    await eventually('the cluster is up', () => Promise.resolve(run.output.includes('Ctrl-C')));
+    const env = { ...cleanEnvironment(), VAULT_ADDR: url(2), VAULT_TOKEN: keys().root_token };
+    const { status, stdout } = spawnSync(coffer, ['operator', 'check'], { env, encoding: 'utf8' });
+    assert.equal(status, 2, stdout);
+    for (const code of ['tls', 'audit', 'backup', 'key-shares', 'root-tokens'])
+      assert.match(stdout, new RegExp(`^FAILED +${code}: .*\\n(  .*\\n)+  Remedy: `, 'm'));
   });
 
   for (const signal of ['SIGTERM', 'SIGKILL', ...(isLong ? ['SIGINT', 'SIGHUP'] : [])])

@@ -88,5 +88,15 @@ describe('docs/getting-started/production-cluster.md', () => {
 
   it('restores into a new cluster', () => assert.match(step(9), /first\s*$/));
 
+  it('fails the production check, and passes it after the remedies', () => {
+    const [first, last] = step(10).split('exit code 2\n');
+    const open = (text) =>
+      [...text.matchAll(/^(?:FAILED|UNKNOWN) +(?!process-hardening)([\w-]+)/gm)].map(([, code]) => code);
+    assert.deepEqual(open(first).sort(), ['audit', 'backup', 'quotas', 'root-tokens'], first);
+    assert.deepEqual(open(last), ['backup'], last);
+    assert.match(last, /same device as the data[^]*^Result: passed\. Conditions: 0\./m);
+    assert.doesNotMatch(last, /A core dump would/);
+  });
+
   it('cleans up', () => assert.equal(existsSync(join(folder, 'coffer-cluster')), false));
 });

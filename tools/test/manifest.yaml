@@ -394,6 +394,7 @@ tasks:
   in-process/cluster/failover: { tier: fast, seconds: 15 }
   in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
+  in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }

@@ -1,6 +1,6 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { ForwardChannel } from '@coffer/cluster';
-import type { NodeLockout, PluginSettings, PluginSource, SizeLimits } from '@coffer/core-api';
+import type { Finding, NodeLockout, PluginSettings, PluginSource, SizeLimits } from '@coffer/core-api';
 import type { RequestsInFlight } from '@coffer/core-pipeline';
 import type {
   AutopilotOperations,
@@ -86,6 +86,14 @@ export interface NodeParts {
   readonly hasSeeds?: boolean;
   readonly inFlight: RequestsInFlight;
   readonly meter: Metrics;
+  /** What the production checks need to know of the server around the node. */
+  readonly deployment: {
+    readonly isDev: boolean;
+    readonly dataDirectory: string | undefined;
+    readonly plaintextListeners: readonly string[];
+    unauthenticatedAccess(): readonly Finding[];
+    processFindings(): readonly Finding[];
+  };
   /** When the certificates of listeners end. */
   readonly certificates?: () => readonly Reading[];
 }

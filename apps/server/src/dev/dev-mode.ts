@@ -72,6 +72,7 @@ export function devSettings(options: DevOptions): ServerSettings {
   const { pluginDirectory } = options;
   return {
     storage: kept?.storage ?? { kind: 'inmem' },
+    isDev: true,
     seals: [],
     listeners: [listener],
     // Any port will do: nobody joins.

@@ -36,8 +36,10 @@ const OWN_REQUESTS: HandlerOptions = {
   asksForCertificates: false,
 };
 
+const NO_OPENINGS: readonly ListenerOpening[] = [];
+
 /** A listener's options, with what all listeners open at the time of a request and this one does not close. */
-const withOpens = (
+export const withOpens = (
   { handler: own, closes = [] }: ListenerSettings,
   common: () => readonly ListenerOpening[],
 ): HandlerOptions => ({
@@ -65,8 +67,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   readonly #log: Log;
   readonly #clock: Clock;
   readonly #isDeferred: boolean;
-  /** `enable_unauthenticated_access`; SIGHUP replaces it. */
-  opens: readonly ListenerOpening[];
   #stopLooking: CancelTimer = () => undefined;
 
   constructor(
@@ -81,7 +81,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(WatchedImports) imports: WatchedImports,
     @Inject(GatewayLimits) limits: GatewayLimits,
   ) {
-    this.opens = settings.opens ?? [];
     this.#node = lifecycle;
     this.#inFlight = inFlight;
     this.#clock = clock;
@@ -106,7 +105,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     const sessions = settings.ui ? browserSessions(deps, node) : undefined;
     this.#own = settings.listeners.map((ofListener) => {
       const { listener, certificates, isCertificateOutdated } = ofListener;
-      const handler = withOpens(ofListener, () => this.opens);
+      const handler = withOpens(ofListener, () => settings.opens ?? NO_OPENINGS);
       return {
         listener: new Listener(
           new RequestHandler(deps, handler),

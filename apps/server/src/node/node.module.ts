@@ -20,6 +20,7 @@ import { StorageModule } from '../storage/storage.module.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
 import { certificateReadings } from '../telemetry/certificate-readings.ts';
+import { deploymentOf } from './deployment.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import { Unsealings } from './unsealings.ts';
 
@@ -111,6 +112,7 @@ function makeNode(
     hasSeeds: (settings.seeds ?? []).length > 0,
     inFlight,
     meter,
+    deployment: deploymentOf(settings),
     certificates: () => certificateReadings(settings.listeners),
   });
 }

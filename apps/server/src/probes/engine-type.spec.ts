@@ -237,11 +237,18 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `warningsKeepStatus` takes two types: warnings.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
+// `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
 const TYPE_PROBES: Readonly<
   Record<
     Exclude<
       keyof EngineType,
-      'loginRole' | 'keyPrefixes' | 'lostWrites' | 'syncSource' | 'renewsLocally' | 'warningsKeepStatus'
+      | 'loginRole'
+      | 'expiringIssuers'
+      | 'keyPrefixes'
+      | 'lostWrites'
+      | 'syncSource'
+      | 'renewsLocally'
+      | 'warningsKeepStatus'
     >,
     () => Promise<void>
   >

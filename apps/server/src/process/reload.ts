@@ -7,6 +7,8 @@ import { Listeners } from '../listeners/listeners.ts';
 import type { LogFile } from '../logging/log-file.ts';
 import { LogLevels } from '../logging/log-levels.ts';
 import { LOG, LOG_FILE } from '../logging/logging.module.ts';
+import { SETTINGS } from '../settings/settings.ts';
+import type { ServerSettings } from '../settings/settings.ts';
 
 /** One of the things that SIGHUP reads anew. */
 export interface Reloaded {
@@ -25,11 +27,12 @@ export interface ReloadableSettings {
 /** SIGHUP. Never throws. @param settings as the configuration has them now; undefined where there is none */
 export function reload(server: INestApplicationContext, settings: ReloadableSettings | undefined): Promise<void> {
   const log = server.get<Log>(LOG);
+  const running = server.get<ServerSettings>(SETTINGS);
   const parts = [
     ...(settings
       ? [
           { what: 'log level', run: () => server.get(LogLevels).configure(settings.logLevel()) },
-          { what: 'enable_unauthenticated_access', run: () => (server.get(Listeners).opens = settings.opens()) },
+          { what: 'enable_unauthenticated_access', run: () => (running.opens = settings.opens()) },
           {
             what: 'seals',
             run: () =>

@@ -69,8 +69,9 @@ export interface ServerSettings {
   readonly listeners: readonly ListenerSettings[];
   /** The ports stay closed until `Listeners.open` is called. */
   readonly defersListening?: boolean;
-  /** What all of them serve without a token, beside what each opens itself. */
-  readonly opens?: readonly ListenerOpening[];
+  /** What all of them serve without a token, beside what each opens itself. SIGHUP replaces it. */
+  opens?: readonly ListenerOpening[];
+  readonly isDev?: boolean;
   /** `host:port` of the cluster port. */
   readonly clusterListenAddress: string;
   readonly apiAddress: string;

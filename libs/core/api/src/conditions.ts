@@ -16,6 +16,8 @@ export interface Finding {
   readonly namespace?: NamespaceRef | undefined;
   /** The API path of the affected object in that namespace. A caller who is denied reading it sees no details. */
   readonly path?: string | undefined;
+  /** Only a caller who may list `path` sees the details. */
+  readonly needsList?: true;
   /** The ID of the affected node, if another node reports it. */
   readonly node?: string | undefined;
   /** The start, if it is recorded. Default: when the reporting node first saw it. */

@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { AuditService } from './audit-service.ts';
 import { auditPaths } from './audit.path.ts';
 import { auditDeviceFailing } from './audit.conditions.ts';
+import { auditCheck } from './audit.checks.ts';
 
 /** Writes each request and its answer to the audit devices. */
 export const audit = definePart({
@@ -26,6 +27,6 @@ export const audit = definePart({
   start: (service) => service.start(),
   activate: (service) => service.activate(),
   stop: (service) => service.stop(),
-  conditions: [auditDeviceFailing],
+  conditions: [auditDeviceFailing, auditCheck],
   paths: auditPaths,
 });

@@ -9,14 +9,18 @@ import type { MfaConfig } from './records.ts';
 
 /** The methods and rules that hold in a namespace: its own, and those of all namespaces above it. */
 export function configInForce(
-  tx: Transaction,
+  tx: Pick<Transaction, 'getParsed'>,
   namespaces: Namespaces,
   namespace: NamespaceRef,
 ): MaybePromise<MfaConfig> {
   return namespace.path === '' ? readConfig(tx, namespace) : withThoseAbove(tx, namespaces, namespace);
 }
 
-async function withThoseAbove(tx: Transaction, namespaces: Namespaces, namespace: NamespaceRef): Promise<MfaConfig> {
+async function withThoseAbove(
+  tx: Pick<Transaction, 'getParsed'>,
+  namespaces: Namespaces,
+  namespace: NamespaceRef,
+): Promise<MfaConfig> {
   const { path } = namespace;
   const above = await configInForce(tx, namespaces, await parentOf(namespaces, namespace));
   const own = await readConfig(tx, namespace);

@@ -80,7 +80,7 @@ export class MfaService implements SecondFactor, StepUpMfa {
   }
 
   /** The methods and rules that hold in a namespace: its own, and those of all above it. */
-  inForce(tx: Transaction, namespace: NamespaceRef): MaybePromise<MfaConfig> {
+  inForce(tx: Pick<Transaction, 'getParsed'>, namespace: NamespaceRef): MaybePromise<MfaConfig> {
     return configInForce(tx, this.#deps.namespaces(), namespace);
   }
 

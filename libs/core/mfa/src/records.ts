@@ -117,7 +117,10 @@ const keyOf = (methodId: string, entityId: string): string =>
 /** Where the keys of a folder lie. The id of a method stands for those of all its users. */
 export const keysOf = (folder: string): KeyRange => ({ from: pathOf(folder), to: `${pathOf(folder)}~` });
 
-export async function readConfig(tx: Transaction, { id }: Pick<NamespaceRef, 'id'>): Promise<MfaConfig> {
+export async function readConfig(
+  tx: Pick<Transaction, 'getParsed'>,
+  { id }: Pick<NamespaceRef, 'id'>,
+): Promise<MfaConfig> {
   const config = await tx.getParsed(placeOf(id) + CONFIG + id, parseConfig);
   return config ?? NOTHING;
 }

@@ -13,3 +13,4 @@ export { wellKnownLabels, wellKnownPath } from './well-known.ts';
 export * from './duties/mount-duties.ts';
 export * from './dependents/dependents.part.ts';
 export type * from './dependents/dependents-service.ts';
+export { pendingRotations } from './duties/mount-tasks.ts';

@@ -196,6 +196,10 @@ export class MountService implements Mounts {
     return this.#stored.entries(namespace);
   }
 
+  typeOf(entry: MountEntry): ReturnType<RunningMounts['typeOf']> {
+    return this.#running.typeOf(entry);
+  }
+
   awake(): readonly string[] {
     return this.#stored.awake();
   }

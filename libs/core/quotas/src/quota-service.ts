@@ -319,6 +319,12 @@ export class QuotaService implements Quotas {
     return (await tx.getParsed(CONFIG, parseConfig)) ?? DEFAULT_CONFIG;
   }
 
+  /** The stored quotas by type. */
+  async stored(): Promise<Readonly<Record<string, readonly (RateLimit | LeaseLimit)[]>>> {
+    const { backend } = this.#deps;
+    return { 'rate-limit': await this.rateLimits.all(backend), 'lease-count': await this.leaseLimits.all(backend) };
+  }
+
   writeConfig(tx: Transaction, config: QuotaConfig): void {
     tx.put(CONFIG, encodeJson(config));
   }

@@ -4,6 +4,7 @@ import { quotaConfigPath } from './quota-config.path.ts';
 import { QuotaService } from './quota-service.ts';
 import { rateLimitPaths } from './rate-limit.path.ts';
 import { leaseQuotaFull } from './quotas.conditions.ts';
+import { quotaCheck } from './quotas.checks.ts';
 
 /** Limits how many requests a client may send, and how many leases there are. */
 export const quotas = definePart({
@@ -24,7 +25,7 @@ export const quotas = definePart({
     service.leaseQuotas.deactivate();
   },
   stop: (service) => service.stop(),
-  conditions: [leaseQuotaFull],
+  conditions: [leaseQuotaFull, quotaCheck],
   paths: [quotaConfigPath, ...rateLimitPaths, ...leaseCountPaths],
   stages: { 'rate-limit': (service, asked) => service.judge(asked) },
 });

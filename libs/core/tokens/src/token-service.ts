@@ -59,7 +59,7 @@ import {
 import { Revocations } from './revocations.ts';
 import type { CleanUp } from './revocations.ts';
 import { RevokedTokens } from './revoked-tokens.ts';
-import { rootToken } from './root-token.ts';
+import { findRootTokens, rootToken } from './root-token.ts';
 import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
@@ -518,6 +518,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
       const entry = await this.bySaltedId(saltedId);
       if (entry) yield entry;
     }
+  }
+
+  /** The valid root tokens. There is no index of them. @throws if there are too many tokens to read in time */
+  async rootTokens(): Promise<readonly TokenEntry[]> {
+    const found = await Promise.all((await findRootTokens(this.#deps)).map(async (id) => this.bySaltedId(id)));
+    return found.filter((entry) => entry !== undefined);
   }
 
   /** Removes a namespace's index entries that lead nowhere. */

@@ -3,6 +3,7 @@ import { batchKeyPaths } from './batch-key.path.ts';
 import { createTokenEngine } from './engine/token-engine.ts';
 import { TokenService } from './token-service.ts';
 import { uiSessionPath } from './ui-session.path.ts';
+import { rootTokenCheck } from './tokens.checks.ts';
 
 /** Tokens: what every request is made with; with the mount `auth/token/`. */
 export const tokens = definePart({
@@ -57,6 +58,7 @@ export const tokens = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  conditions: [rootTokenCheck],
   paths: [...batchKeyPaths, uiSessionPath],
   mount: (service, { activity, policies, identity, router, wrapping, log }) => ({
     table: 'auth',

@@ -12,13 +12,17 @@ const FINGERPRINT_LENGTH = 22;
 export interface CheckResult {
   readonly result: 'passed' | 'failed' | 'unknown';
   readonly findings: readonly Condition[];
+  /** They tell findings apart, so that an acknowledgement covers no later one. */
+  readonly fingerprints: readonly string[];
   /** Whether it ran wherever it has to. Otherwise there may be findings that nobody has seen. */
   readonly isComplete: boolean;
 }
 
-/** Tells findings apart, so that an acknowledgement covers no later one. */
-export const fingerprint = ({ node, namespace = ROOT_NAMESPACE, path, message }: Condition): string =>
-  hash('sha256', JSON.stringify([node, namespace.id, path, message]), 'base64url').slice(0, FINGERPRINT_LENGTH);
+function fingerprint({ node, namespace, path, message }: Condition, reports: readonly NodeReport[]): string {
+  // With database storage, a node has a new ID after each start.
+  const address = reports.find((report) => report.node.nodeId === node)?.node.clusterAddress;
+  return hash('sha256', JSON.stringify([address, namespace?.id, path, message]), 'base64').slice(0, FINGERPRINT_LENGTH);
+}
 
 /** A finding for each node that should have run the check, and has not. */
 function missingReports(type: ConditionInfo, reports: readonly NodeReport[]): readonly Condition[] {
@@ -41,6 +45,7 @@ export function checkResult(type: ConditionInfo, reports: readonly NodeReport[],
   const missing = missingReports(type, reports);
   const findings = [...reported, ...missing];
   const isComplete = missing.length === 0 && reported.every(({ message }) => message !== FAILED.message);
-  if (findings.length === 0) return { result: 'passed', findings, isComplete };
-  return { result: findings.every(({ isUnknown }) => isUnknown) ? 'unknown' : 'failed', findings, isComplete };
+  const fingerprints = findings.map((one) => fingerprint(one, reports));
+  const failure = findings.every(({ isUnknown }) => isUnknown) ? 'unknown' : 'failed';
+  return { result: findings.length === 0 ? 'passed' : failure, findings, fingerprints, isComplete };
 }

@@ -3,7 +3,7 @@ import { coreContext } from '@coffer/core-authorizer';
 import { conditionShape } from '@coffer/core-system';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
-import { checkResult, fingerprint } from './check-results.ts';
+import { checkResult } from './check-results.ts';
 import type { CheckResult } from './check-results.ts';
 import type { ClusterConditions } from './cluster-conditions.ts';
 import { CONDITION_TYPES } from './condition-types.ts';
@@ -49,9 +49,10 @@ function checkNamed(code: string | undefined, within: NamespaceRef): ConditionIn
   throw badRequest(`code: must be a production check of this namespace: ${checks.map((one) => one.code).join(', ')}`);
 }
 
-function covers({ data, fingerprints }: Acknowledgement, { findings }: CheckResult, nowMs: number): boolean {
-  if (findings.length === 0 || (data.expires_at !== null && Date.parse(data.expires_at) <= nowMs)) return false;
-  return new Set(findings.map(fingerprint)).isSubsetOf(new Set(fingerprints));
+function covers({ data, fingerprints }: Acknowledgement, checked: CheckResult, nowMs: number): boolean {
+  if (checked.result === 'passed' || (data.expires_at !== null && Date.parse(data.expires_at) <= nowMs)) return false;
+  const accepted = new Set(fingerprints);
+  return checked.fingerprints.every((one) => accepted.has(one));
 }
 
 async function readChecks(cluster: ClusterConditions, context: RequestContext): Promise<Infer<typeof checkShape>[]> {
@@ -91,9 +92,10 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
         const type = checkNamed(code, within);
         if (reason.trim() === '' || reason.length > REASON_LENGTH_MAX)
           throw badRequest(`reason: must have 1 to ${String(REASON_LENGTH_MAX)} characters`);
-        const { findings, isComplete } = checkResult(type, await cluster.collect({ kind: 'checks', within }), within);
+        const reports = await cluster.collect({ kind: 'checks', within });
+        const { result, fingerprints, isComplete } = checkResult(type, reports, within);
         if (!isComplete) throw badRequest('code: the check did not complete, so its findings are not known');
-        if (findings.length === 0) context.warn('The check passes, so there is no finding to acknowledge.');
+        if (result === 'passed') context.warn('The check passes, so there is no finding to acknowledge.');
         const token = coreContext(context).principal?.token;
         const data = {
           reason,
@@ -102,7 +104,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
           acknowledged_at: new Date(nowMs).toISOString(),
           expires_at: ttl === 0 ? null : new Date(nowMs + ttl * 1000).toISOString(),
         };
-        view.putJson(keyOf(type), { data, fingerprints: findings.map(fingerprint) } satisfies Acknowledgement);
+        view.putJson(keyOf(type), { data, fingerprints } satisfies Acknowledgement);
       },
     },
     delete: {

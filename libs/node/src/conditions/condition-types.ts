@@ -10,9 +10,17 @@ import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
 import { pauseConditions } from '../replication/pause.conditions.ts';
 import { snapshotPaused } from '../snapshots/snapshot-pause.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
+import { deploymentChecks } from '../deployment.checks.ts';
+import { mountChecks } from '../mounts.checks.ts';
+import { sealChecks } from '../seals/seal.checks.ts';
+import { backupCheck } from '../snapshots/backup.checks.ts';
 import type { NodeCondition } from './node-subject.ts';
 
 export const NODE_CONDITIONS: readonly NodeCondition[] = [
+  ...deploymentChecks,
+  backupCheck,
+  ...sealChecks,
+  ...mountChecks,
   ...sealConditions,
   ...linkConditions,
   snapshotFailing,

@@ -53,8 +53,8 @@ export async function evaluate(
     }
   }
 
-  // The core's services run no background work on a secondary.
-  const runsServices = leads && life.replication?.isWritable !== false;
+  // The core's services run no background work on a secondary. Checks read its replicated data.
+  const runsServices = leads && (query.kind === 'checks' || life.replication?.isWritable !== false);
   const conditions = await Promise.all([
     ...NODE_CONDITIONS.map((type) => detect(type, subject, leads)),
     ...(services ? PART_CONDITIONS.map((type) => detect(type, services, runsServices)) : []),

@@ -21,7 +21,8 @@ export function visibleConditions(conditions: readonly Condition[], context: Req
     if (isUnknown && path === undefined && namespace.path === '') return [{ ...condition, namespace: own }];
     if (!isWithin(namespace, own)) return [];
     const isGranted = namespace.id === own.id || permits(caller, { namespace, path: route, operation: 'read' });
-    if (isGranted && !(path && forbids(caller, { namespace, path, operation: 'read' }))) return [condition];
+    const mayList = !condition.needsList || permits(caller, { namespace, path: path ?? '', operation: 'list' });
+    if (isGranted && mayList && !(path && forbids(caller, { namespace, path, operation: 'read' }))) return [condition];
     return [{ type, isUnknown, namespace: own, message: 'Your token may not see the details.' }];
   });
 }

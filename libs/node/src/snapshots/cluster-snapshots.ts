@@ -87,6 +87,7 @@ export interface NodeSnapshots extends SnapshotOperations, SnapshotReader {
     start(storage: ScheduleStorage): void;
     stop(): void;
     readonly isPaused: SnapshotScheduler['isPaused'];
+    names(): Promise<readonly string[]>;
     readonly figures: ScheduleFigures;
     failingNames(): Promise<readonly string[]>;
   };

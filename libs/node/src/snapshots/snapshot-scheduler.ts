@@ -113,6 +113,11 @@ export class SnapshotScheduler implements SnapshotSchedules {
       .catch((error: unknown) => this.#deps.log.error('failed to read the snapshot schedules', { error }));
   }
 
+  async names(): Promise<readonly string[]> {
+    await this.#loads.drain();
+    return [...this.#running.keys()];
+  }
+
   status(name: string): ScheduleStatus | undefined {
     const running = this.#running.get(name);
     if (!running) return undefined;

@@ -214,6 +214,8 @@ export interface EngineType<E = unknown> {
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */
   readonly syncSource?: SyncSource;
+  /** For `operator check`: the CAs in use that expire before a time. Ignored in an external plugin. */
+  expiringIssuers?(view: ReadableView, beforeMs: number): Promise<readonly { path: string; endMs: number }[]>;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */
   forOptions?(options: Readonly<Record<string, string>>): EngineType;
   /** Before a mount comes to be. @throws RequestError for options that nothing of this type serves */

@@ -1,10 +1,10 @@
-import { NO_JITTER, assert, backoffMs, loopShare, whenReady } from '@coffer/kernel';
+import { NO_JITTER, assert, backoffMs, loopShare, mapInSlices, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
 import { MountView, encodeJson, isInEffect, isRotation, parseFrozen, pauseOf } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
-import type { StorageView, Tasks } from '@coffer/sdk';
+import type { EngineType, StorageView, Tasks } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { dutiesPrefixOf } from './duty-keys.ts';
 import { isInterrupted } from './is-interrupted.ts';
@@ -263,3 +263,19 @@ export class MountTasks implements Tasks {
 }
 
 const parseTask = (bytes: Uint8Array): StoredTask => parseFrozen(bytes) as StoredTask;
+
+/** The times, in order, for which a mount's imminent rotations were scheduled. A retry is always imminent. */
+export async function pendingRotations(
+  barrier: Pick<Transaction, 'keys' | 'getParsed'>,
+  uuid: string,
+  { taskTypes = [] }: EngineType,
+  nowMs: number,
+): Promise<readonly number[]> {
+  const kinds = taskTypes.filter(isRotation).map(({ kind }) => kind);
+  if (kinds.length === 0) return [];
+  const index = new DueIndex(`${dutiesPrefixOf(uuid)}due/`);
+  const keys = await barrier.keys({ from: index.prefix, to: index.prefix + dueTime(nowMs + 2 * PAUSE_MS_MAX) });
+  const ids = keys.map((key) => index.nameOf(key)).filter((id) => kinds.includes(MountTasks.kindOf(id)));
+  const tasks = await mapInSlices(ids, (id) => barrier.getParsed(`${dutiesPrefixOf(uuid)}task/${id}`, parseTask));
+  return tasks.flatMap((task) => task?.wantedMs ?? []).sort((a, b) => a - b);
+}

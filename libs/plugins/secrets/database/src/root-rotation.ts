@@ -19,6 +19,14 @@ export const activeRotation = (connection: Connection | undefined): Rotation | u
 /** Changes the password of a connection's own user when it is due. */
 export const rootRotation = defineTask('connection', {
   work: 'rotation',
+  async unscheduled(view): Promise<readonly string[]> {
+    const paths: string[] = [];
+    for (const name of await connections.list(view)) {
+      const connection = await connections.get(view, name);
+      if (connection?.details.password && !activeRotation(connection)) paths.push(`config/${name}`);
+    }
+    return paths;
+  },
   async run(database: Database, name: string, { dueMs, signal }): Promise<void> {
     const { mount } = database;
     const rotation = activeRotation(await connections.get(mount.view, name));

@@ -13,6 +13,7 @@ import { estConfigPath } from './est/config.path.ts';
 import { estPaths } from './est/est.path.ts';
 import { expiringPath } from './inventory/expiring.path.ts';
 import { importPath, tidiedCertificatePath } from './issuers/import.path.ts';
+import { expiringIssuers } from './issuers/expiring-issuers.ts';
 import { importIssuerPaths } from './issuers/import-issuer.path.ts';
 import { intermediatePaths } from './issuers/intermediates.path.ts';
 import { certificateSecret, issuePaths } from './issuing/issue.path.ts';
@@ -83,6 +84,7 @@ export class PkiEngine implements EngineType<Pki> {
     ...scepPaths,
   ];
   readonly secretTypes = [certificateSecret];
+  readonly expiringIssuers = expiringIssuers;
   readonly keyPrefixes = ['key/', 'issuer/'];
   readonly taskTypes = [
     renewingLists,

@@ -191,6 +191,10 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
   return {
     ...task,
     describeStatus,
+    async unscheduled(view): Promise<readonly string[]> {
+      const config = await spec.configOf(view);
+      return config && spec.hasCredential(config) && !activeRotation(config) ? [''] : [];
+    },
     async reschedule({ mount }, { view, warn }, before, after): Promise<void> {
       const rotation = activeRotation(after);
       if (after?.rootRotation && !after.rotationIsDisabled && !rotation)

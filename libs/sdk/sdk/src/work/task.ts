@@ -1,8 +1,8 @@
 import { assert } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountContext } from '../engine.ts';
-import type { StorageView } from '../storage-view.ts';
 import type { BackgroundWork } from './work-kind.ts';
+import type { ReadableView, StorageView } from '../storage-view.ts';
 
 /** One attempt at a task. */
 export interface TaskRun {
@@ -29,6 +29,11 @@ export interface TaskType<E> {
   readonly runsDuringClockHold?: true;
   /** The earlier form of `work: 'rotation'`. */
   readonly rotates?: true;
+  /**
+   * For `operator check`: the paths of root credentials that it could rotate, but that have no active schedule; '' for
+   * the mount's only one. Ignored in an external plugin.
+   */
+  readonly unscheduled?: (view: ReadableView) => Promise<readonly string[]>;
 }
 
 export interface DefinedTask<E> extends TaskType<E> {
