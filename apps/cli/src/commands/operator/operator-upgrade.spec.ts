@@ -40,6 +40,7 @@ describe('operator upgrade check', () => {
       { ...EMPTY, 'sys/seal-status': { version: '1.21.0+coffer.0.5.0', type: 'pkcs11' } },
       /already has the security/,
     ],
+    [0, { ...POLICY, 'sys/compatibility': { enabled: false } }, /ops +sudo-paths.*upgrade does not change/s],
     [2, LOW_ON_SPACE, /Node a will be below/],
     [2, POLICY, /root +policy +ops +sudo-paths .* deny the access to sys\/pprof/],
     [1, { ...POLICY, 'sys/mounts': new Error('connection reset') }, /ops.*incomplete.*sys\/mounts +connection reset/s],

@@ -62,6 +62,8 @@ function printReport(
         ? 'The findings below hold with and without the setting.'
         : 'No stored object depends on the setting.',
     );
+  if (objects.length > 0 && enabled === false)
+    print.line('\nThe setting is already off, so an upgrade does not change these. The exit code does not count them.');
   if (objects.some(({ type }) => type === 'policy pair'))
     print.line('\nA policy pair matters only if one token has both policies.');
   if (affected.length > 0) printSecurityFixes(affected, print);
@@ -93,7 +95,7 @@ export const upgradeCheck: Command = {
   name: 'operator upgrade check',
   synopsis: 'Lists the objects that the compatibility setting or security fixes affect',
   usage: '[options]',
-  help: 'Reports whether the server keeps the behavior of 0.3, and lists each policy and role whose meaning depends on that, with a remedy. Reads the namespace and all below it, and changes nothing. Exits with 0 if there is no such object, 2 if there are some, and 1 if something could not be read.\n\nIt also lists the policies that the security fixes of 0.5.0 and 0.6.0 affect. Those do not change the exit code.\n\nWith Raft storage, it asks each voter for its free space, and exits with 2 if one falls below the disk reserve.\n\n    $ vault operator upgrade check',
+  help: 'Reports whether the server keeps the behavior of 0.3, and lists each policy and role whose meaning depends on that, with a remedy. Reads the namespace and all below it, and changes nothing. Exits with 0 if there is no such object or the setting is already off, 2 otherwise, and 1 if something could not be read.\n\nIt also lists the policies that the security fixes of 0.5.0 and 0.6.0 affect. Those do not change the exit code.\n\nWith Raft storage, it asks each voter for its free space, and exits with 2 if one falls below the disk reserve.\n\n    $ vault operator upgrade check',
   http: true,
   output: 'format',
   setupFailureCode: 1,
@@ -112,7 +114,8 @@ export const upgradeCheck: Command = {
       printDiskReserve(disks, print);
     }
     if (!report.complete) return 1;
-    return report.objects.length > 0 || disks.nodes.some(lacksSpace) ? 2 : 0;
+    const dependsOnSetting = report.objects.length > 0 && report.compatibility.enabled !== false;
+    return dependsOnSetting || disks.nodes.some(lacksSpace) ? 2 : 0;
   },
 };
 
