@@ -8,8 +8,10 @@ import { INTEGRITY_KEY, META_KEY } from './disk-keys.ts';
 import { readManifest } from './files/manifest-file.ts';
 import { readSynced } from './files/synced-file.ts';
 import { missingFile, progressOf } from './files/verify-files.ts';
+import { readControlRecords, type ControlRecords } from './integrity/control-records.ts';
+import { encodeIntegrity } from './integrity/integrity.codec.ts';
 import { loadDisk, type Found } from './load-disk.ts';
-import { CHUNK_KEYS, LogStore } from './log-store.ts';
+import { CHUNK_KEYS, chunkKey, LogStore } from './log-store.ts';
 import { decodeMeta, encodeMeta } from './meta.codec.ts';
 import type { Level } from './open-level.ts';
 import { readRange } from './read-range.ts';
@@ -45,11 +47,37 @@ export async function salvage(
   // An obsolete table may hold records whose tombstones are gone.
   const live = manifest && !missingFile(manifest, synced, names) ? manifest.tables : names.filter(isTable);
   await copyNewest(folder, [...live, ...names.filter(isWal)], db);
-  const verified = synced && (await verifyDatabase(db, { batchMin: synced.batch }).catch(unlessCorrupt));
+  const verified = synced && (await verifyNeeded(db, synced.batch).catch(unlessCorrupt));
   const hasWal = names.some(isWal) || (manifest !== undefined && manifest.wal === synced?.emptyWal);
   const isComplete = hasWal && progressOf(synced, names).isCurrent && verified?.expected !== undefined;
   if (!isComplete) await acceptAsFound(db, lossMarks);
   return { ...(await loadDisk(db, nodeId, 0)), isComplete };
+}
+
+/**
+ * Verifies a database, if need be without the applied log entries, for which the state's digest vouches. The loss of a
+ * later entry still shows, as a gap or a missing end. @throws StorageError `corrupt`
+ */
+async function verifyNeeded(db: Level, batchMin: number): Promise<ControlRecords | undefined> {
+  const whole = await verifyDatabase(db, { batchMin }).catch(unlessCorrupt);
+  const { meta, expected } = readControlRecords((key) => db.getSync(key), batchMin);
+  if (whole || !expected) return whole;
+  const { applied, appliedTerm } = meta;
+  const cutMeta = encodeMeta({ ...meta, cut: applied, cutTerm: appliedTerm });
+  const batch = db.batch().put(META_KEY, cutMeta);
+  for await (const chunks of readRange(db, CHUNK_KEYS)) {
+    for (const [key, chunk] of chunks) {
+      const entries = (await Promise.resolve(chunk).then(decodeChunk).catch(unlessCorrupt)) ?? [];
+      const later = entries.filter(({ index }) => index > applied);
+      if (later.length > 0 && later.length === entries.length) continue;
+      batch.del(key);
+      // A chunk that a later leader replaced may have come back.
+      if (later[0]?.term === appliedTerm && !db.getSync(chunkKey(applied + 1)))
+        new LogStore(() => undefined, applied, appliedTerm).append(later, batch);
+    }
+  }
+  await batch.put(INTEGRITY_KEY, encodeIntegrity({ ...expected, meta: cutMeta })).write({ sync: true });
+  return verifyDatabase(db, { batchMin });
 }
 
 async function copyNewest(folder: string, names: readonly string[], db: Level): Promise<void> {
@@ -67,7 +95,8 @@ async function copyNewest(folder: string, names: readonly string[], db: Level): 
   }
 }
 
-async function versionsIn(folder: string, name: string): Promise<readonly Version[]> {
+/** What can be read of a table or a write-ahead log. */
+export async function versionsIn(folder: string, name: string): Promise<readonly Version[]> {
   if (isTable(name)) {
     const file = await open(join(folder, name));
     return readableVersions(file).finally(() => file.close());

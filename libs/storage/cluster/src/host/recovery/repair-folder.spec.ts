@@ -1,8 +1,9 @@
-import { cp, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
-import { editDatabase, filesOf, flipIn } from '../../disk/damage.fixture.ts';
+import { editDatabase, filesOf, flipBit, flipIn } from '../../disk/damage.fixture.ts';
 import { databaseFiles } from '../../disk/files/database-files.ts';
+import { LevelDisk } from '../../disk/level-disk.ts';
 import { epochOf, put, read, TestCluster } from '../test-cluster.fixture.ts';
 import { emptyFolder, rebuildFolder, type RepairedFolder } from './repair-folder.ts';
 import { verifyFolder } from './verify-folder.ts';
@@ -49,6 +50,36 @@ describe('rebuilding', () => {
     for (const file of await filesOf(path, /^(MANIFEST|CURRENT)/)) await rm(file);
     expect(await rebuildFolder(folder, false)).toMatchObject({ isComplete: true, records: 2 });
     expect(await (await cluster.restart('a')).list('')).toEqual(['policy', 'whole']);
+  });
+
+  /** Damages an applied entry, and leaves the second of two entries that were appended together unapplied. */
+  async function damageLog(): Promise<number> {
+    const disk = await LevelDisk.open(path, 'a');
+    const { applied, appliedTerm: term } = disk;
+    await disk.commit({ entries: [1, 2].map((n) => ({ kind: 'empty', term, index: applied + n })) });
+    disk.apply(applied + 1, term, []);
+    await disk.commit({ entries: [{ kind: 'data', term, index: applied + 3, data: Buffer.from('UNAPPLIED') }] });
+    await disk.close();
+    const reopened = await LevelDisk.open(path, 'a');
+    await reopened.checks.files.finish(reopened.checks.syncedBatch);
+    await reopened.close();
+    const [table = ''] = await filesOf(path, /\.ldb$/);
+    await flipBit(table, (await readFile(table)).indexOf('POLICY'));
+    return applied + 3;
+  }
+
+  it('loses nothing with a damaged log entry that was applied', async () => {
+    const last = await damageLog();
+    expect(await rebuildFolder(folder, false)).toMatchObject({ isComplete: true, records: 2 });
+    const disk = await LevelDisk.open(path, 'a');
+    await disk.close();
+    expect([disk.log.firstIndex(), disk.log.lastIndex()]).toEqual([last - 1, last]);
+  });
+
+  it('counts a damaged log entry that was not applied as a loss', async () => {
+    await damageLog();
+    await flipIn(path, 'UNAPPLIED');
+    await expect(rebuildFolder(folder, false)).rejects.toThrow('add -accept-data-loss');
   });
 
   it.each([
