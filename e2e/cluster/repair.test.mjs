@@ -51,7 +51,10 @@ it('repairs a damaged leader, loses no write, and ends with three equal digests'
     if (at >= 0) flipBit(table, at + 3);
   }
   const failed = await cluster.request(node, 'GET', 'kv/~victim');
-  assert.deepEqual([failed.status, failed.body.errors], [500, ['stored data is corrupt: see the server log']]);
+  assert.deepEqual(
+    [failed.status, failed.body.errors],
+    [500, ['stored data is corrupt: see the server log (condition: storage-damaged)']],
+  );
   await eventually('it hands over', async () => (await call(node.url, 'GET', 'sys/health')).status === 474);
   assert.equal((await served(cluster, node, 'GET', 'kv/~victim')).body.data.value, 'intact');
   assert.equal((await fetch(`${node.url}/health/live`)).status, 200);

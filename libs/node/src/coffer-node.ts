@@ -14,6 +14,7 @@ import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
 import type { Backend, HaState } from '@coffer/storage';
 import { SigningCheck } from './cluster/signing-check.ts';
+import { conditionOfStatus } from './cluster/storage.conditions.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
@@ -265,6 +266,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   knowsTime(): boolean {
     return this.#parts.ha.knowsTime?.() ?? true;
+  }
+
+  storageCondition(): string | undefined {
+    return conditionOfStatus(this.storageTrouble()?.status);
   }
 
   isDamaged(): boolean {

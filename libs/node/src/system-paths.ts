@@ -40,6 +40,7 @@ import { recoverPaths } from '@coffer/core-secrets';
 import { withEffect } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { DecryptionCheck } from './integrity/decryption-check.ts';
+import { nameRecords } from './integrity/name-records.ts';
 import type { NodeParts } from './node-parts.ts';
 import { ProcessProfiles } from './monitoring/process-profiles.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
@@ -94,7 +95,7 @@ export function systemPaths(
   services: () => NodeServices,
   parts: SystemParts,
 ): readonly PathDeclaration<unknown>[] {
-  const { raft, systemTtl } = parts;
+  const { systemTtl } = parts;
   const mounts = (): NodeServices['mounts'] => services().mounts;
   const hasServingSites = (): boolean => node.performanceMode?.() === 'primary';
   const managedKeys = (): NodeServices['managedKeys'] => services().managedKeys;
@@ -111,24 +112,7 @@ export function systemPaths(
     ...mountPaths('secret', mountDeps),
     ...mountPaths('auth', mountDeps),
     ...remountPaths({ mounts, namespaces: readers.namespaces }),
-    ...(raft
-      ? [
-          ...withEffect('site', raftPaths(raft)),
-          ...withEffect(
-            'site',
-            raftStatusPaths(
-              raft,
-              () => services().audit.figures.freeBytes,
-              () => parts.decryptionCheck?.status,
-            ),
-          ),
-          ...withEffect(
-            'site',
-            raftVerifyPaths(raft, () => parts.decryptionCheck?.status),
-          ),
-          ...withEffect('site', autopilotPaths(raft)),
-        ]
-      : []),
+    ...storagePaths(services, parts),
     ...snapshotPaths(services, parts),
     ...withEffect(
       'ordinary',
@@ -153,6 +137,18 @@ export function systemPaths(
     ...partPaths(node, parts),
     ...pathsOfParts(services),
   ].map((path) => ({ ...path, rootNamespaceOnly: path.rootNamespaceOnly ?? true }));
+}
+
+function storagePaths(services: () => NodeServices, parts: SystemParts): readonly PathDeclaration<unknown>[] {
+  const { raft } = parts;
+  if (!raft) return [];
+  const decryption = (): DecryptionCheck['status'] => parts.decryptionCheck?.status;
+  return withEffect('site', [
+    ...raftPaths(raft),
+    ...raftStatusPaths(raft, () => services().audit.figures.freeBytes, decryption),
+    ...raftVerifyPaths(raft, decryption, (keys, context) => nameRecords(keys, services(), context)),
+    ...autopilotPaths(raft),
+  ]);
 }
 
 function snapshotPaths(services: () => NodeServices, parts: SystemParts): readonly PathDeclaration<unknown>[] {

@@ -3,6 +3,7 @@ export * from './network/repeated-headers.ts';
 export * from './network/without-port.ts';
 export * from './network/allowed-redirect.ts';
 export * from './assert.ts';
+export * from './is-corrupt.ts';
 export * from './caching/bounded-cache.ts';
 export * from './scheduling/busy-share.ts';
 export * from './bytes/byte-reader.ts';

@@ -2262,12 +2262,15 @@ type SysReadStorageRaftVerifyResult = Envelope & {
     readonly start_time: string;
     readonly cluster_id?: string;
     readonly index?: number;
+    readonly undecryptable_objects?: readonly string[];
     readonly servers: readonly {
       readonly node_id: string;
       readonly leader: boolean;
       readonly status: string;
       readonly digest: string;
       readonly error: string;
+      readonly damaged_records?: number;
+      readonly damaged_objects?: readonly string[];
       readonly repairable: boolean;
       readonly repair_risk: string;
     }[];

@@ -2,6 +2,7 @@ import { BarrierError } from '@coffer/barrier';
 import { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { ForwardFailure } from './forward-failure.ts';
+import type { NodeStatus } from './node-status.ts';
 
 /** What the client is told of a failure; the failure itself goes to the log as the cause. */
 export function classify(error: unknown): RequestError {
@@ -17,6 +18,16 @@ export function classify(error: unknown): RequestError {
   }
   if (error instanceof ForwardFailure) return ofForwarding(error);
   return new RequestError('internal', undefined, { cause: error });
+}
+
+/** Names the condition of the node's storage in an error that it causes. `sys/health` tells it to everyone. */
+export function withStorageCondition(error: RequestError, node: Pick<NodeStatus, 'storageCondition'>): RequestError {
+  const { code, message, cause, retryAfterSeconds } = error;
+  const isOfStorage = cause instanceof StorageError && (cause.code === 'corrupt' || cause.code === 'disk');
+  const condition = error.status >= 500 && (isOfStorage || code === 'standby') && node.storageCondition?.();
+  if (!condition) return error;
+  const options = { cause, ...(retryAfterSeconds && { retryAfterSeconds }) };
+  return new RequestError(code, `${message} (condition: ${condition})`, options);
 }
 
 function ofForwarding(error: ForwardFailure): RequestError {

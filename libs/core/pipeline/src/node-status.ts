@@ -129,6 +129,8 @@ export interface NodeStatus {
   readonly knowsCompatibility?: () => boolean;
   /** Whether this node may say by its clock that a token has ended; otherwise the active one does. */
   readonly knowsTime?: () => boolean;
+  /** The code of the condition for this node's `storage_status`, if that makes requests fail. */
+  readonly storageCondition?: () => string | undefined;
   /** See `HaCoordinator.isDamaged`. */
   readonly isDamaged?: () => boolean;
   /** Resolves when the HA state may have changed, at the latest after `waitMs` milliseconds. */

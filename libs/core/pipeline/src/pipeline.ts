@@ -5,7 +5,7 @@ import { wellKnownPath } from '@coffer/core-mounts';
 import { RequestError, wantsDetails } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
 import type { HaState } from '@coffer/storage';
-import { classify } from './classify-error.ts';
+import { classify, withStorageCondition } from './classify-error.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
 import { withInferredDetails } from './inferred-details.ts';
@@ -284,7 +284,7 @@ export class Pipeline {
       else if (told.code !== 'mistake' && this.#isNews(request, passage, told)) log.error('request failed', fields);
       else log.debug('request failed', fields);
     }
-    return render(request, { kind: 'failed', error: told });
+    return render(request, { kind: 'failed', error: withStorageCondition(told, this.#context.node) });
   }
 
   /** These come in bursts: one warning per code and mount type every ten seconds, and the rest at debug level. */

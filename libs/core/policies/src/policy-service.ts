@@ -1,10 +1,9 @@
-import { BoundedCache, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
+import { BoundedCache, isCorrupt, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, foldName, legacy200, policyName } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, Warn } from '@coffer/sdk';
 import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
-import { BarrierError } from '@coffer/barrier';
 import type {
   Acl,
   Identity,
@@ -171,7 +170,7 @@ export class PolicyService implements PolicyStore {
     try {
       return (await this.#load(namespaceId, name)) !== undefined;
     } catch (error) {
-      if (error instanceof BarrierError && error.code === 'corrupt') return true;
+      if (isCorrupt(error)) return true;
       throw error;
     }
   }
@@ -190,7 +189,11 @@ export class PolicyService implements PolicyStore {
     const { rules } = parsePolicy(name, write.text);
     if (write.expiresMs && write.expiresMs <= this.#deps.clock.nowMs())
       throw badRequest('refusing to update policy as expiration time has already elapsed');
-    const before = await this.#read(tx, namespace.id, name);
+    const before = await this.#read(tx, namespace.id, name).catch((error: unknown): undefined => {
+      // The version of a damaged policy is unknown, so no check-and-set can pass.
+      if (!isCorrupt(error) || write.cas !== undefined) throw error;
+      write.warn?.('the stored policy was damaged: it was replaced, and its version starts again at 1');
+    });
     checkAndSet(before, write.cas, write.casRequired ?? false);
     const after: StoredPolicy = {
       name,

@@ -19,8 +19,8 @@ const statusCondition = ({ statuses, ...info }: StatusCondition): NodeCondition 
       status in statuses ? { message: `Storage status "${status}": ${error}.`, remedy: statuses[status] } : undefined,
   });
 
-export const storageConditions: readonly NodeCondition[] = [
-  statusCondition({
+const BY_STATUS: readonly StatusCondition[] = [
+  {
     code: 'no-leader',
     effect: 'Requests to the node fail with 503.',
     remedy:
@@ -28,8 +28,8 @@ export const storageConditions: readonly NodeCondition[] = [
       'If most voters are lost for good, follow the runbook.',
     runbook: 'operations/runbooks.md#lost-quorum',
     statuses: { 'no-leader': undefined },
-  }),
-  statusCondition({
+  },
+  {
     code: 'storage-failing',
     effect: 'The node cannot write. Unless another node can, requests wait or fail.',
     remedy: "Repair the volume or the database: the node's log has the error.",
@@ -41,15 +41,15 @@ export const storageConditions: readonly NodeCondition[] = [
       slow: "Reduce the database's load, or the latency to it. Do not restart the node.",
       'read-only': "Check the database's free space, its user's privileges, and that it is the primary.",
     },
-  }),
-  statusCondition({
+  },
+  {
     code: 'storage-damaged',
     effect: 'The node will not start again. Unless an intact node leads, snapshots and reads of damaged records fail.',
     remedy: 'Do not restart the node. "coffer operator raft verify" names the damaged records, and the way to repair.',
     runbook: 'operations/runbooks.md#the-data-on-disk-is-corrupt',
     statuses: { damaged: undefined },
-  }),
-  statusCondition({
+  },
+  {
     code: 'storage-rolled-back',
     effect: 'Acknowledged writes may be lost, including revocations. With Raft, the node does not serve or vote.',
     remedy: 'Start and unseal the other nodes. The node then rejoins, unless its status says that it cannot.',
@@ -59,7 +59,15 @@ export const storageConditions: readonly NodeCondition[] = [
       diverged: "Back up this node's storage directory. Then follow the runbook to keep its data, or the others'.",
       'went-back': 'Find out who restored the database, and repeat the lost revocations. Then restart the node.',
     },
-  }),
+  },
+];
+
+/** See `NodeStatus.storageCondition`. */
+export const conditionOfStatus = (status = ''): string | undefined =>
+  status === 'went-back' ? undefined : BY_STATUS.find(({ statuses }) => status in statuses)?.code;
+
+export const storageConditions: readonly NodeCondition[] = [
+  ...BY_STATUS.map(statusCondition),
   {
     code: 'disk-nearly-full',
     severity: 'critical',

@@ -91,7 +91,7 @@ export class DecryptionCheck {
     });
     signal.throwIfAborted();
     const { records, failed, notChecked, failedKeys: keys } = report;
-    this.#status = { status: statusOf(report), counts: { records, failed, notChecked } };
+    this.#status = { status: statusOf(report), counts: { records, failed, notChecked }, keys };
     if (failed > 0) log.error('stored records do not decrypt: keep your earlier backups', { records, failed, keys });
     else if (notChecked > 0) log.warn('no configured seal decrypts some stored records', { records: notChecked });
     else log.info('all stored records decrypt', { records });

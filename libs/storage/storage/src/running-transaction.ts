@@ -1,4 +1,4 @@
-import { isPromise, loopShare, whenReady } from '@coffer/kernel';
+import { isCorrupt, isPromise, loopShare, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Backend, KeyRange, ListOptions, WriteOp } from './backend.ts';
 import { inRange } from './change-record.ts';
@@ -83,7 +83,13 @@ export class RunningTransaction implements PendingCommit {
 
   async storedSize(key: string): Promise<number | undefined> {
     await this.#noteKey(key);
-    return this.#backend.sizeOf ? this.#backend.sizeOf(key) : (await this.#backend.get(key))?.length;
+    try {
+      return this.#backend.sizeOf ? await this.#backend.sizeOf(key) : (await this.#backend.get(key))?.length;
+    } catch (error) {
+      // A quota must not keep a damaged record from being replaced or deleted.
+      if (isCorrupt(error)) return 0;
+      throw error;
+    }
   }
 
   /** The committed value, not decrypted. */

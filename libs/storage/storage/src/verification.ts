@@ -13,6 +13,8 @@ export interface VerifiedServer {
   readonly digest: string;
   /** What is damaged, or why that is unknown. */
   readonly error: string;
+  /** Of a damaged member that could tell: the number of its damaged records, and the first of their keys. */
+  readonly damaged?: { readonly count: number; readonly keys: readonly string[] } | undefined;
   /** Why it would be unsafe to replace its data with the leader's now. */
   readonly repairRisk: string;
 }

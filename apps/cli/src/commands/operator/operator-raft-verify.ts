@@ -1,3 +1,4 @@
+import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
 import { titledTable } from '../../output/table.ts';
@@ -28,11 +29,15 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   failed: 'Verification failed. See docs/operations/runbooks.md, "The data on disk is corrupt".',
 };
 
+const LOCAL_REPAIR =
+  'No intact member is left. Before you stop a node, rewrite or delete each damaged object, and save a snapshot.\n' +
+  'Then stop it, run "coffer operator raft repair -local" with its -config, and start it.';
+
 export const raftVerifyCommand: Command = {
   name: 'operator raft verify',
   synopsis: 'Verifies the stored data of all Raft members',
   usage: '[options]',
-  help: 'Has each member check all of its files and records, and compares their digests. The cluster keeps serving. The exit code is 0 only if every member is intact and all digests are equal.\n\n    $ vault operator raft verify',
+  help: 'Has each member check all of its files and records, and compares their digests. It names the damaged secrets and policies. The cluster keeps serving. The exit code is 0 only if every member is intact and all digests are equal.\n\n    $ vault operator raft verify',
   http: true,
   output: 'format',
   flags: [drTokenFlag],
@@ -40,10 +45,12 @@ export const raftVerifyCommand: Command = {
   async run(context) {
     const { print } = context;
     const verification = await verifyCluster(context);
-    const { status, servers } = verification;
+    const { status, servers, undecryptable_objects: undecryptable } = verification;
     if (!print.value(verification)) {
       const rows = servers.map((server) => [server.node_id, String(server.leader), server.status, server.digest]);
       const problems = servers.filter((server) => server.status !== 'intact').map(problemText);
+      if (undecryptable) problems.push(listed('Records did not decrypt. Rewrite or delete them.', undecryptable));
+      if (servers.every((server) => server.status === 'damaged')) problems.push(LOCAL_REPAIR);
       const summary = SUMMARIES[status] ?? 'The result is unknown: not all members could be checked.';
       print.line([titledTable(['Node', 'Leader', 'Status', 'Digest'], rows), ...problems, summary].join('\n\n'));
     }
@@ -51,7 +58,15 @@ export const raftVerifyCommand: Command = {
   },
 };
 
-function problemText({ node_id, error, repairable, repair_risk }: Verification['servers'][number]): string {
-  const repair = repairable ? 'It is safe to repair it from the others.' : `Do not empty it: ${repair_risk}.`;
-  return `${node_id}: ${error || 'its digest is not that of most members'}\n${repair}`;
+const listed = (heading: string, names: readonly string[] = []): string =>
+  [heading, ...names.map(visibleLine)].join('\n  ');
+
+function problemText(server: Verification['servers'][number]): string {
+  const { node_id, error, repairable, repair_risk, damaged_records: count, damaged_objects: names = [] } = server;
+  const repair = repairable
+    ? 'It is safe to repair it from the others: stop it, run "coffer operator raft repair" on it, and start it.'
+    : `Do not empty it: ${repair_risk}.`;
+  const partial = count === names.length ? '' : ' (of the first 100, those that your token may read are named)';
+  const records = count === undefined ? [] : [listed(`Damaged records: ${String(count)}${partial}`, names)];
+  return [`${node_id}: ${error || 'its digest is not that of most members'}`, ...records, repair].join('\n');
 }

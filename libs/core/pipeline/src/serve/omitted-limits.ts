@@ -1,4 +1,5 @@
 /* See `OperationDeclaration.resetsLimits`. */
+import { isCorrupt } from '@coffer/kernel';
 import { RequestError, warnOfResetLimits } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -27,7 +28,7 @@ async function readObject(run: ServingRun, tx: Transaction): Promise<Response['d
     return response instanceof RequestError ? undefined : response?.data;
   } catch (error) {
     // Replacing a damaged record is the way to repair it.
-    if ((error as { readonly code?: unknown }).code === 'corrupt') return undefined;
+    if (isCorrupt(error)) return undefined;
     throw error;
   }
 }

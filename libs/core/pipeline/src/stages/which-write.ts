@@ -1,3 +1,4 @@
+import { isCorrupt } from '@coffer/kernel';
 import { deny, permits } from '@coffer/core-authorizer';
 import { askEngine } from '@coffer/core-engine-host';
 import { RequestError } from '@coffer/sdk';
@@ -15,7 +16,13 @@ export async function whichWrite(
 ): Promise<'create' | 'update'> {
   const exists = path.exists;
   if (!exists) return 'update';
-  return (await askEngine(route.mount, () => exists(route.mount.engine, fields, context))) ? 'update' : 'create';
+  try {
+    return (await askEngine(route.mount, () => exists(route.mount.engine, fields, context))) ? 'update' : 'create';
+  } catch (error) {
+    // A damaged record exists, and replacing it is the way to repair it.
+    if (isCorrupt(error)) return 'update';
+    throw error;
+  }
 }
 
 /**

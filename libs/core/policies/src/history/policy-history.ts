@@ -1,8 +1,7 @@
 import { hash } from 'node:crypto';
-import { BarrierError } from '@coffer/barrier';
 import { POLICY_HISTORY, encodeJson, parseFrozen, placeOf, readDataFormat } from '@coffer/core-records';
 import type { CoreRequestContext, StoredPolicy } from '@coffer/core-api';
-import { clientName } from '@coffer/kernel';
+import { clientName, isCorrupt } from '@coffer/kernel';
 import { legacy200 } from '@coffer/sdk';
 import { builtIn, parseLoaded } from '../loaded-policy.ts';
 import { recordKey } from '../policy-service.ts';
@@ -133,7 +132,7 @@ export class PolicyHistory {
     try {
       return await this.#context.transaction.getParsed(key, parse);
     } catch (error) {
-      if (!(error instanceof BarrierError && error.code === 'corrupt')) throw error;
+      if (!isCorrupt(error)) throw error;
       if (key.startsWith(this.#folder))
         legacy200(this.#context.warn)('a damaged record of the policy history was skipped');
       return undefined;

@@ -47,7 +47,8 @@ const forceFields = {
 
 /** The CLI looks for "do not decrypt", and then replaces no file. */
 const UNDECRYPTABLE =
-  'Some records of this cluster do not decrypt, and the snapshot has them too. Keep your earlier snapshots.';
+  'Some records of this cluster do not decrypt, and the snapshot has them too. Keep your earlier snapshots. ' +
+  '(condition: records-undecryptable)';
 
 /**
  * The command line of 0.3.0 and before verifies what it saves, and so needs the layout that it knows. Among the clients

@@ -36,6 +36,8 @@ export interface DecryptionCheckStatus {
   readonly status: 'running' | 'verified' | 'incomplete' | 'failed' | 'unknown';
   /** Of the last finished run. */
   readonly counts?: { readonly records: number; readonly failed: number; readonly notChecked: number };
+  /** The first storage keys that failed. */
+  readonly keys?: readonly string[];
 }
 
 const checkData = ({ status, counts }: DecryptionCheckStatus): Infer<typeof decryptionCheckShape> => ({

@@ -1,3 +1,4 @@
+import { isCorrupt } from '@coffer/kernel';
 import {
   applyTokenFields,
   badRequest,
@@ -157,8 +158,14 @@ export const rolePath = definePath('role/:role_name', {
     summary: 'Delete a role with its secret IDs',
     response: returns.empty,
     handler: async (engine: AppRole, fields, { view }): Promise<undefined> => {
-      const role = await roles.get(view, roleKey(fields.role_name));
-      if (role) await engine.deleteRole(view, role);
+      try {
+        const role = await roles.get(view, roleKey(fields.role_name));
+        if (role) await engine.deleteRole(view, role);
+      } catch (error) {
+        if (!isCorrupt(error)) throw error;
+        // Its remaining secret IDs are unusable without its salt, which a new role does not get.
+        roles.delete(view, roleKey(fields.role_name));
+      }
     },
   },
 });

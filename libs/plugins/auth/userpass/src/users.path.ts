@@ -1,3 +1,4 @@
+import { isCorrupt } from '@coffer/kernel';
 import {
   OLDER_TOKEN_NAMES,
   RequestError,
@@ -96,7 +97,12 @@ export const userPath = definePath('users/:username', {
     response: returns.empty,
     handler: async (_: null, { username }, { view }): Promise<undefined> => {
       const name = userKey(username);
-      putUser(view, name, undefined, await users.get(view, name));
+      try {
+        putUser(view, name, undefined, await users.get(view, name));
+      } catch (error) {
+        if (!isCorrupt(error)) throw error;
+        users.delete(view, name);
+      }
     },
   },
 });

@@ -44,6 +44,8 @@ export class LevelDisk {
   readonly staged: StagedState;
   readonly checks: DiskChecks;
   readonly digests = new RecentDigests();
+  /** The records that are missing from the files, or do not match their checksums. */
+  readonly damagedKeys: () => Promise<readonly string[]>;
   readonly #writer: BatchWriter;
   readonly #db: Level;
   readonly #space: SpaceKeeper;
@@ -90,6 +92,7 @@ export class LevelDisk {
       failed: (error) => this.checks.readFailed(error),
       prefix: statePrefix(meta.generation, meta.root),
     });
+    this.damagedKeys = () => this.#state.damagedKeys(opened.path);
     this.#applied = meta.applied;
     this.#appliedTerm = meta.appliedTerm;
     this.log = log;

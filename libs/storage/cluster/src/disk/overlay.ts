@@ -21,6 +21,10 @@ export class Overlay {
     return this.#taken?.get(key);
   }
 
+  keys(): ReadonlySet<string> {
+    return new Set([...this.#fresh.keys(), ...(this.#taken?.keys() ?? [])]);
+  }
+
   put(key: string, value: Uint8Array): void {
     this.#fresh.set(key, { value });
   }

@@ -3,6 +3,7 @@ import { forEachSharing } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { KeyRange, ListOptions, StorageError, WriteOp } from '@coffer/storage';
 import { damagedDisk } from './check-files.ts';
+import { damagedKeys } from './integrity/damaged-keys.ts';
 import { checksumOf, type Digest } from './integrity/digest.ts';
 import type { KeyIndex } from './integrity/key-index.ts';
 import { listKeys, listNames } from './integrity/listing.ts';
@@ -70,6 +71,14 @@ export class PresentState {
   #read(key: string, checksum: number): Uint8Array | undefined {
     const value = this.#db.getSync(this.#prefix + key);
     return value && checksumOf(key, value) === checksum ? value : undefined;
+  }
+
+  /** See `damagedKeys`. */
+  async damagedKeys(folder: string): Promise<readonly string[]> {
+    const unwritten = this.#overlay.keys();
+    const index = this.#index;
+    const keys = await damagedKeys(folder, this.#prefix, index);
+    return index === this.#index ? keys.filter((key) => !unwritten.has(key)) : this.damagedKeys(folder);
   }
 
   /** Lists yield first: a caller that pages does not block the event loop, and gets the newest keys. */

@@ -1,4 +1,4 @@
-import { formatDuration, mergePatch } from '@coffer/kernel';
+import { formatDuration, isCorrupt, mergePatch } from '@coffer/kernel';
 import {
   DETAILS_HEADER,
   RequestError,
@@ -32,6 +32,7 @@ import { withoutDeleted } from './without-deleted.ts';
 import { detailsResponse, metadataResponse, scannedResponse } from '../responses.ts';
 import { previewVersions } from './preview.ts';
 import { expiryRemoval, versionsRemoval } from './removal.ts';
+import { deleteDamaged } from './version-store.ts';
 
 function keyData(key: KeyRecord, request: Request): DataOf<typeof metadataResponse> {
   const versions = key.versions.map(
@@ -217,8 +218,13 @@ export const metadataPath = definePath('metadata/:path*', {
     removes: (_: Kv2, { path }, context) => versionsRemoval(context, path, 'all'),
     response: returns.empty,
     handler: async (engine: Kv2, { path }, { view }): Promise<undefined> => {
-      if (!(await keyRecords.has(view, path))) return;
-      await kv2Secrets.remove(view, path);
+      try {
+        if (!(await keyRecords.has(view, path))) return;
+        await kv2Secrets.remove(view, path);
+      } catch (error) {
+        if (!isCorrupt(error)) throw error;
+        await deleteDamaged(view, path);
+      }
       await tellSettings(engine, view, 'metadata-delete', `metadata/${path}`);
     },
   },

@@ -1,7 +1,7 @@
 import { parseExactJson } from '@coffer/kernel';
-import { collection } from '@coffer/sdk';
+import { collection, expiryChanges } from '@coffer/sdk';
 import type { ReadableView, StorageView } from '@coffer/sdk';
-import { recordBytes } from './records.ts';
+import { keyRecords, recordBytes } from './records.ts';
 import type { VersionData, VersionRecord } from './records.ts';
 
 /**
@@ -45,4 +45,12 @@ export async function getData(
 /** Deletes the data's own record, if it has one. Data inside goes when the key's record is written without it. */
 export function deleteData(view: StorageView, path: string, { version, inside }: VersionRecord): void {
   if (inside === undefined) versionRecords.delete(view, versionName(path, version));
+}
+
+/** Deletes a key whose record cannot tell which versions it has, nor whether it has an expiry date. */
+export async function deleteDamaged(view: StorageView, path: string): Promise<void> {
+  for (const name of await versionRecords.list(view, `${path}/`))
+    if (!name.endsWith('/')) versionRecords.delete(view, `${path}/${name}`);
+  keyRecords.delete(view, path);
+  expiryChanges.put(view, path, true);
 }

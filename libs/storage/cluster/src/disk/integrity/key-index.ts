@@ -47,7 +47,7 @@ export class KeyIndex {
   }
 
   /** The keys as they are now, for a reader that takes several turns. Blocks are copied when they next change. */
-  freeze(): Pick<KeyIndex, 'from'> {
+  freeze(): Pick<KeyIndex, 'from' | 'get'> {
     const frozen = new KeyIndex();
     frozen.#blocks = [...this.#blocks];
     this.#version++;

@@ -15,15 +15,16 @@ const DIGEST = 'cluster/digest';
 const RESPONSE_MS_MAX = 5000;
 /** A scrub may take long, so members are polled: one that hangs is then told from one that works. */
 const POLL_MS = 50;
+const DAMAGED_KEYS_MAX = 100;
 
 export interface VerifierHost {
   readonly nodeId: string;
-  disk(): Pick<LevelDisk, 'applied' | 'digests' | 'identity' | 'members'>;
+  disk(): Pick<LevelDisk, 'applied' | 'damagedKeys' | 'digests' | 'identity' | 'members'>;
   /** See `RaftNode.scrub`. */
   scrub(): Promise<void>;
 }
 
-type ScrubResult = Pick<MemberResult, 'isDamaged' | 'error'>;
+type ScrubResult = Pick<MemberResult, 'isDamaged' | 'error' | 'damaged'>;
 
 /** Has every member scrub itself, and compares their digests at one index. It changes nothing. */
 export class ClusterVerifier {
@@ -57,10 +58,10 @@ export class ClusterVerifier {
     const scrubbed = await Promise.all(members.map(async (member) => ({ member, ...(await this.#scrub(member)) })));
     const { applied: index, identity } = this.#host.disk();
     const results = await Promise.all(
-      scrubbed.map(async ({ member, isDamaged, error }): Promise<MemberResult> => {
+      scrubbed.map(async ({ member, isDamaged, error, damaged }): Promise<MemberResult> => {
         const compared = isDamaged === undefined ? { digest: undefined, error } : await this.#digest(member, index);
         const isVoter = membership.voters.includes(member.peer);
-        return { nodeId: member.nodeId, isVoter, isDamaged, digest: compared.digest, error: error || compared.error };
+        return { nodeId: member.nodeId, isVoter, isDamaged, damaged, ...compared, error: error || compared.error };
       }),
     );
     return { clusterId: identity?.clusterId ?? '', index, ...verificationOf(this.#host.nodeId, results) };
@@ -72,7 +73,16 @@ export class ClusterVerifier {
       return { isDamaged: false, error: '' };
     } catch (error) {
       const isDamaged = error instanceof StorageError && error.code === 'corrupt' ? true : undefined;
-      return { isDamaged, error: messageOf(error) };
+      return isDamaged ? this.#findRecords(messageOf(error)) : { isDamaged, error: messageOf(error) };
+    }
+  }
+
+  async #findRecords(error: string): Promise<ScrubResult> {
+    try {
+      const keys = await this.#host.disk().damagedKeys();
+      return { isDamaged: true, error, damaged: { count: keys.length, keys: keys.slice(0, DAMAGED_KEYS_MAX) } };
+    } catch (cause) {
+      return { isDamaged: true, error: `${error}; the damaged records are unknown: ${messageOf(cause)}` };
     }
   }
 
@@ -83,7 +93,7 @@ export class ClusterVerifier {
       for (;;) {
         await sleep(this.#clock, POLL_MS);
         const result = (await this.#ask(member, SCRUB_RESULT)) as ScrubResult | null;
-        if (result) return { isDamaged: result.isDamaged, error: result.error };
+        if (result) return { isDamaged: result.isDamaged, error: result.error, damaged: result.damaged };
       }
     } catch (error) {
       return { isDamaged: undefined, error: noResponse(error) };

@@ -57,6 +57,14 @@ describe('a flipped bit under a running node', () => {
     await expectRefusedStart(/table .*checksum/);
   });
 
+  it('is named by a verification, unlike the records that are written meanwhile', async () => {
+    await flipIn(path, 'POLICY');
+    const [{ servers }] = await Promise.all([node.verify(), put(node, 'r/whole', 'v'), put(node, 'r/new', 'v')]);
+    expect(servers).toMatchObject([{ damaged: { count: 1, keys: ['r/policy'] }, repairRisk: 'it is the only member' }]);
+    await put(node, 'r/policy', 'v');
+    expect((await node.verify()).servers).toMatchObject([{ status: 'damaged', damaged: { count: 0 } }]);
+  });
+
   it('in a tombstone brings nothing back, and is not copied', async () => {
     await flipIn(path, 'token');
     expect(await read(node, 'r/token')).toBeUndefined();

@@ -2,7 +2,7 @@ import type { ClusterVerification, VerifiedServer } from '@coffer/storage';
 import { statusOf, type MemberEvidence } from './member-status.ts';
 
 /** What a member's scrub and digest showed. */
-export interface MemberResult extends MemberEvidence {
+export interface MemberResult extends MemberEvidence, Pick<VerifiedServer, 'damaged'> {
   readonly nodeId: string;
   readonly isVoter: boolean;
   /** What is damaged, or why something is unknown; otherwise empty. */
@@ -21,6 +21,7 @@ export function verificationOf(
     status: statusOf(result, results),
     digest: result.digest ?? '',
     error: result.error,
+    damaged: result.damaged,
     repairRisk: repairRisk(result, leader, results),
   }));
   const statuses = new Set(servers.map(({ status }) => status));
@@ -34,6 +35,7 @@ export function verificationOf(
  * comes from the log, not from its disk.
  */
 function repairRisk(member: MemberResult, leader: MemberResult | undefined, all: readonly MemberResult[]): string {
+  if (all.length === 1) return 'it is the only member';
   if (member === leader) return 'it is the leader; try again when another node leads';
   if (leader?.isDamaged !== false || leader.digest === undefined)
     return "the leader's data did not verify; try again when an intact node leads";

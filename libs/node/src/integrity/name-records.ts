@@ -1,0 +1,66 @@
+import { unescape } from 'node:querystring';
+import type { MountEntry } from '@coffer/core-api';
+import { coreContext, permits } from '@coffer/core-authorizer';
+import { mountRecordKey } from '@coffer/core-mounts';
+import { isRecordOf, namespaceIdOfKey, parseFrozen } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
+import { isCorrupt } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef, RequestContext } from '@coffer/sdk';
+import { mountOfKey } from '../replication/describe-key.ts';
+import type { NodeServices } from '../services.ts';
+
+const KV_RECORD = /^(?:entries\/(?<v1>.+)|metadata\/(?<v2>.+)|versions\/(?<of>.+)\/(?<version>\d+))$/s;
+
+interface StoredObject {
+  readonly name: string;
+  readonly namespace: NamespaceRef;
+  /** The API path that reads it, where that is known. */
+  readonly path?: string;
+}
+
+/** The mounts of an idle namespace are not loaded. */
+async function mountOf(uuid: string, { mounts, namespaces, barrier }: NodeServices): Promise<MountEntry | undefined> {
+  const live = mounts.live(uuid);
+  if (live) return live.entry;
+  for await (const namespace of namespaces.below(ROOT_NAMESPACE)) {
+    const record = await barrier.get(mountRecordKey({ namespace, uuid }));
+    if (record) return parseFrozen(record) as MountEntry;
+  }
+  return undefined;
+}
+
+async function objectOf(key: string, services: NodeServices): Promise<StoredObject | undefined> {
+  const { uuid, within = '' } = mountOfKey(key) ?? {};
+  const mount = uuid && (await mountOf(uuid, services));
+  if (mount) {
+    const { namespace, type } = mount;
+    const kv = ['kv', 'generic'].includes(type) ? KV_RECORD.exec(within)?.groups : undefined;
+    if (!kv) return { namespace, name: `record ${prefixOf(mount)}${within}` };
+    const secret = String(kv.v1 ?? kv.v2 ?? kv.of);
+    const name = `secret ${prefixOf(mount)}${secret}${kv.version ? `, version ${kv.version}` : ''}`;
+    return { namespace, name, path: prefixOf(mount) + (kv.v1 ?? `metadata/${secret}`) };
+  }
+  const namespace = isRecordOf(key, 'sys/policy/') ? await services.namespaces.byId(namespaceIdOfKey(key)) : undefined;
+  const policy = unescape(key.slice(key.lastIndexOf('/') + 1));
+  return namespace && { namespace, name: `policy ${policy}`, path: `sys/policies/acl/${policy}` };
+}
+
+/** Names storage records as the objects that users know. It leaves out those that the caller may not read. */
+export async function nameRecords(
+  keys: readonly string[],
+  services: NodeServices,
+  context: RequestContext,
+): Promise<string[]> {
+  const names: string[] = [];
+  for (const key of keys) {
+    const object = await objectOf(key, services).catch((error: unknown): undefined => {
+      if (!isCorrupt(error)) throw error;
+    });
+    const { name, namespace, path }: StoredObject = object ?? { name: `record ${key}`, namespace: ROOT_NAMESPACE };
+    const target = path ? { namespace, path } : { namespace: ROOT_NAMESPACE, path: `sys/raw/${key}`, sudo: true };
+    if (permits(coreContext(context), { ...target, operation: 'read' }))
+      names.push(namespace.path ? `${name} in namespace ${namespace.path}` : name);
+  }
+  return names;
+}
