@@ -36,3 +36,10 @@ export const refusesToStart = async (cluster, node, why) => {
 
 export const read = async (cluster, node, path) =>
   (await served(cluster, node, 'GET', `kv/${path}`)).body?.data?.path === path;
+
+/** Waits until each node has a vote. */
+export const allVote = (cluster) =>
+  eventually('all nodes vote', async () => {
+    const votes = await voters(cluster, await cluster.active());
+    return cluster.nodes.every(({ id }) => votes.get(id));
+  });

@@ -390,11 +390,15 @@ tasks:
   in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
+  in-process/cluster/damaged-records: { tier: core, seconds: 6 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 15 }
   in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
+  in-process/conditions/database: { tier: rotating, seconds: 30, cores: 0.5, needs: [postgresql] }
+  in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
+  in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }
@@ -403,6 +407,8 @@ tasks:
   in-process/conditions/missing-files: { tier: rotating, seconds: 50, cores: 0.5, needs: [softhsm] }
   in-process/conditions/replication-failover: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/replication-links: { tier: rotating, seconds: 60, cores: 0.5 }
+  in-process/conditions/raft: { tier: rotating, seconds: 70, cores: 0.5 }
+  in-process/conditions/seals: { tier: rotating, seconds: 45, cores: 0.5, needs: [openssl] }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
   in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }
