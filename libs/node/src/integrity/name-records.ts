@@ -1,16 +1,15 @@
 import { unescape } from 'node:querystring';
-import type { MountEntry } from '@coffer/core-api';
+import type { LiveMount } from '@coffer/core-api';
 import { coreContext, permits } from '@coffer/core-authorizer';
 import { mountRecordKey } from '@coffer/core-mounts';
-import { isRecordOf, namespaceIdOfKey, parseFrozen } from '@coffer/core-records';
-import { prefixOf } from '@coffer/core-router';
+import { isRecordOf, namespaceIdOfKey } from '@coffer/core-records';
 import { isCorrupt } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef, RequestContext } from '@coffer/sdk';
 import { mountOfKey } from '../replication/describe-key.ts';
 import type { NodeServices } from '../services.ts';
 
-const KV_RECORD = /^(?:entries\/(?<v1>.+)|metadata\/(?<v2>.+)|versions\/(?<of>.+)\/(?<version>\d+))$/s;
+const VERSION_RECORD = /^versions\/(.+)\/(\d+)$/s;
 
 interface StoredObject {
   readonly name: string;
@@ -20,12 +19,13 @@ interface StoredObject {
 }
 
 /** The mounts of an idle namespace are not loaded. */
-async function mountOf(uuid: string, { mounts, namespaces, barrier }: NodeServices): Promise<MountEntry | undefined> {
+async function mountOf(uuid: string, { mounts, namespaces, barrier }: NodeServices): Promise<LiveMount | undefined> {
   const live = mounts.live(uuid);
-  if (live) return live.entry;
+  if (live) return live;
   for await (const namespace of namespaces.below(ROOT_NAMESPACE)) {
-    const record = await barrier.get(mountRecordKey({ namespace, uuid }));
-    if (record) return parseFrozen(record) as MountEntry;
+    if (!(await barrier.get(mountRecordKey({ namespace, uuid })))) continue;
+    await mounts.awaken(namespace);
+    return mounts.live(uuid);
   }
   return undefined;
 }
@@ -34,12 +34,13 @@ async function objectOf(key: string, services: NodeServices): Promise<StoredObje
   const { uuid, within = '' } = mountOfKey(key) ?? {};
   const mount = uuid && (await mountOf(uuid, services));
   if (mount) {
-    const { namespace, type } = mount;
-    const kv = ['kv', 'generic'].includes(type) ? KV_RECORD.exec(within)?.groups : undefined;
-    if (!kv) return { namespace, name: `record ${prefixOf(mount)}${within}` };
-    const secret = String(kv.v1 ?? kv.v2 ?? kv.of);
-    const name = `secret ${prefixOf(mount)}${secret}${kv.version ? `, version ${kv.version}` : ''}`;
-    return { namespace, name, path: prefixOf(mount) + (kv.v1 ?? `metadata/${secret}`) };
+    const { namespace } = mount.entry;
+    const tree = mount.type.secrets;
+    const [, versioned, version] = VERSION_RECORD.exec(within) ?? [];
+    const secret = tree && within.startsWith(tree.prefix) ? within.slice(tree.prefix.length) : versioned;
+    if (!tree || !secret) return { namespace, name: `record ${mount.prefix}${within}` };
+    const name = `secret ${mount.prefix}${secret}${version ? `, version ${version}` : ''}`;
+    return { namespace, name, path: mount.prefix + tree.readPaths(secret)[0] };
   }
   const namespace = isRecordOf(key, 'sys/policy/') ? await services.namespaces.byId(namespaceIdOfKey(key)) : undefined;
   const policy = unescape(key.slice(key.lastIndexOf('/') + 1));
