@@ -7,7 +7,7 @@ import type { Reader } from '@coffer/storage';
 import { parseToken, tokensOf } from './records.ts';
 
 const PAGE = 256;
-/** Nobody waits for a check any longer. */
+/** The check has timed out by then. */
 const SEARCH_MS_MAX = 20_000;
 
 /** A token that may do everything, for ever. @param id undefined: a random one */
