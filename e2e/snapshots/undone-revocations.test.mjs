@@ -70,6 +70,7 @@ describe('the warning of a restore', () => {
       '1 deleted policy (sys/ reader)',
       `1 revoked certificate (pki/ ${serial})`,
       'unknown: 1 other record(s)',
+      '-repeat-revocations',
     ])
       assert.ok(warning.includes(text), `${text} is not in: ${warning}`);
     assert.match(site.nodes[0].process.log, new RegExp(`the restore undoes.*${serial}`));

@@ -786,6 +786,7 @@ tasks:
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
   snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }
+  snapshots/repeat-revocations: { tier: core, seconds: 25 }
   snapshots/restore: { tier: rotating, seconds: 87 }
   snapshots/restore-authority: { tier: rotating, seconds: 56 }
   snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }

@@ -229,7 +229,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
     await this.#replacement.served;
-    if (wasSealed || !this.#barrier.sealed) return result;
+    if (wasSealed || !this.#barrier.sealed) return this.#life.revocations?.report(result) ?? result;
     return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
   }
 
@@ -246,6 +246,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   replacing(): boolean {
     return this.#replacement.underWay;
+  }
+
+  isRestoring(): boolean {
+    return this.#replacement.underWay || this.#life.revocations?.isPending === true;
   }
 
   ha(): HaState {
@@ -347,7 +351,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   starting(): boolean {
     const ha = this.ha();
     if (this.isSelfInitializing && (ha.role === 'active' || !ha.leader)) return true;
-    return !this.#barrier.sealed && this.#life.current === undefined;
+    return !this.#barrier.sealed && (this.#life.current === undefined || this.#life.revocations?.isPending === true);
   }
 
   // ---- What the server asks

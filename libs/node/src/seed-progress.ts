@@ -26,6 +26,7 @@ export function writeSeedProgress({ transactor }: NodeServices, names: readonly 
 /** Does something with a root token that ends with it. @throws what `work` throws */
 export async function withTemporaryRoot<T>(
   { tokens, transactor }: NodeServices,
+  displayName: string,
   work: (token: Secret<string>) => Promise<T>,
 ): Promise<T> {
   const { token, entry } = await transactor.run((tx) =>
@@ -34,7 +35,7 @@ export async function withTemporaryRoot<T>(
       policies: ['root'],
       path: 'auth/token/create',
       metadata: null,
-      displayName: 'initialize',
+      displayName,
       type: 'service',
       ttlSeconds: TOKEN_SECONDS,
       explicitMaxTtlSeconds: TOKEN_SECONDS,

@@ -21,6 +21,7 @@ import { PartCalls } from './forwarding/part-calls.ts';
 import { knownSites } from './replication/known-sites.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
 import { isRestoreMark, mayLackWrites, notifyRestored, rotateRestored } from './snapshots/restoring.ts';
+import { RevocationRepeater } from './snapshots/revocation-repeater.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
 
@@ -46,6 +47,8 @@ export class ServiceLifecycle {
   readonly replication: NodeReplication | undefined;
   /** Only with Raft storage. */
   readonly decryptionCheck: DecryptionCheck | undefined;
+  /** Of the latest services, with Raft storage. */
+  revocations: RevocationRepeater | undefined;
   readonly #deps: ServiceLifecycleDeps;
   /** As the services see it: the leader of a secondary is a standby to them. */
   readonly #servicesHa: Pick<HaCoordinator, 'state' | 'self'>;
@@ -206,6 +209,7 @@ export class ServiceLifecycle {
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(this.effects);
       await this.formats.start();
+      this.revocations?.resume();
     } catch (error) {
       meter.took('core.leadership_setup_failed', clock.monotonicMs() - begunMs);
       throw error;
@@ -239,7 +243,9 @@ export class ServiceLifecycle {
       raftClusterId: () => parts.cluster?.clusterId?.(),
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });
+    this.revocations = this.replication && new RevocationRepeater(parts, this.replication.deps, services);
     try {
+      await this.revocations?.start();
       await this.clockHold.start();
       await this.compatibility.start();
       await services.sequence.start();
@@ -266,6 +272,7 @@ export class ServiceLifecycle {
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();
     this.compatibility.stop();
+    this.revocations?.stop?.();
     this.clockHold.stop();
     await this.#calls.releaseAfter(() => services?.sequence.stop());
     services?.transactor.close();

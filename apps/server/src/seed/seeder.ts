@@ -168,7 +168,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
         await note(names);
       }
     };
-    await this.#node.asRoot((services) => withTemporaryRoot(services, work));
+    await this.#node.asRoot((services) => withTemporaryRoot(services, 'initialize', work));
     await note(undefined);
     this.#log.info('self-initialization complete', { requests: this.#seeds.length });
   }

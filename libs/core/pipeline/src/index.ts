@@ -1,6 +1,8 @@
 export * from './classify-error.ts';
 export * from './forward-failure.ts';
 export * from './forward-slots.ts';
+export { serveInternal } from './lifecycle.ts';
+export type { StageContext } from './stage.ts';
 export * from './node-status.ts';
 export * from './outcome.ts';
 export * from './pipeline.ts';

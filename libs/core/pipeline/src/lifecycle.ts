@@ -2,6 +2,7 @@ import { AssertionFailure, Secret, assert } from '@coffer/kernel';
 import { timed } from '@coffer/metrics';
 import type { HeldRequest, Subrequest } from '@coffer/core-api';
 import { RequestError, badRequest } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { NOTHING_FOUND } from './render.ts';
 import { isRetryable } from './retryable.ts';
@@ -100,6 +101,8 @@ async function admitLocated(run: LocatedRun, context: StageContext): Promise<Out
   } catch (error) {
     throw await rejectEarly(run, error, context);
   }
+  if (context.node.isRestoring?.() && !(run.aboutNode && run.path?.unauthenticated))
+    throw new StorageError('epoch-lost', 'the request was not applied: a snapshot is being restored');
   return serveCaller(run, context, identify);
 }
 
@@ -218,6 +221,16 @@ function subrequestOf({ request, verifiedMfa }: CallerRun, context: StageContext
     if (passage.kind !== 'answered') throw new RequestError('standby');
     if (passage.response?.wrapInfo) throw badRequest(`${path} requires control group approval: request it directly`);
   };
+}
+
+/** Serves and audits a request of the active node itself. @returns why it was rejected @throws StorageError */
+export async function serveInternal(context: StageContext, request: Request): Promise<string | undefined> {
+  const run = newRun(request, context.clock.nowMs());
+  const passage = await settle(run, serveAdmitted(run, context, identifyCaller));
+  if (passage.kind === 'answered') return undefined;
+  if (!('error' in passage)) throw new StorageError('not-active', 'this node is not the active node');
+  if (passage.error instanceof AssertionFailure || isRetryable(passage.error)) throw passage.error;
+  return classify(passage.error).message;
 }
 
 /** Stages 1, 8 and `serveCaller`, for a request that follows from one which has passed the others. */

@@ -118,6 +118,8 @@ export interface NodeStatus {
   readonly services: () => CoreServices | undefined;
   /** Another state has taken the place of the one that the services were made from, and new ones are on their way. */
   readonly replacing?: () => boolean;
+  /** The restored state may still have access that the restore is to withdraw again. */
+  readonly isRestoring?: () => boolean;
   /** Routes `sys/` alone; all that a sealed node knows. */
   readonly sealedRouter: Router;
   readonly ha: () => HaState;

@@ -15,6 +15,9 @@ import { wipe } from '@coffer/kernel';
 import { LOCAL_KEYS, LOCAL_PREFIXES, POSITION_KEY } from '@coffer/replication';
 import type { Reader } from '@coffer/storage';
 
+/** Its ciphertext changes whenever the state is replaced, and only then. */
+export const REPLACED_KEY = 'core/raft/replaced';
+
 /** The keyring does not encrypt these. */
 const UNCHANGED = new Set([SEAL_CONFIG_KEY, ROOT_KEY_KEY, RECOVERY_KEY_KEY, SHARE_CHECKS_KEY, 'core/newest-program']);
 /** These describe the state that is replaced. So do markers, which are empty. */
@@ -44,7 +47,7 @@ export async function siteRecords(
   overrides: ReadonlyMap<string, Uint8Array>,
 ): Promise<StateRecord[]> {
   const records: StateRecord[] = [];
-  const values = new Map(overrides);
+  const values = new Map(overrides).set(REPLACED_KEY, Uint8Array.of(1));
   try {
     let keys = [...LOCAL_KEYS];
     for (const from of LOCAL_PREFIXES) keys = keys.concat(await storage.keys({ from, to: `${from}\u{10ffff}` }));

@@ -6,7 +6,7 @@ import { BarrierError, REQUIRED_BARRIER_KEYS } from '@coffer/barrier';
 import type { RecordDecrypter, SealKey, StoredKeys } from '@coffer/barrier';
 import type { RaftNode, StateRecord } from '@coffer/cluster';
 import { EMPTY } from '@coffer/core-scheduler';
-import type { RestoreResult, SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
+import type { RestoreOptions, RestoreResult, SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RESTORE_HOLD_KEY } from '@coffer/replication';
@@ -209,8 +209,7 @@ export class ClusterSnapshots implements NodeSnapshots {
   async restore(
     archive: AsyncIterable<Uint8Array>,
     force: boolean,
-    hold = false,
-    skipSealCheck = false,
+    { hold = false, skipSealCheck = false, repeatRevocations = false }: RestoreOptions = {},
   ): Promise<RestoreResult> {
     if (this.#restoring) throw badRequest('another snapshot is being restored');
     this.#restoring = true;
@@ -229,7 +228,9 @@ export class ClusterSnapshots implements NodeSnapshots {
       log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
         keys,
+        meta,
         skipSealCheck,
+        repeatRevocations,
         pages: () => recordsOf(contentsOf(file), {}),
         install: (kept, isOmitted) =>
           raft.restore(

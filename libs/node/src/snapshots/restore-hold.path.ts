@@ -19,8 +19,11 @@ export const restoreHoldPath = (replication: NodeReplication | undefined): PathD
       summary: 'Read whether the cluster is on hold',
       // The CLI learns from it whether the node that restores supports a hold.
       runs: 'active',
-      response: returns.data({ held: schema.bool('Whether a restore is on hold.') }),
-      handler: () => ({ data: { held: replication?.records.isHeld === true } }),
+      response: returns.data({
+        held: schema.bool('Whether a restore is on hold.'),
+        can_repeat_revocations: schema.bool('Absent if the active node would ignore `repeat_revocations`.'),
+      }),
+      handler: () => ({ data: { held: replication?.records.isHeld === true, can_repeat_revocations: true } }),
     },
     delete: {
       summary: 'Release the hold',

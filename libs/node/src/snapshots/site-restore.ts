@@ -7,15 +7,19 @@ import type { RestoreResult } from '@coffer/core-system';
 import { equalInConstantTime, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
 import { badRequest } from '@coffer/sdk';
+import type { ArchiveMeta } from '@coffer/snapshot';
 import type { Reader } from '@coffer/storage';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
+import { cannotRepeat, planRecords, requireAncestor } from './revocation-plan.ts';
 import { reportingUndone } from './undone-revocations.ts';
 
 /** A snapshot that has been received and verified. */
 export interface ReceivedSnapshot {
   readonly keys: StoredKeys;
+  readonly meta: ArchiveMeta;
+  readonly repeatRevocations: boolean;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
   readonly pages: () => AsyncIterable<readonly StateRecord[]>;
@@ -57,7 +61,9 @@ const TO_UNSEAL = {
  */
 export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): Promise<RestoreResult> {
   return target.seal.manager.changes.suspendedDuring(async () => {
+    if (snapshot.repeatRevocations) await requireAncestor(target.comparison, snapshot);
     const keyring = target.barrier.exportKeyringOf(snapshot.keys);
+    if (!keyring && snapshot.repeatRevocations) throw cannotRepeat('this cluster cannot decrypt the snapshot');
     if (!keyring) return replacingSeal(target, snapshot);
     try {
       return await keepingSeal(target, snapshot, keyring);
@@ -69,7 +75,7 @@ export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): 
 
 async function keepingSeal(
   target: RestoreTarget,
-  { keys, skipSealCheck, pages, install }: ReceivedSnapshot,
+  { keys, skipSealCheck, repeatRevocations, pages, install }: ReceivedSnapshot,
   keyring: Uint8Array,
 ): Promise<RestoreResult> {
   const { storage, barrier, seal, systemPrefix, role } = target;
@@ -87,11 +93,13 @@ async function keepingSeal(
     if (backup) values.set(key, new Uint8Array(backup));
   }
   const isSameSeal = await hasSameSealKey(target, keys);
-  const undone = await reportingUndone(target.comparison, pages(), keyring, async () =>
-    install(await siteRecords(storage, barrier, keyring, values), (key) => isSiteLocal(key) || backups.includes(key)),
-  );
+  const undone = await reportingUndone(target.comparison, pages(), keyring, repeatRevocations, async (plan) => {
+    const kept = await siteRecords(storage, barrier, keyring, new Map([...values, ...planRecords(plan)]));
+    await install(kept, (key) => isSiteLocal(key) || backups.includes(key));
+  });
   const isUsable = unreadableCount === 0;
-  return { isUsable, warning: [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone].filter(Boolean).join(' ') };
+  const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');
+  return { ...undone, isUsable, warning };
 }
 
 async function hasSameSealKey({ storage, barrier }: RestoreTarget, keys: StoredKeys): Promise<boolean> {

@@ -3,21 +3,33 @@ import type { OtherKeyring } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-parts';
+import { namespaceIdOfKey } from '@coffer/core-records';
+import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure } from '@coffer/kernel';
 import { canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
 import type { ComparedView, LostObject } from '@coffer/sdk';
+import { mountOfKey } from '../replication/describe-key.ts';
 import { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import { findDifferences } from '../replication/lost-writes/differences.ts';
 import { inTurns } from '../replication/lost-writes/in-turns.ts';
 import { PresentState } from '../replication/lost-writes/present-state.ts';
 import { RecordDescriber } from '../replication/lost-writes/record-describer.ts';
+import { withSafeRequest } from '../replication/lost-writes/safe-request.ts';
+import { digestOf } from '../replication/lost-writes/stored-report.ts';
+import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
+import { cannotRepeat } from './revocation-plan.ts';
 import { UndoneSummary } from './undone-summary.ts';
 
 /** For finding the differences, and again for describing them. Clients time out after a minute. */
 const PHASE_MS_MAX = 10_000;
-const FORK = { wal: undefined, isPromotion: false, isLogComplete: false, written: new Map() };
+/** A plan must be complete, and the CLI waits for 15 minutes. */
+const PLAN_PHASE_MS_MAX = 120_000;
+/** Only the report of a DR failover needs these. */
+const NO_FAILOVER = { id: '', snapshotPath: '', nodeId: '', promotedMs: 0, sharedTerm: Number.MAX_SAFE_INTEGER };
+const OPTION = 'Next time, -repeat-revocations (API: repeat_revocations=true) can repeat revocations before serving.';
+const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
 
@@ -27,16 +39,26 @@ async function expiryOf(object: LostObject, key: string, restored: ComparedView)
   return (await restored.getParsed(tokenRecords.tokenKey(object.saltedTokenId), tokenRecords.parseToken))?.expiresMs;
 }
 
+/** The contents of a deleted namespace or secrets engine are what the restore is meant to bring back. */
+function isInDeletedContainer({ mounts, namespaces }: PresentState, key: string): boolean {
+  const uuid = mountOfKey(key)?.uuid;
+  return uuid === undefined ? !namespaces.some(({ id }) => id === namespaceIdOfKey(key)) : !mounts.has(uuid);
+}
+
+/** @param plan takes the withdrawals in place of the summary @returns why the comparison is incomplete */
 async function compare(
   deps: ReplicationDeps,
   current: Pages,
   { decrypt }: OtherKeyring,
   summary: UndoneSummary,
-): Promise<void> {
+  plan: StoredObject[] | undefined,
+): Promise<string | undefined> {
   const { raft, barrier, clock } = deps;
-  const fork: Fork = { ...FORK, endMs: clock.nowMs() };
+  const phaseMs = plan ? PLAN_PHASE_MS_MAX : PHASE_MS_MAX;
+  // With a plan, all of the snapshot is known to precede the present state: see `requireAncestor`.
+  const fork: Fork = { ...FORK, isPromotion: plan !== undefined, endMs: clock.nowMs() };
   const present = await PresentState.of(deps);
-  let endMs = clock.monotonicMs() + PHASE_MS_MAX;
+  let endMs = clock.monotonicMs() + phaseMs;
   const isLate = (): boolean => clock.monotonicMs() > endMs;
   const isIgnored = await present.derivedRecordCheck();
   const own = await raft.snapshot();
@@ -48,7 +70,7 @@ async function compare(
   const states = new ComparedStates(barrier, byKey, decrypt);
   const describer = new RecordDescriber(present, states, fork);
   await describer.load();
-  endMs = clock.monotonicMs() + PHASE_MS_MAX;
+  endMs = clock.monotonicMs() + phaseMs;
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
@@ -56,11 +78,25 @@ async function compare(
       summary.addUnknown('some records could not be read');
       return [];
     });
-    for (const object of objects)
-      if (((await expiryOf(object, key, states.views('').current)) || Infinity) > fork.endMs)
-        summary.add(object, await describer.locate(key));
+    for (const object of objects) {
+      if (((await expiryOf(object, key, states.views('').current)) || Infinity) <= fork.endMs) continue;
+      const place = await describer.locate(key);
+      if (plan && object.impact === 'access' && object.type !== 'secret') {
+        const isKept = object.change !== 'revoked' && isInDeletedContainer(present, key);
+        const repeat = isKept ? undefined : withSafeRequest(object, difference, true).repeat;
+        plan.push({
+          ...object,
+          ...place,
+          ...NO_FAILOVER,
+          repeat,
+          contents: [],
+          key,
+          digest: digestOf(difference.current),
+        });
+      } else summary.add(object, place);
+    }
   }
-  if (isTruncated || isLate()) summary.addUnknown('the comparison reached its limit of time or memory');
+  return isTruncated || isLate() ? 'the comparison reached its limit of time or memory' : undefined;
 }
 
 /**
@@ -68,14 +104,15 @@ async function compare(
  * prevent that: the present state may be damaged.
  *
  * @param keyring of the snapshot, serialized
- * @returns a warning, unless it undoes no revocation
+ * @param repeats `install` gets the withdrawals to repeat, and is not called if the comparison fails
  */
 export async function reportingUndone(
   deps: ReplicationDeps,
   pages: Pages,
   keyring: Uint8Array,
-  install: () => Promise<unknown>,
-): Promise<string | undefined> {
+  repeats: boolean,
+  install: (plan: readonly StoredObject[]) => Promise<unknown>,
+): Promise<Pick<RestoreResult, 'warning' | 'plan'>> {
   const { barrier, log } = deps;
   const summary = new UndoneSummary(log);
   const unsubscribe = barrier.subscribe((batch) => {
@@ -83,15 +120,22 @@ export async function reportingUndone(
       summary.addUnknown('writes during the restore were not compared');
   });
   try {
-    await barrier
-      .withOtherKeyring(keyring, (other) => compare(deps, pages, other, summary))
+    const plan: StoredObject[] | undefined = repeats ? [] : undefined;
+    const failure = await barrier
+      .withOtherKeyring(keyring, (other) => compare(deps, pages, other, summary, plan))
       .catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;
         // Its message could quote plaintext.
-        summary.addUnknown(`the comparison failed (${(error as Error).name})`);
+        return `the comparison failed (${(error as Error).name})`;
       });
-    await install();
-    return summary.warning;
+    if (failure && plan) throw cannotRepeat(failure);
+    if (failure) summary.addUnknown(failure);
+    await install(plan ?? []);
+    const { warning = '', counts, hasUnknown } = summary;
+    if (plan) return { warning, plan: { count: plan.length, isComplete: !hasUnknown } };
+    return {
+      warning: Object.keys(counts).every((kind) => kind.endsWith(' secret')) ? warning : `${warning} ${OPTION}`,
+    };
   } finally {
     unsubscribe();
   }

@@ -33,6 +33,14 @@ export class UndoneSummary {
     this.#unknown.add(reason);
   }
 
+  get counts(): Record<string, number> {
+    return Object.fromEntries([...this.#kinds].map(([kind, { count }]) => [kind, count]));
+  }
+
+  get hasUnknown(): boolean {
+    return this.#unknown.size + this.#unclassified > 0;
+  }
+
   /** In printable ASCII. Undefined if the restore is known to undo no withdrawal. */
   get warning(): string | undefined {
     const unknown = [...this.#unknown];

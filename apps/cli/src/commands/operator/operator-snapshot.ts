@@ -7,7 +7,7 @@ import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
 import { jsonObjectIn, specialFileAt, syncPath, visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
-import type { Command } from '../../command.ts';
+import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { reason } from '../../key-values.ts';
@@ -109,6 +109,11 @@ const restore: Command = {
       help: 'For a restore drill: revoke no leases, rotate no credentials, and send no webhooks or scheduled snapshots until "operator raft snapshot release-hold".',
     },
     {
+      name: 'repeat-revocations',
+      kind: 'bool',
+      help: 'Before serving, repeat the revocations made since the snapshot, and the deletions of users, roles and auth methods. Exits with 3 if the snapshot was restored, but some withdrawn access is or may be valid again.',
+    },
+    {
       name: 'skip-seal-check',
       kind: 'bool',
       help: 'With -force: replace the data even if no configured seal decrypts the snapshot. The nodes may stay sealed until they restart with its seal.',
@@ -132,6 +137,11 @@ const restore: Command = {
     });
     // An older server would ignore the parameter, and restore without a hold.
     if (query.hold) await isHeld(client);
+    if (flags.bool('repeat-revocations')) {
+      if (!(await readHold(client))?.can_repeat_revocations)
+        throw new CommandError('-repeat-revocations needs Raft storage, and Coffer 0.6.0 or later.', 2);
+      query.repeat_revocations = 'true';
+    }
     const { body } = await withErrorPrefix(
       'Error installing the snapshot',
       client
@@ -140,17 +150,33 @@ const restore: Command = {
     );
     const response: ApiResponse = jsonObjectIn(body.toString()) ?? {};
     if (response.data?.usable === false) throw new CommandError('The snapshot was installed, but is not usable.', 2);
-    return 0;
+    return query.repeat_revocations ? reportRevocations(context, response.data) : 0;
   },
 };
 
-/** @throws CommandError, also if the server does not support a hold */
-async function isHeld(client: ApiClient): Promise<boolean> {
+/** @throws CommandError unless the server says that all were repeated */
+function reportRevocations({ print }: CommandContext, data: ApiResponse['data']): number {
+  const list = (counts: unknown): string =>
+    Object.entries(counts ?? {})
+      .map(([kind, count]) => `${String(count)} ${kind}`)
+      .join(', ') || 'none';
+  if (data && !print.value(data))
+    print.line(`Repeated: ${list(data.repeated)}\nNot repeated: ${list(data.not_repeated)}`);
+  if (data?.complete === true) return 0;
+  throw new CommandError('The snapshot was installed, but some withdrawn access is or may be valid again.', 3);
+}
+
+async function readHold(client: ApiClient): Promise<ApiResponse['data']> {
   const read = client.send({ method: 'GET', path: HOLD_PATH, wrapTtl: '' }).catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 404) return undefined;
     throw error;
   });
-  const held = (await withErrorPrefix('Error reading the status of the hold', read))?.data?.held;
+  return (await withErrorPrefix('Error reading the status of the hold', read))?.data;
+}
+
+/** @throws CommandError, also if the server does not support a hold */
+async function isHeld(client: ApiClient): Promise<boolean> {
+  const held = (await readHold(client))?.held;
   if (typeof held === 'boolean') return held;
   throw new CommandError('The server cannot hold a restore: that needs Raft storage, and Coffer 0.5.0 or later.', 2);
 }

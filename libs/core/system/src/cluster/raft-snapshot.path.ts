@@ -2,10 +2,18 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { BodyStream, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 
 /** The outcome of a restore that has replaced the state. */
-export type RestoreResult =
-  | { readonly isUsable: true; readonly warning?: string }
-  /** With its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
-  | { readonly isUsable: false; readonly warning: string };
+export interface RestoreResult {
+  /** False: with its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
+  readonly isUsable: boolean;
+  readonly warning?: string;
+  /** How many withdrawals of access were installed to be repeated, and whether there are known to be no others. */
+  readonly plan?: { readonly count: number; readonly isComplete: boolean };
+  /** What became of them, as counts by kind. */
+  readonly revocations?: { readonly complete: boolean } & Record<'repeated' | 'not_repeated', Record<string, number>>;
+}
+
+/** See the fields of the routes. */
+export type RestoreOptions = Readonly<Partial<Record<'hold' | 'skipSealCheck' | 'repeatRevocations', boolean>>>;
 
 /** What `sys/storage/raft/snapshot` asks of the node; only where the store is raft. */
 export interface SnapshotOperations {
@@ -21,11 +29,9 @@ export interface SnapshotOperations {
    * has sealed itself since the state is that of other keys.
    *
    * @param force also where the archive was sealed with other keys
-   * @param hold the restored cluster has no external effects until it is released
-   * @param skipSealCheck also where no configured seal decrypts it, or some of its values
    * @throws RequestError; nothing has changed then, unless it says that the outcome is unknown
    */
-  restore(archive: BodyStream, force: boolean, hold: boolean, skipSealCheck: boolean): Promise<RestoreResult>;
+  restore(archive: BodyStream, force: boolean, options: RestoreOptions): Promise<RestoreResult>;
 }
 
 const fields = {
@@ -33,6 +39,10 @@ const fields = {
     'For a restore, in the query string: revoke no leases, rotate no credentials, and send no webhooks or scheduled ' +
       'snapshots until sys/storage/raft/restore-hold is deleted.',
     { default: false, sinceFormat: 6 },
+  ),
+  repeat_revocations: field.bool(
+    'For a restore, in the query string: before serving, repeat the revocations that the restore would undo.',
+    { default: false, sinceFormat: 7 },
   ),
 };
 
@@ -69,21 +79,21 @@ export function raftSnapshotPaths(
   snapshots: SnapshotOperations,
   isDamaged: () => boolean,
 ): readonly PathDeclaration<unknown>[] {
-  const restore = (context: RequestContext, force: boolean, hold: boolean, skipSealCheck = false): Response => {
+  const restore = (context: RequestContext, force: boolean, options: RestoreOptions): Response => {
     const { bodyStream } = context.request;
     if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
     return {
       afterCommit: async () => {
-        const { isUsable, warning } = await snapshots.restore(bodyStream, force, hold, skipSealCheck);
+        const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, options);
         if (warning) context.warn(warning);
-        return isUsable ? undefined : { data: { usable: false } };
+        return isUsable && !revocations ? undefined : { data: { usable: isUsable, ...revocations } };
       },
     };
   };
   return [
     definePath('storage/raft/snapshot', {
       fields,
-      destructive: { update: ['hold'] },
+      destructive: { update: ['hold', 'repeat_revocations'] },
       help: SNAPSHOT_HELP,
       // A caller that can replace the whole state can do everything.
       sudo: ['update'],
@@ -110,12 +120,13 @@ export function raftSnapshotPaths(
       update: {
         summary: 'Restore a snapshot',
         runs: 'active',
-        handler: (_: unknown, { hold }, context) => restore(context, false, hold),
+        handler: (_: unknown, { hold, repeat_revocations: repeatRevocations }, context) =>
+          restore(context, false, { hold, repeatRevocations }),
       },
     }),
     definePath('storage/raft/snapshot-force', {
       fields: forceFields,
-      destructive: { update: ['hold'] },
+      destructive: { update: ['hold', 'repeat_revocations'] },
       help: {
         synopsis: 'Restores a snapshot, even if it was sealed with other keys.',
         description:
@@ -128,8 +139,11 @@ export function raftSnapshotPaths(
       update: {
         summary: 'Force-restore a snapshot, even if it was sealed with other keys',
         runs: 'active',
-        handler: (_: unknown, { hold, skip_seal_check: skipSealCheck }, context) =>
-          restore(context, true, hold, skipSealCheck),
+        handler: (
+          _: unknown,
+          { hold, skip_seal_check: skipSealCheck, repeat_revocations: repeatRevocations },
+          context,
+        ) => restore(context, true, { hold, skipSealCheck, repeatRevocations }),
       },
     }),
   ];

@@ -1,0 +1,174 @@
+/** A restore repeats the revocations that it would undo, before any node serves. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, it } from 'node:test';
+import { eventually, pause } from '../harness/program.mjs';
+import { Site } from '../harness/sites.mjs';
+import { save } from '../harness/snapshots.mjs';
+
+const TOKENS = Number(process.env.COFFER_TEST_REVOCATIONS ?? 500);
+
+let site;
+before(async () => (site = await Site.start({ nodes: 3 })));
+after(() => site.stop());
+
+const post = (path, body = {}, options) => site.must('POST', path, body, options);
+const statusOf = async (...request) => (await site.request(...request)).status;
+const lookUp = (token, node) => statusOf('GET', 'auth/token/lookup-self', undefined, { token, node });
+const newToken = async (body, options) => (await post('auth/token/create', body, options)).auth.client_token;
+const revoke = (token) => post('auth/token/revoke', { token });
+
+async function saveToFile({ cluster, nodes } = site) {
+  const file = join(cluster.folder, 'backup.snap');
+  writeFileSync(file, await save(cluster, nodes[0]));
+  return file;
+}
+
+async function restore(...args) {
+  const [standby] = await site.cluster.standbys();
+  return site.cluster.cli(standby, ['operator', 'raft', 'snapshot', 'restore', '-repeat-revocations', ...args]);
+}
+
+/** Asserts that no node accepts the tokens during `work`, or after it. */
+async function neverAccepted(tokens, work) {
+  const statuses = new Set();
+  let isDone = false;
+  const poll = async (node) => {
+    for (let at = 0; !isDone; await pause(5))
+      statuses.add(await lookUp(tokens[at++ % tokens.length], node).catch(() => 'down'));
+  };
+  const [result] = await Promise.all([work().finally(() => (isDone = true)), ...site.nodes.map(poll)]);
+  assert.ok(statuses.has(403) && !statuses.has(200), [...statuses].join());
+  for (const [at, token] of tokens.entries())
+    assert.equal(await lookUp(token, site.nodes[at % site.nodes.length]), 403);
+  return result;
+}
+
+it('repeats each kind, brings a deleted secret back, and rejects a second run', async () => {
+  const auditFile = join(site.cluster.folder, 'audit.log');
+  await post('sys/audit/file', { type: 'file', options: { file_path: auditFile } });
+  await post('sys/mounts/kv', { type: 'kv' });
+  await post('kv/a', { value: 1 });
+  await post('sys/namespaces/team');
+  await post('team/sys/auth/approle', { type: 'approle' });
+  const secretIds = {};
+  for (const role of ['app', 'old']) {
+    await post(`team/auth/approle/role/${role}`, { role_id: role });
+    secretIds[role] = (await post(`team/auth/approle/role/${role}/secret-id`)).data.secret_id;
+  }
+  for (const mount of ['people', 'former']) {
+    await post(`sys/auth/${mount}`, { type: 'userpass' });
+    await post(`auth/${mount}/users/eve`, { password: 'password' });
+  }
+  const entity = (await post('identity/entity', { name: 'eve' })).data;
+  await post('sys/policies/acl/reader', { policy: 'path "a" { capabilities = ["read"] }' });
+  await post('sys/mounts/pki', { type: 'pki' });
+  await post('pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
+  await post('pki/roles/any', { allow_any_name: true, key_type: 'ec', ttl: '10h' });
+  const { serial_number: serial } = (await post('pki/issue/any', { common_name: 'one' })).data;
+  const token = await newToken();
+  const batch = await newToken({ type: 'batch', policies: ['default'] });
+  const parent = await newToken();
+  const orphan = await newToken({}, { token: parent });
+  const file = await saveToFile();
+
+  await revoke(token);
+  await post('auth/token/revoke-orphan', { token: parent });
+  await post('auth/token/revoke', { token: batch, batch: true });
+  await post('auth/token/revoke-batch', { entity_id: entity.id });
+  await post('team/auth/approle/role/app/secret-id/destroy', { secret_id: secretIds.app });
+  await post(`identity/entity/id/${entity.id}`, { disabled: true });
+  await post('pki/revoke', { serial_number: serial });
+  const deleted = ['team/auth/approle/role/old', 'auth/people/users/eve', 'sys/policies/acl/reader'];
+  for (const path of [...deleted, 'sys/auth/former', 'kv/a']) await site.must('DELETE', path);
+  await post('sys/namespaces/api-lock/lock/team');
+
+  const { code, stdout, stderr } = await neverAccepted([token, batch, parent], () => restore('-format=json', file));
+  assert.equal(code, 0, stderr + site.cluster.logs(1e6).match(/the restore undoes.*/g));
+  assert.deepEqual(JSON.parse(stdout).repeated, {
+    'revoked token': 2,
+    'revoked batch-token': 1,
+    'revoked batch-tokens': 1,
+    'revoked secret-id': 2,
+    'revoked certificate': 1,
+    'disabled entity': 1,
+    'disabled mount': 1,
+    'deleted role': 1,
+    'deleted user': 2,
+    'deleted policy': 1,
+    'locked namespace': 1,
+  });
+  assert.match(stderr, /deleted\s+secret/);
+  assert.equal(await statusOf('GET', 'kv/a'), 200);
+  assert.equal(await lookUp(orphan), 200);
+  await post('sys/namespaces/api-lock/unlock/team');
+  for (const path of [...deleted, 'auth/former/users/eve']) assert.equal(await statusOf('GET', path), 404, path);
+  assert.equal(await statusOf('POST', 'team/auth/approle/login', { role_id: 'app', secret_id: secretIds.app }), 400);
+  assert.ok((await site.must('GET', `pki/cert/${serial}`)).data.revocation_time > 0);
+  assert.ok((await site.must('GET', `identity/entity/id/${entity.id}`)).data.disabled);
+  assert.equal((await site.must('GET', 'auth/token/accessors?list=true')).data.keys.length, 2);
+  assert.match(readFileSync(auditFile, 'utf8'), /"repeat-revocations".*"pki\/revoke"/);
+
+  await site.must('DELETE', 'sys/audit/file');
+  const again = await restore(file);
+  assert.equal(again.code, 2);
+  assert.match(again.stderr, /replaced the data since.*nothing was changed/);
+});
+
+it('names what it does not repeat, and leaves a deleted engine and namespace whole', async () => {
+  await post('auth/people/users/bob', { password: 'old-password' });
+  await post('team/sys/policies/acl/own', { policy: 'path "a" { capabilities = ["read"] }' });
+  const file = await saveToFile();
+  await post('auth/people/users/bob', { password: 'new-password' });
+  for (const path of ['sys/mounts/pki', 'sys/namespaces/team']) await site.must('DELETE', path);
+  await eventually('it is deleted', async () => (await statusOf('GET', 'sys/namespaces/team')) === 404);
+  const { code, stdout, stderr } = await restore(file);
+  assert.equal(code, 3, stderr);
+  assert.match(stdout, /Repeated: none\nNot repeated: .*1 deleted namespace/);
+  assert.match(stderr.replace(/\s+/g, ' '), /1 changed user \(auth\/people\/ bob\)/);
+  for (const path of ['pki/roles/any', 'team/auth/approle/role/app', 'team/sys/policies/acl/own'])
+    await site.must('GET', path);
+});
+
+it('revokes tokens during a hold and with a full lease quota, and leases after the hold', async () => {
+  await post('sys/mounts/ssh', { type: 'ssh' });
+  await post('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+  const lease = { lease_id: (await post('ssh/creds/otp', { ip: '127.0.0.1' })).lease_id };
+  const token = await newToken({ ttl: '1h' });
+  await post('sys/quotas/lease-count/all', { max_leases: 1 });
+  const file = await saveToFile();
+  await revoke(token);
+  await post('sys/leases/revoke', lease);
+  const { stdout, stderr } = await neverAccepted([token], () => restore('-hold', file));
+  assert.match(stdout, /Repeated: 1 revoked token, 1 revoked lease\n/, stderr);
+  await post('sys/leases/lookup', lease);
+  for (const path of ['sys/storage/raft/restore-hold', 'sys/quotas/lease-count/all']) await site.must('DELETE', path);
+  await eventually('the lease ends', async () => (await statusOf('POST', 'sys/leases/lookup', lease)) === 400);
+});
+
+it("rejects another cluster's snapshot, and a misspelt option", async (t) => {
+  const other = await Site.start();
+  t.after(() => other.stop());
+  assert.match((await restore('-force', await saveToFile(other))).stderr, /another cluster; nothing was changed/);
+  await site.refuses('POST', 'sys/storage/raft/snapshot?repeat-revocations=true', {}, 400, /mean repeat_revocations/);
+  assert.equal(await lookUp(site.cluster.token), 200);
+});
+
+it('is finished by the next active node after a crash', async () => {
+  const inBatch = () => Promise.all(Array.from({ length: 50 }, () => newToken({ no_parent: true })));
+  const tokens = [];
+  while (tokens.length < TOKENS) tokens.push(...(await inBatch()));
+  const file = await saveToFile();
+  for (let at = 0; at < TOKENS; at += 50) await Promise.all(tokens.slice(at, at + 50).map(revoke));
+  const leader = await site.leader();
+  const offsets = new Map(site.nodes.map((node) => [node, node.process.log.length]));
+  const logged = (node, text) => node.process.log.includes(text, offsets.get(node));
+  await neverAccepted(tokens, async () => {
+    const restoring = restore(file);
+    await eventually('it begins', () => logged(leader, 'repeating the revocations'), undefined, 5);
+    await site.cluster.kill(leader);
+    assert.notEqual((await restoring).code, 0);
+    await eventually('another node finishes', () => site.nodes.some((node) => logged(node, 'finished repeating')));
+  });
+});

@@ -1,0 +1,120 @@
+import { keyPages, parseFrozen } from '@coffer/core-records';
+import type { RestoreResult } from '@coffer/core-system';
+import { AssertionFailure, sleep } from '@coffer/kernel';
+import { StorageError } from '@coffer/storage';
+import type { NodeParts } from '../node-parts.ts';
+import { PresentState } from '../replication/lost-writes/present-state.ts';
+import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
+import type { ReplicationDeps } from '../replication/replication-deps.ts';
+import { withTemporaryRoot } from '../seed-progress.ts';
+import type { NodeServices } from '../services.ts';
+import { watchRecord } from '../watched-record.ts';
+import { repeatRevocation } from './repeat-revocation.ts';
+import { LAST_PAGE_KEY, PLAN_PREFIX } from './revocation-plan.ts';
+import { UndoneSummary } from './undone-summary.ts';
+
+const RETRY_MS = 1000;
+/** After these a page is given up and logged, since the cluster would never serve again. */
+const ATTEMPTS_MAX = 5;
+const INTERRUPTED = 'Whether all revocations were repeated is unknown: see the log of each node.';
+
+/** Carries out the plan that a restore installed. It lives as long as the services of that state. */
+export class RevocationRepeater {
+  /** No node serves clients meanwhile. */
+  isPending = false;
+  stop: (() => void) | undefined;
+  readonly #parts: NodeParts;
+  readonly #deps: ReplicationDeps;
+  readonly #services: NodeServices;
+  readonly #repeated: Record<string, number> = {};
+  readonly #left: UndoneSummary;
+  #handled = 0;
+  #work: Promise<void> | undefined;
+
+  constructor(parts: NodeParts, deps: ReplicationDeps, services: NodeServices) {
+    this.#parts = parts;
+    this.#deps = deps;
+    this.#services = services;
+    this.#left = new UndoneSummary(parts.log);
+  }
+
+  /** On every node, before it serves. */
+  async start(): Promise<void> {
+    const read = (page: Uint8Array | undefined): void => void (this.isPending = page !== undefined);
+    this.stop = await watchRecord({ ...this.#parts, barrier: this.#deps.barrier }, { key: LAST_PAGE_KEY, read });
+  }
+
+  /** On a node that has become active. */
+  resume(): void {
+    if (this.isPending) this.#work ??= this.#run().finally(() => (this.#work = undefined));
+  }
+
+  /** Waits until this node has done the plan or lost the lead, and adds the outcome to the result of the restore. */
+  async report(result: RestoreResult): Promise<RestoreResult> {
+    if (!result.plan) return result;
+    await this.#work;
+    const isKnown = this.#handled === result.plan.count;
+    const complete = isKnown && result.plan.isComplete && this.#left.warning === undefined;
+    const warning = [result.warning, this.#left.warning, !isKnown && INTERRUPTED].filter(Boolean).join(' ');
+    return { ...result, warning, revocations: { complete, repeated: this.#repeated, not_repeated: this.#left.counts } };
+  }
+
+  async #run(): Promise<void> {
+    const { ha, clock, log } = this.#parts;
+    const { barrier, transactor } = this.#services;
+    log.warn('repeating the revocations that a restore would undo: no node serves clients until that is done');
+    for (let failures = 0; this.#deps.services() === this.#services && ha.state().role === 'active';) {
+      try {
+        let present: PresentState | undefined;
+        for await (const [key = ''] of keyPages(barrier, PLAN_PREFIX, 1)) {
+          const page = (await barrier.getParsed(key, parseFrozen)) as readonly StoredObject[];
+          const reasons =
+            failures < ATTEMPTS_MAX
+              ? await this.#repeat(page, (present ??= await PresentState.of(this.#deps)))
+              : page.map(() => 'All attempts failed.');
+          await transactor.run((tx) => tx.delete(key));
+          page.forEach((object, at) => this.#record(object, reasons[at]));
+          failures = 0;
+        }
+        return log.warn('finished repeating revocations');
+      } catch (error) {
+        if (error instanceof AssertionFailure) throw error;
+        if (!(error instanceof StorageError) || error.code === 'corrupt') failures++;
+        log.error('failed to repeat revocations: the active node tries again', { error });
+        await sleep(clock, RETRY_MS);
+      }
+    }
+  }
+
+  /** @returns for each object, why it is not withdrawn */
+  #repeat(page: readonly StoredObject[], present: PresentState): Promise<(string | undefined)[]> {
+    const { ha, clock, random, log } = this.#parts;
+    const services = this.#services;
+    // It has no replication gate: secondaries have diverged from a restored state, and would confirm nothing.
+    const node = {
+      initialized: () => true,
+      services: () => services,
+      sealedRouter: services.router,
+      ha: () => ha.state(),
+      haChange: (waitMs: number) => sleep(clock, waitMs),
+    };
+    return withTemporaryRoot(services, 'repeat-revocations', async (token) => {
+      const repeat = (object: StoredObject): Promise<string | undefined> =>
+        repeatRevocation(object, { node, clock, random, log, present, token });
+      // Only revocations can share commits. Those that got in each other's way follow one by one, with the rest.
+      const isDone = await Promise.all(page.map(async (one) => one.change === 'revoked' && !(await repeat(one))));
+      const reasons = [];
+      for (const [at, object] of page.entries()) reasons.push(isDone[at] ? undefined : await repeat(object));
+      return reasons;
+    });
+  }
+
+  #record(object: StoredObject, reason: string | undefined): void {
+    const { change, type, namespace, mount, name, details } = object;
+    this.#handled++;
+    if (reason !== undefined) return this.#left.add({ ...object, details: { ...details, reason } }, object);
+    const kind = `${change} ${type}`;
+    this.#repeated[kind] = (this.#repeated[kind] ?? 0) + 1;
+    this.#parts.log.info('repeated a withdrawal of access', { kind, mount: namespace + mount, object: name });
+  }
+}
