@@ -399,6 +399,7 @@ tasks:
   in-process/conditions/database: { tier: rotating, seconds: 30, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
+  in-process/conditions/exits: { tier: rotating, seconds: 55, cores: 0.5, needs: [netns] }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }

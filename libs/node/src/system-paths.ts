@@ -157,7 +157,7 @@ function snapshotPaths(services: () => NodeServices, parts: SystemParts): readon
   return [
     ...withEffect('site', [
       ...raftSnapshotPaths(snapshots, () => decryptionCheck?.status?.status === 'failed'),
-      restoreHoldPath(replication),
+      restoreHoldPath(replication, parts.conditions),
       ...snapshotAutoPaths(snapshots.schedules),
     ]),
     ...recoverPaths(snapshots, () => services().secrets),

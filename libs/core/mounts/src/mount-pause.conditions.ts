@@ -8,7 +8,9 @@ export const importHold: ConditionType<MountService> = {
   severity: 'warning',
   scope: 'cluster',
   effect: 'The mounts issue, revoke and rotate no external credentials.',
-  remedy: 'Finish the import, and stop each source that "coffer operator import status" lists. The cut-over is final.',
+  remedy:
+    'Finish the import, and stop each source that "coffer operator import status" lists. ' +
+    'The cut-over is final, and needs a root token.',
   runbook: 'getting-started/migrate-from-vault.md#cut-over',
   detect: async ({ hold }) => {
     const count = await hold.count();

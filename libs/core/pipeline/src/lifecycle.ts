@@ -101,7 +101,8 @@ async function admitLocated(run: LocatedRun, context: StageContext): Promise<Out
   } catch (error) {
     throw await rejectEarly(run, error, context);
   }
-  if (context.node.isRestoring?.() && !(run.aboutNode && run.path?.unauthenticated))
+  // A secondary that has copied such a state must remain promotable.
+  if (context.node.isRestoring?.() && !run.onSecondary && !(run.aboutNode && run.path?.unauthenticated))
     throw new StorageError('epoch-lost', 'the request was not applied: a snapshot is being restored');
   return serveCaller(run, context, identify);
 }

@@ -1,11 +1,17 @@
 import { releaseHold } from '@coffer/replication';
 import { definePath, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
+import type { ClusterConditions } from '../conditions/cluster-conditions.ts';
 import type { NodeReplication } from '../replication/node-replication.ts';
-import { operate } from '../replication/operation-path.ts';
+import { supported } from '../replication/operation-path.ts';
+
+const PAUSED_BY_RESTORE = ['sync-paused', 'webhook-paused', 'snapshot-paused'];
 
 /** `sys/storage/raft/restore-hold`. A hold is a disaster recovery drill that a restore has started. */
-export const restoreHoldPath = (replication: NodeReplication | undefined): PathDeclaration<unknown> =>
+export const restoreHoldPath = (
+  replication: NodeReplication | undefined,
+  cluster: ClusterConditions,
+): PathDeclaration<unknown> =>
   definePath('storage/raft/restore-hold', {
     fields: {},
     destructive: { delete: [] },
@@ -28,6 +34,18 @@ export const restoreHoldPath = (replication: NodeReplication | undefined): PathD
     delete: {
       summary: 'Release the hold',
       response: returns.empty,
-      handler: () => operate(replication, (site) => releaseHold(site.context)),
+      handler: (_: unknown, _fields, context) => ({
+        afterCommit: async () => {
+          await supported(replication).operate((site) => releaseHold(site.context));
+          const reports = await cluster.collect({ kind: 'conditions', within: context.request.namespace });
+          const found = reports.flatMap(({ conditions }) => conditions).filter(({ isUnknown }) => !isUnknown);
+          const codes = PAUSED_BY_RESTORE.filter((code) => found.some(({ type }) => type.code === code)).join(', ');
+          if (codes)
+            context.warn(
+              `some work stays paused until "operator raft snapshot release-hold -resume" (condition: ${codes})`,
+            );
+          return undefined;
+        },
+      }),
     },
   });

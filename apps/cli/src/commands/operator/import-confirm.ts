@@ -21,7 +21,19 @@ export async function confirm(
   if (flags.bool('non-interactive') || !process.stdin.isTTY)
     throw new CommandError(`Nothing was changed. Run it again with -yes to ${action}.`, CANCELLED);
   if (notice !== undefined) print.error(notice);
+  if (!(await agrees(question))) throw new CommandError('Nothing was changed.', CANCELLED);
+}
+
+/** Asks at the terminal. */
+export async function agrees(question: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`${question} Type "yes": `).finally(() => terminal.close());
-  if (answer.trim() !== 'yes') throw new CommandError('Nothing was changed.', CANCELLED);
+  const answer = await terminal
+    .question(`${question} Type "yes": `)
+    .catch((error: unknown) => {
+      // Ctrl-C and Ctrl-D mean no.
+      if ((error as Error).name === 'AbortError') return '';
+      throw error;
+    })
+    .finally(() => terminal.close());
+  return answer.trim() === 'yes';
 }

@@ -13,6 +13,7 @@ import { UsageError } from '../../flags.ts';
 import { reason } from '../../key-values.ts';
 import { table, titledTable } from '../../output/table.ts';
 import { confirmRestore } from './restore-confirm.ts';
+import { resumeRestored } from './resume-restored.ts';
 
 const PATH = 'sys/storage/raft/snapshot';
 const HOLD_PATH = 'sys/storage/raft/restore-hold';
@@ -185,13 +186,25 @@ const releaseHold: Command = {
   name: 'operator raft snapshot release-hold',
   synopsis: 'Ends the hold of a restored snapshot',
   usage: '[options]',
-  help: 'Ends the hold that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\n    $ vault operator raft snapshot release-hold',
+  help: 'Ends the hold that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without a hold, has left paused. On a terminal, it offers to resume that.\n\n    $ vault operator raft snapshot release-hold',
   http: true,
+  flags: [
+    {
+      name: 'resume',
+      kind: 'bool',
+      help: 'Also resume secrets sync, webhooks and snapshot schedules, and exit with 2 if any stays paused. With -resume=false, do not ask.',
+    },
+  ],
   arguments: { min: 0, max: 0 },
-  async run({ client, print }) {
+  async run(context) {
+    const { client, print } = context;
     const wasHeld = await isHeld(client);
-    if (wasHeld) await withErrorPrefix('Error releasing the hold', client.send({ method: 'DELETE', path: HOLD_PATH }));
+    const response = wasHeld
+      ? await withErrorPrefix('Error releasing the hold', client.send({ method: 'DELETE', path: HOLD_PATH }))
+      : undefined;
     print.line(wasHeld ? 'Success! Released the hold.' : 'No restore is on hold.');
+    // A release that waits for approval has not happened.
+    if (!response?.wrap_info) await resumeRestored(context);
     return 0;
   },
 };
