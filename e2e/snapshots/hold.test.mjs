@@ -123,3 +123,13 @@ it('restores nothing on a server that would ignore the hold', async (t) => {
   assert.match(stderr, /cannot hold a restore/);
   assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
 });
+
+it('restores nothing on a server that would not repeat revocations, and releases its hold as before', async (t) => {
+  const site = await start(t, { command: await serverCommandOf(releaseOf('b65a16bd')) });
+  const file = await saveToFile(site);
+  assert.match((await cli(site, 'restore', '-repeat-revocations', file)).stderr, /0.6.0 or later/);
+  assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
+  await restoreHeld(site, '-hold', file);
+  const { code, stdout } = await cli(site, 'release-hold');
+  assert.deepEqual([code, stdout], [0, 'Success! Released the hold.\n']);
+});

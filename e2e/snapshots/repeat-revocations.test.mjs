@@ -4,9 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { eventually, pause } from '../harness/program.mjs';
-import { Site } from '../harness/sites.mjs';
+import { DR, Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
 
+const RESTORE = ['operator', 'raft', 'snapshot', 'restore', '-repeat-revocations'];
 const TOKENS = Number(process.env.COFFER_TEST_REVOCATIONS ?? 500);
 
 let site;
@@ -27,7 +28,7 @@ async function saveToFile({ cluster, nodes } = site) {
 
 async function restore(...args) {
   const [standby] = await site.cluster.standbys();
-  return site.cluster.cli(standby, ['operator', 'raft', 'snapshot', 'restore', '-repeat-revocations', ...args]);
+  return site.cluster.cli(standby, [...RESTORE, ...args]);
 }
 
 /** Asserts that no node accepts the tokens during `work`, or after it. */
@@ -153,6 +154,21 @@ it("rejects another cluster's snapshot, and a misspelt option", async (t) => {
   assert.match((await restore('-force', await saveToFile(other))).stderr, /another cluster; nothing was changed/);
   await site.refuses('POST', 'sys/storage/raft/snapshot?repeat-revocations=true', {}, 400, /mean repeat_revocations/);
   assert.equal(await lookUp(site.cluster.token), 200);
+});
+
+it('does not wait for the diverged secondary of a strict primary', async (t) => {
+  const [a, b] = await Promise.all([Site.start(), Site.start()]);
+  t.after(() => Promise.all([a.stop(), b.stop()]));
+  await link(a, b, 'b');
+  await a.must('POST', `${DR}/config`, { strict: true });
+  const token = (await a.must('POST', 'auth/token/create')).auth.client_token;
+  const file = await saveToFile(a);
+  await a.must('POST', 'auth/token/revoke', { token });
+  const { code, stdout, stderr } = await a.cluster.cli(a.nodes[0], [...RESTORE, file]);
+  assert.deepEqual([code, stdout], [0, 'Repeated: 1 revoked token\nNot repeated: none\n'], stderr);
+  await b.must('POST', 'sys/replication/recover');
+  await caughtUp(a, b);
+  await assertEqualCopy(b);
 });
 
 it('is finished by the next active node after a crash', async () => {

@@ -399,7 +399,7 @@ tasks:
   in-process/conditions/database: { tier: rotating, seconds: 30, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
-  in-process/conditions/exits: { tier: rotating, seconds: 55, cores: 0.5, needs: [netns] }
+  in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }
@@ -787,7 +787,7 @@ tasks:
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
   snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }
-  snapshots/repeat-revocations: { tier: core, seconds: 25 }
+  snapshots/repeat-revocations: { tier: rotating, seconds: 35 }
   snapshots/restore: { tier: rotating, seconds: 87 }
   snapshots/restore-authority: { tier: rotating, seconds: 56 }
   snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }

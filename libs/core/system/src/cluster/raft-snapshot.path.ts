@@ -74,6 +74,13 @@ const SNAPSHOT_HELP = {
     'snapshot on every node.',
 };
 
+const FORCE_HELP = {
+  synopsis: 'Restores a snapshot, even if it was sealed with other keys.',
+  description:
+    "If this cluster cannot decrypt the snapshot, every node seals and needs the snapshot's keys to unseal. " +
+    'If the snapshot needs an auto-unseal key that no configured seal has, nothing changes.',
+};
+
 /** `sys/storage/raft/snapshot` and `…/snapshot-force`. @param isDamaged whether records failed to decrypt */
 export function raftSnapshotPaths(
   snapshots: SnapshotOperations,
@@ -127,12 +134,7 @@ export function raftSnapshotPaths(
     definePath('storage/raft/snapshot-force', {
       fields: forceFields,
       destructive: { update: ['hold', 'repeat_revocations'] },
-      help: {
-        synopsis: 'Restores a snapshot, even if it was sealed with other keys.',
-        description:
-          "If this cluster cannot decrypt the snapshot, every node seals and needs the snapshot's keys to unseal. " +
-          'If the snapshot needs an auto-unseal key that no configured seal has, nothing changes.',
-      },
+      help: FORCE_HELP,
       sudo: true,
       streamedBody: true,
       neverWrapped: true,
