@@ -5,7 +5,8 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { runEtcd } from '../../libs/testing/dist/databases/index.js';
+import pg from 'pg';
+import { runEtcd, runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, call } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
 import { DR, Site, assertEqualCopy, link } from '../harness/sites.mjs';
@@ -144,4 +145,53 @@ it('two nodes on a database lose no token', async (t) => {
   await clock.set(0, cluster.nodes);
   await awaitHold(cluster.nodes, false);
   assert.equal(await use(cluster, token), 200);
+});
+
+it('after days off, PostgreSQL sees new leases end and rotations go on, also after a failover', async (t) => {
+  const clock = fakeClock(t);
+  const database = await runPostgresqlWithPasswords();
+  const cluster = await Cluster.start({ env: clock.env });
+  t.after(() => cluster.stop().finally(() => database.program.remove()));
+  database.run("CREATE ROLE admin SUPERUSER LOGIN PASSWORD 'first'; CREATE ROLE billing LOGIN");
+  const urlOf = (login) => `postgresql://${login}@127.0.0.1:${database.port}/postgres?sslmode=disable`;
+  const read = async (path) => (await must(cluster, 'GET', `database/${path}`)).data;
+  const write = (path, body) => cluster.must('POST', `database/${path}`, body);
+  const logsIn = async ({ username, password }) => {
+    const client = new pg.Client(urlOf(`${username}:${password}`));
+    const error = await client.connect().then(
+      () => client.end(),
+      (failure) => failure,
+    );
+    if (error) assert.equal(error.code, '28P01');
+    return !error;
+  };
+  await cluster.must('POST', 'sys/mounts/database', { type: 'database' });
+  await write('config/shop', {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: urlOf('admin:first'),
+    allowed_roles: '*',
+  });
+  const statement = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
+  for (const ttl of ['5s', '1h'])
+    await write(`roles/${ttl}`, { db_name: 'shop', creation_statements: statement, default_ttl: ttl });
+  await write('static-roles/billing', { db_name: 'shop', username: 'billing', rotation_period: '10s' });
+  await cluster.must('POST', 'sys/quotas/lease-count/all', { max_leases: 20 });
+  const createTokens = () => Promise.all(Array.from({ length: 15 }, () => create(cluster)));
+  await createTokens();
+  const older = await read('creds/1h');
+
+  await Promise.all(cluster.nodes.map((node) => node.process.end()));
+  await clock.set(3, []);
+  await Promise.all(cluster.nodes.map((node) => cluster.restart(node)));
+  await awaitHold(cluster.nodes, true);
+  await createTokens();
+  const newer = await read('creds/5s');
+  assert.ok(await logsIn(newer));
+  await cluster.kill(await cluster.active());
+  await eventually('the new user is gone', async () => !(await logsIn(newer)), 25_000);
+  for (const rotation of ['first', 'second']) {
+    const current = await read('static-creds/billing');
+    await eventually(`the ${rotation} rotation`, async () => !(await logsIn(current)), 25_000);
+  }
+  assert.ok(await logsIn(older));
 });

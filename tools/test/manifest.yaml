@@ -400,6 +400,7 @@ tasks:
   in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }
+  in-process/conditions/clock: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }
@@ -505,7 +506,7 @@ tasks:
   cluster/autopilot-zones: { tier: rotating, seconds: 134 }
   cluster/changed-disks: { tier: rotating, seconds: 24 }
   cluster/clock: { tier: rotating, seconds: 26, needs: [faketime] }
-  cluster/clock-jump: { tier: rotating, seconds: 45, needs: [etcd, faketime] }
+  cluster/clock-jump: { tier: rotating, seconds: 80, needs: [etcd, faketime, postgresql] }
   cluster/data-format: { tier: rotating, seconds: 26 }
   cluster/dead-server: { tier: rotating, seconds: 19 }
   cluster/events: { tier: rotating, seconds: 32 }

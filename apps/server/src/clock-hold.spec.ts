@@ -140,4 +140,69 @@ it('keeps a revoked certificate when the wrong time outlasts the hold', async ()
   await done('pki/tidy', { tidy_revoked_certs: true });
   await runUntil(async () => (await read('pki/tidy-status')).state === 'Finished');
   expect(await isRevoked(serial)).toBe(true);
+  expect((await read('pki/tidy-status')).message).toMatch(/keeps .*condition: clock-unconfirmed/);
+});
+
+/** Gives a function that tells whether the lease of a new certificate has been revoked. */
+async function lease(ttl: string): Promise<() => Promise<boolean>> {
+  const { serial_number: serial } = await done('pki/issue/any', { common_name: 'a', ttl });
+  return () => isRevoked(String(serial));
+}
+const hasToken = async (accessor: unknown) =>
+  ((await done('auth/token/accessors', {}, 'list')).keys as unknown[]).includes(accessor);
+
+it('revokes what is issued or renewed after a jump on time, and nothing older that expires beside it', async () => {
+  await done('sys/auth/token/tune', { max_lease_ttl: '200h' });
+  const older = await create({ ttl: (3 * DAY) / 1000 + 90 });
+  const renewed = await done('auth/token/create', { policies: ['default'], ttl: '100h' });
+  await setError(3 * DAY);
+  const hasEnded = await lease('100s');
+  await done('auth/token/renew', { token: renewed.client_token, increment: 100 });
+  await runTasks();
+  expect([await hasEnded(), await hasToken(renewed.accessor), await use(older)]).toEqual([false, true, [403]]);
+  await runTasks();
+  expect([await hasEnded(), await hasToken(renewed.accessor)]).toEqual([true, false]);
+  await setError(0);
+  expect(await use(older)).toEqual([200]);
+});
+
+it('revokes what was issued at a wrong time one TTL after the correction', async () => {
+  await setError(3 * DAY);
+  const token = await create({ ttl: 100 });
+  await setError(0);
+  expect(await use(token)).toEqual([200]);
+  await runTasks();
+  await runTasks();
+  expect(await use(token)).toEqual([403]);
+});
+
+it('goes on with a rotation whose period has passed during a hold', async () => {
+  await done('transit/keys/hourly', { auto_rotate_period: '1h' });
+  await clock.leap(HOUR - 100_000);
+  await setError(3 * DAY);
+  expect(await read('transit/keys/hourly')).toMatchObject({ latest_version: 1 });
+  await runTasks();
+  await runUntil(async () => (await read('transit/keys/hourly')).latest_version === 2);
+  expect(await read('sys/clock')).toMatchObject({ hold: true });
+});
+
+it.each([
+  ['lease-count', { path: 'lease-count/', max_leases: 2 }],
+  ['tenant', { max_tokens: 2 }],
+])('counts no rejected token for a %s quota, until the clock is corrected', async (name, limit) => {
+  await done(`sys/namespaces/${name}`);
+  await done(`sys/quotas/${name}/${name}`, limit);
+  const fill = async () => {
+    const tokens: unknown[] = [];
+    for (let count = 0; count < 3; count++)
+      tokens.push((await ask('update', `${name}/auth/token/create`, { policies: ['a'], ttl: '1h' })).data.client_token);
+    return tokens.filter(Boolean);
+  };
+  expect(await fill()).toHaveLength(2);
+  await setError(3 * DAY);
+  const later = await fill();
+  expect(later).toHaveLength(2);
+  for (const token of later) await done(`${name}/auth/token/revoke`, { token });
+  await setError(0);
+  expect(await fill()).toEqual([]);
 });

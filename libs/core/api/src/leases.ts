@@ -1,6 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef, SecretGrant } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
+import type { AppliedBatch, Transaction } from '@coffer/storage';
 import type { NewLease } from './services.ts';
 import type { BatchTokenFacts, TokenEntry } from './tokens.ts';
 
@@ -146,4 +146,19 @@ export interface LeaseManager {
   list(namespace: NamespaceRef, prefix: string): MaybePromise<readonly string[]>;
   /** Shows all leases that have an end, some in each transaction. */
   each(visit: (tx: Transaction, lease: NewLease) => MaybePromise<void>): Promise<void>;
+  countExpired(groupsOf: LeaseGroups): ExpiredCounts;
+}
+
+/** The groups in which a lease is counted. */
+export type LeaseGroups = (lease: LeaseEntry) => Promise<readonly string[]>;
+
+/** Counts the leases that have expired and still wait for the first attempt to revoke them, whatever the reason. */
+export interface ExpiredCounts {
+  /** Reads the leases that have expired or changed since the last call. */
+  refresh(): Promise<void>;
+  of(group: string): number;
+  /** Its owner passes on every batch. */
+  applied(batch: AppliedBatch): void;
+  /** Its owner calls this when leases change their groups. */
+  reset(): void;
 }

@@ -101,8 +101,8 @@ export class LeaseRevoker {
   }
 
   /** A clock that was set back may have let it be renewed since. */
-  #hasFailed({ revokeAttempts, expiresMs }: StoredLease): boolean {
-    return revokeAttempts !== undefined && expiresMs <= trustedMs(this.#deps.clock);
+  #hasFailed({ revokeAttempts, expiresMs, dueMs }: StoredLease): boolean {
+    return revokeAttempts !== undefined && dueMs !== expiresMs && expiresMs <= this.#deps.clock.nowMs();
   }
 
   /** Deals with one lease whose time came. */

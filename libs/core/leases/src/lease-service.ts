@@ -1,4 +1,4 @@
-import { inParallel, loopShare, withoutEndSlashes } from '@coffer/kernel';
+import { inParallel, loopShare, tidyWarnings, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -8,6 +8,7 @@ import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
+import { ExpiredLeases } from './expired-leases.ts';
 import { LeaseRevoker } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
 import { LeaseSurvey } from './lease-survey.ts';
@@ -82,6 +83,12 @@ export class LeaseService implements LeaseManager {
       log: deps.log,
       index: DUE_INDEX,
       settle: (name, dueMs) => this.#revoker.settle(leaseNameOf(name, ''), dueMs),
+      scheduledMsOf: async (name, dueMs) => {
+        const { namespaceId, id } = leaseNameOf(name, '');
+        const lease = await deps.backend.getParsed(idKey(namespaceId, id), parseLease);
+        // Any other due time is that of a retry, which goes by the trusted time.
+        return lease?.expiresMs === dueMs ? lease.lastRenewedMs || lease.issuedMs : undefined;
+      },
       laneOf: (name) => {
         const { namespaceId, id } = leaseNameOf(name, '');
         const mount = deps.router().mount({ id: namespaceId, path: '' }, id);
@@ -391,8 +398,11 @@ export class LeaseService implements LeaseManager {
     return this.#survey.each(visit);
   }
 
-  /** As `tidy`, in the background, and looks for what is due. */
-  tidySoon(namespace: NamespaceRef): void {
+  countExpired: LeaseManager['countExpired'] = (groupsOf) =>
+    new ExpiredLeases(this.#deps.backend, this.#deps.clock, groupsOf);
+
+  /** As `tidy`, in the background, and looks for what is due. @returns warnings */
+  tidySoon(namespace: NamespaceRef): readonly string[] {
     this.tidy(namespace).then(
       (count) => {
         this.#deps.log.info('lease tidy finished', { putBack: count });
@@ -400,6 +410,7 @@ export class LeaseService implements LeaseManager {
       },
       (error: unknown) => this.#deps.log.warn('lease tidy failed', { error }),
     );
+    return tidyWarnings(this.#deps.clock, 'trustedMs');
   }
 
   /** Puts back what fell out of the index of due times. @returns how many leases */

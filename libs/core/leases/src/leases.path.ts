@@ -242,12 +242,13 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       summary: 'Tidy',
       response: returns.accepted,
       handler: (leases: LeaseService, _fields, { request }) => {
-        leases.tidySoon(request.namespace);
+        const warnings = leases.tidySoon(request.namespace);
         return {
           status: 202,
           mountType: '',
           warnings: [
             'Tidy operation successfully started. Any information from the operation will be printed to the server logs.',
+            ...warnings,
           ],
         };
       },

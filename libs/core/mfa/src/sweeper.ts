@@ -2,7 +2,7 @@ import { DueIndex, DueQueue, EMPTY } from '@coffer/core-scheduler';
 import type { Clock, Log } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { keysOf } from './records.ts';
-import { clearPlace, waitingEnds } from './waiting-logins.ts';
+import { WAIT_MS, clearPlace, waitingEnds } from './waiting-logins.ts';
 
 export interface SweeperDeps {
   readonly backend: ParsingBackend;
@@ -31,6 +31,7 @@ export class Sweeper {
         clock,
         log,
         index: waitingEnds,
+        scheduledMsOf: (_, dueMs) => dueMs - WAIT_MS,
         settle: (place, dueMs) => transactor.run((tx) => clearPlace(tx, place, dueMs)),
       }),
     ];

@@ -8,7 +8,7 @@ import type { Transaction } from '@coffer/storage';
 import type { EnrolledKey } from './records.ts';
 
 /** How long a login waits for its code, in milliseconds. */
-const WAIT_MS = 5 * 60_000;
+export const WAIT_MS = 5 * 60_000;
 
 /** A login between its credentials and its code. */
 export interface WaitingLogin {

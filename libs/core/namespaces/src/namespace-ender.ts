@@ -39,7 +39,7 @@ export class NamespaceEnder {
       log: deps.log,
       index: endings,
       // An operator has asked for each deletion.
-      runsDuringClockHold: () => true,
+      workOf: () => 'maintenance',
       settle: (name, dueMs) => this.#settle(name, dueMs),
     });
   }

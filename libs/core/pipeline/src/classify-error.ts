@@ -81,6 +81,7 @@ function ofStorage(error: StorageError): RequestError {
 
 /** For a token that has ended only if the clock of this node is right. */
 export function timeUnknown(): RequestError {
-  const text = "cannot check token expiry: this node's clock is skewed or not yet compared with the cluster";
+  const text =
+    "cannot check token expiry: this node's clock is skewed or not yet compared with the cluster (condition: clock-skew)";
   return new RequestError('unavailable', text, { retryAfterSeconds: 1 });
 }

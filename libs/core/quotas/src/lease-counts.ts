@@ -76,7 +76,10 @@ export class LeaseCounts {
   }
 
   /** By which count a lease is counted. */
-  async countOf(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<string | undefined> {
+  async countOf(
+    tx: Pick<Transaction, 'getParsed'>,
+    lease: Pick<NewLease, 'namespace' | 'id'>,
+  ): Promise<string | undefined> {
     const mark = await tx.getParsed(markKey(lease), parseMark);
     return mark?.countId;
   }
@@ -95,7 +98,7 @@ export class LeaseCounts {
   }
 
   /** How many leases a quota counts. */
-  async sum(tx: Transaction, { countId }: LeaseLimit): Promise<number> {
+  async sum(tx: Pick<Transaction, 'getParsed'>, { countId }: LeaseLimit): Promise<number> {
     let sum = (await tx.getParsed(partKey(countId, EXCESS), parseCount)) ?? 0;
     for (let part = 0; part < PARTS; part++) sum += (await tx.getParsed(partKey(countId, part), parseCount)) ?? 0;
     return sum;

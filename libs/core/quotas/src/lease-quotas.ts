@@ -2,6 +2,7 @@ import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type {
+  ExpiredCounts,
   LeaseEntry,
   LeaseManager,
   LeasePlace,
@@ -37,7 +38,7 @@ export interface LeaseQuotasDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly router: Router;
-  readonly leases: () => Pick<LeaseManager, 'each'>;
+  readonly leases: () => Pick<LeaseManager, 'each' | 'countExpired'>;
   /** @throws why the quotas have not been read completely since the node was unsealed */
   readonly requireLoaded: () => MaybePromise<void>;
   readonly mounts: () => Pick<Mounts, 'awaken'>;
@@ -62,6 +63,7 @@ export class LeaseQuotas {
    * no lease.
    */
   readonly #full = new Map<string, number>();
+  #expired: ExpiredCounts | undefined;
   #counting: Promise<void> | undefined;
   #isActive = false;
   #cancelRetry: (() => void) | undefined;
@@ -71,7 +73,10 @@ export class LeaseQuotas {
     this.#counts = new LeaseCounts(deps.backend, deps.random);
   }
 
-  applied({ keys, everything }: AppliedBatch): void {
+  applied(batch: AppliedBatch): void {
+    const { keys, everything } = batch;
+    this.#expired?.applied(batch);
+    if (this.#expired && keys.includes(UNCOUNTED)) this.#expired.reset();
     if (this.#full.size === 0) return;
     if (everything || keys.includes(REVISION)) this.#full.clear();
     for (const key of keys) this.#full.delete(LeaseCounts.countIdOf(key) ?? '');
@@ -94,13 +99,19 @@ export class LeaseQuotas {
   /** Counts a lease that begins. @throws RequestError `lease-quota-exceeded` */
   async add(tx: Transaction, lease: NewLease): Promise<void> {
     const limit = await this.#limitOf(tx, lease);
-    if (limit && !(await this.#counts.add(tx, lease, limit, lease.isRoot))) this.#refuseFound(lease, limit);
+    if (!limit || (await this.#counts.add(tx, lease, limit, lease.isRoot))) return;
+    if ((await this.sum(tx, limit)) >= limit.maxLeases) this.#refuseFound(lease, limit);
+    await this.#counts.add(tx, lease, limit, true);
   }
 
   /** For what has no lease, but may not begin where there is no room for one. @throws RequestError as `add` */
   async refuseFull(tx: Transaction, place: LeasePlace): Promise<void> {
     const limit = await this.#limitOf(tx, place);
-    if (limit && (await this.#counts.roomIn(tx, limit)) === undefined) this.#refuseFound(place, limit);
+    if (limit && (await this.#isFull(tx, limit))) this.#refuseFound(place, limit);
+  }
+
+  async #isFull(tx: Pick<Transaction, 'getParsed'>, limit: LeaseLimit): Promise<boolean> {
+    return (await this.#counts.roomIn(tx, limit)) === undefined && (await this.sum(tx, limit)) >= limit.maxLeases;
   }
 
   /** As far as this node knows without looking. @throws RequestError as `add` */
@@ -160,13 +171,18 @@ export class LeaseQuotas {
     await this.#deps.requireLoaded();
     for (const { limit } of (await this.#deps.table()).all()) {
       await loopShare();
-      if ((await this.#counts.roomIn(this.#deps.backend, limit)) === undefined) yield limit;
+      if (await this.#isFull(this.#deps.backend, limit)) yield limit;
     }
   }
 
-  /** Leases that a quota counts now. */
-  sum(tx: Transaction, limit: LeaseLimit): Promise<number> {
-    return this.#counts.sum(tx, limit);
+  /** Leases that a quota counts now. The stored count includes expired ones, whose revocation may be paused. */
+  async sum(tx: Pick<Transaction, 'getParsed'>, limit: LeaseLimit): Promise<number> {
+    this.#expired ??= this.#deps.leases().countExpired(async (lease) => {
+      const countId = await this.#counts.countOf(this.#deps.backend, lease);
+      return countId === undefined ? [] : [countId];
+    });
+    await this.#expired.refresh();
+    return (await this.#counts.sum(tx, limit)) - this.#expired.of(limit.countId);
   }
 
   /** @throws RequestError as `StoredQuotas.write` */

@@ -49,7 +49,7 @@ export interface QuotaServiceDeps {
   readonly router: Router;
   readonly namespaces: () => Pick<NamespaceTree, 'resolve' | 'lineage'>;
   readonly mounts: () => Pick<Mounts, 'awaken' | 'requireComplete'>;
-  readonly leases: () => Pick<LeaseManager, 'each'>;
+  readonly leases: () => Pick<LeaseManager, 'each' | 'countExpired'>;
   readonly identity: () => Pick<Identity, 'entity'>;
   readonly tokens: () => Pick<TokenStore, 'lookup'>;
   readonly clock: Clock;

@@ -72,7 +72,15 @@ export async function world() {
     backend: store,
     transactor,
     random: systemRandom,
-    leases: () => ({ each }),
+    leases: () => ({
+      each,
+      countExpired: () => ({
+        refresh: () => Promise.resolve(),
+        of: () => 0,
+        applied: () => undefined,
+        reset: () => undefined,
+      }),
+    }),
     identity: () => ({ entity: () => undefined }),
     tokens: () => ({ lookup }),
     router,

@@ -52,7 +52,8 @@ export class ReceiptService implements Receipts {
         tx.delete(placeOfName(name));
         tx.delete(keyEnds.key(dueMs, name));
       });
-    this.#ending = new DueQueue({ reader: backend, clock, log, index: keyEnds, settle });
+    const scheduledMsOf = (_: string, dueMs: number): number => dueMs - KEY_LIFE_MS;
+    this.#ending = new DueQueue({ reader: backend, clock, log, index: keyEnds, settle, scheduledMsOf });
     this.#limit = new IdempotencyLimit(deps.bytesMax ?? DEFAULT_SIZE_LIMITS.idempotencyBytes, KEY_LIFE_MS, clock);
     this.#unused = new UnusedPlaces(deps);
     this.#unsubscribe = backend.subscribe((batch) => this.#ending.applied(batch));

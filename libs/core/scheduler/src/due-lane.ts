@@ -55,6 +55,12 @@ export class DueLane {
       if (this.#left === undefined || key < this.#left) this.#left = key;
       return;
     }
+    this.add(key);
+  }
+
+  /** Takes a key out of order, and so also without room: a refill would not find it. */
+  add(key: string): void {
+    if (this.#known.has(key)) return;
     this.#known.set(key, false);
     this.#waiting.push(key);
     this.#next();

@@ -1,27 +1,20 @@
-import { isClockHeld, trustedMs } from '@coffer/kernel';
-import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import type { AppliedBatch, Reader } from '@coffer/storage';
+import { trustedMs } from '@coffer/kernel';
+import type { CancelTimer, Log } from '@coffer/kernel';
+import type { AppliedBatch } from '@coffer/storage';
 import { dueTime } from './due-index.ts';
-import type { DueIndex } from './due-index.ts';
 import { DueLane } from './due-lane.ts';
 import { changedBelow } from '@coffer/core-records';
+import { StepScan } from './step-scan.ts';
+import type { StepScanDeps } from './step-scan.ts';
 
-export interface DueQueueDeps {
-  readonly reader: Reader;
-  readonly clock: Clock;
+export interface DueQueueDeps extends StepScanDeps {
   readonly log: Log;
-  readonly index: DueIndex;
   /** Deals with one name that is due; what it leaves undone it has moved to a later time. */
   readonly settle: (name: string, dueMs: number) => Promise<void>;
   /** The lane of an entry. Entries of one lane may hold each other up, and no others. One lane for all if left out. */
   readonly laneOf?: (name: string) => string;
   /** How many entries of a lane are dealt with at the same time; 16 if left out. */
   readonly placesOf?: (lane: string) => number | undefined;
-  /**
-   * For an index whose writers schedule by the wall clock: which entries run during a clock hold. All others wait for
-   * its end. If left out, entries are due by `trustedMs`, so work that must not wait is scheduled by that time.
-   */
-  readonly runsDuringClockHold?: (name: string) => boolean;
 }
 
 /** Keys of the index that are read at a time. */
@@ -47,8 +40,9 @@ export class DueQueue {
   #from: string;
   /** What came, or failed, before that. */
   #missed: string | undefined;
-  /** A due entry was left in the index because of a clock hold. */
-  #hasSkipped = false;
+  readonly #steps: StepScan;
+  /** Keys in the lanes that `#steps` found due. */
+  readonly #released = new Set<string>();
   /** After a failure of the store, which would fail again at once. By the steady clock. */
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: CancelTimer | undefined;
@@ -58,6 +52,10 @@ export class DueQueue {
   constructor(deps: DueQueueDeps) {
     this.#deps = deps;
     this.#from = deps.index.prefix;
+    this.#steps = new StepScan(deps, (key) => {
+      this.#released.add(key);
+      this.#laneOf(key).add(key);
+    });
   }
 
   start(): void {
@@ -72,10 +70,13 @@ export class DueQueue {
     this.#cancel = undefined;
     this.#wakeMs = Number.POSITIVE_INFINITY;
     for (const lane of this.#lanes.values()) lane.clear();
+    this.#steps.reset();
+    this.#released.clear();
   }
 
   /** Looks for all that is due now. */
   look(): void {
+    this.#steps.reset();
     this.#miss(this.#deps.index.prefix, 0);
   }
 
@@ -87,15 +88,16 @@ export class DueQueue {
     for (const key of changedBelow(keys, index.prefix)) {
       // One that is being dealt with usually leaves the index, so `#checkGone` spares a sweep.
       if (this.#lanes.get(this.#nameOf(key))?.noteChange(key)) continue;
-      const inMs = index.dueMsOf(key) - this.#nowMs();
+      const inMs = this.#steps.changed(key) ? 0 : this.#waitMs(key);
       if (key < this.#from || this.#sweeping) this.#miss(key, inMs);
       else this.#sweepIn(inMs);
     }
   }
 
-  #nowMs(): number {
-    const { clock, runsDuringClockHold } = this.#deps;
-    return runsDuringClockHold ? clock.nowMs() : trustedMs(clock);
+  #waitMs(key: string): number {
+    const { clock, index } = this.#deps;
+    const inMs = index.dueMsOf(key) - clock.nowMs();
+    return inMs > 0 ? inMs : Math.min(index.dueMsOf(key) - trustedMs(clock), HELD_LOOK_MS);
   }
 
   #miss(key: string, inMs: number): void {
@@ -105,8 +107,7 @@ export class DueQueue {
 
   #sweepIn(delayMs: number): void {
     if (!this.#running) return;
-    const awaitsHold = this.#deps.runsDuringClockHold ? this.#hasSkipped : isClockHeld(this.#deps.clock);
-    const bounded = Math.min(Math.max(delayMs, 0), awaitsHold ? HELD_LOOK_MS : LOOK_MS);
+    const bounded = Math.min(Math.max(delayMs, 0), LOOK_MS);
     const atMs = this.#deps.clock.monotonicMs() + bounded;
     if (this.#cancel && atMs >= this.#wakeMs) return;
     this.#cancel?.();
@@ -126,14 +127,11 @@ export class DueQueue {
     this.#again = false;
     let nextMs = RETRY_MS;
     try {
-      if (this.#hasSkipped && !isClockHeld(this.#deps.clock)) {
-        this.#hasSkipped = false;
-        this.#missed = this.#deps.index.prefix;
-      }
       if (this.#missed !== undefined && this.#missed < this.#from) this.#from = this.#missed;
       this.#missed = undefined;
       for (const [name, lane] of this.#lanes) await this.#refill(name, lane);
-      nextMs = await this.#handOut();
+      const waitMs = await this.#handOut();
+      nextMs = this.#running && (await this.#steps.scan()) ? 0 : waitMs;
     } catch (error) {
       this.#deps.log.warn('failed to scan for due expirations and tasks; retrying', { error });
       this.#missed = this.#deps.index.prefix;
@@ -145,9 +143,9 @@ export class DueQueue {
 
   /** Hands out what is due. @returns how long until the next is due, in milliseconds */
   async #handOut(): Promise<number> {
-    const { reader, index } = this.#deps;
+    const { reader, index, clock } = this.#deps;
     while (this.#running && !this.#isFull()) {
-      const to = index.prefix + dueTime(this.#nowMs() + 1);
+      const to = index.prefix + dueTime(trustedMs(clock) + 1);
       const keys = this.#from < to ? await reader.keys({ from: this.#from, to, limit: PAGE }) : [];
       const last = keys.at(-1);
       if (last === undefined) break;
@@ -157,7 +155,7 @@ export class DueQueue {
     for (const [name, lane] of this.#lanes) if (lane.idle) this.#lanes.delete(name);
     if (this.#isFull()) return LOOK_MS;
     const [next] = await reader.keys({ from: this.#from, to: `${index.prefix}~`, limit: 1 });
-    return next === undefined ? LOOK_MS : index.dueMsOf(next) - this.#nowMs();
+    return next === undefined ? LOOK_MS : this.#waitMs(next);
   }
 
   /** Whether no lane has room for its next entry; a lane says when it has. */
@@ -202,7 +200,9 @@ export class DueQueue {
   /** The same task may have been scheduled again, for the same millisecond, just after its key was deleted. */
   async #checkGone(key: string): Promise<void> {
     try {
-      if (this.#running && (await this.#deps.reader.get(key)) !== undefined) this.#miss(key, 0);
+      if (!this.#running || (await this.#deps.reader.get(key)) === undefined) return;
+      this.#steps.changed(key);
+      this.#miss(key, 0);
     } catch (error) {
       if (!this.#running) return;
       this.#deps.log.warn('failed to read a due expiration or task; retrying', { error });
@@ -211,19 +211,17 @@ export class DueQueue {
   }
 
   async #settle(key: string): Promise<void> {
-    const { index, settle, log, clock, runsDuringClockHold } = this.#deps;
+    const { index, settle, log, clock } = this.#deps;
+    const isReleased = this.#released.delete(key);
     // The clock may have been set back while the entry waited in its lane.
-    if (index.dueMsOf(key) > this.#nowMs()) return this.#miss(key, 0);
-    if (runsDuringClockHold && isClockHeld(clock) && !runsDuringClockHold(index.nameOf(key))) {
-      this.#hasSkipped = true;
-      return this.#sweepIn(HELD_LOOK_MS);
-    }
+    if (!isReleased && index.dueMsOf(key) > trustedMs(clock)) return this.#miss(key, 0);
     try {
       await settle(index.nameOf(key), index.dueMsOf(key));
     } catch (error) {
       if (!this.#running) return;
       log.warn('failed to process a due expiration or task; retrying', { error });
       this.#restUntilMs = this.#deps.clock.monotonicMs() + RETRY_MS;
+      if (isReleased) this.#steps.releaseAt(key, this.#restUntilMs);
       this.#miss(key, RETRY_MS);
     }
   }

@@ -14,6 +14,8 @@ import type { ClockState } from './trusted-time.ts';
 const RECORD = 'core/raft/clock';
 const CHECK_MS = 1000;
 const REFRESH_MS = 10 * 60_000;
+/** A restart repeats the part of a hold that was not stored. */
+const HELD_REFRESH_MS = 60_000;
 
 export interface ClockHoldDeps extends Pick<NodeParts, 'backend' | 'ha' | 'clock' | 'log'> {
   readonly barrier: AesGcmBarrier;
@@ -22,7 +24,8 @@ export interface ClockHoldDeps extends Pick<NodeParts, 'backend' | 'ha' | 'clock
 function isOutdated(stored: ClockState, now: ClockState): boolean {
   const ageMs = now.wallMs - stored.wallMs;
   const hasMoved = (time: 'trustedMs' | 'confirmedMs'): boolean => Math.abs(now[time] - stored[time] - ageMs) > JUMP_MS;
-  return ageMs >= REFRESH_MS || ageMs < -JUMP_MS || hasMoved('trustedMs') || hasMoved('confirmedMs');
+  const refreshMs = now.holdMs > 0 ? HELD_REFRESH_MS : REFRESH_MS;
+  return ageMs >= refreshMs || ageMs < -JUMP_MS || hasMoved('trustedMs') || hasMoved('confirmedMs');
 }
 
 /** Shares the trusted time through storage, so that a hold survives restarts and failovers. */

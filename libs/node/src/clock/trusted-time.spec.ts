@@ -27,7 +27,7 @@ function read(time: TrustedTime): readonly number[] {
 function jumped(byMs = 3 * DAY): TrustedTime {
   const time = boot();
   errorMs = byMs;
-  expect(read(time)).toEqual([HOUR, 0, 0]);
+  expect(read(time)).toEqual([Math.min(byMs, HOUR), 0, 0]);
   return time;
 }
 
@@ -90,13 +90,13 @@ it('holds after a failover, even if the former leader did not store the jump', (
   const standby = boot(stored, STANDBY);
   errorMs = 30 * MINUTE;
   standby.follow(stored, LEADER);
-  expect(read(standby)).toEqual([HOUR, 0, 0]);
+  expect(read(standby)).toEqual([30 * MINUTE, 0, 0]);
 });
 
 it.each([30 * MINUTE, 3 * DAY])('continues the hold of a jump by %i ms after a restart', (byMs) => {
   const stored = jumped(byMs).state();
   elapsedMs += 10 * MINUTE;
-  expect(read(boot(stored))).toEqual([HOUR, 0, 0]);
+  expect(read(boot(stored))).toEqual([stored.holdMs, 0, 0]);
   errorMs = 0;
   expect(read(boot(stored))).toEqual([0, 0, 0]);
 });
@@ -127,4 +127,60 @@ it('ignores an old record while catching up, and after running all the time', ()
   elapsedMs += 30 * DAY;
   running.follow(stored, LEADER);
   for (const each of [running, boot(stored, STANDBY)]) expect(read(each)).toEqual([0, 0, 0]);
+});
+
+it('holds no longer than the step', () => {
+  const time = jumped(90_000);
+  elapsedMs += 90_000;
+  expect(read(time)).toEqual([0, 90_000, 0]);
+});
+
+it.each([
+  [40, 20],
+  [58, 5],
+])('after a stop %i minutes into a hold, holds for %i minutes the next day', (servedMinutes, leftMinutes) => {
+  const time = jumped();
+  elapsedMs += servedMinutes * MINUTE;
+  const stored = time.state();
+  elapsedMs += DAY;
+  expect(read(boot(stored))).toEqual([leftMinutes * MINUTE, -DAY, -DAY]);
+});
+
+it('keeps the time of the step across a restart, and takes the latest possible one from a record of 0.5.0', () => {
+  const time = jumped();
+  elapsedMs += 5 * MINUTE;
+  const stored = time.state();
+  const { wallMs, trustedMs, confirmedMs, holdMs } = stored;
+  elapsedMs += MINUTE;
+  expect(boot(stored).lastStep()).toEqual({ monotonicMs: -6 * MINUTE, isBack: false });
+  expect(boot({ wallMs, trustedMs, confirmedMs, holdMs }).lastStep()?.monotonicMs).toBe(-MINUTE);
+  errorMs = 0;
+  expect(boot(stored).lastStep()).toEqual({ monotonicMs: 0, isBack: true });
+});
+
+it('ends a lag after a tenth of it in unsealed uptime, across restarts', () => {
+  const before = jumped(400 * DAY);
+  elapsedMs += HOUR;
+  before.state();
+  elapsedMs += 39 * DAY;
+  const time = boot(before.state());
+  time.setPaused(true);
+  elapsedMs += 2 * DAY;
+  time.setPaused(false);
+  expect(read(time)).toEqual([0, 400 * DAY, 0]);
+  elapsedMs += DAY;
+  expect(read(time)).toEqual([0, 400 * DAY, 400 * DAY]);
+});
+
+it('has no lag at the end of any working day, if it is off at night and at weekends', () => {
+  let stored = boot().state();
+  for (const offHours of [16, 16, 64, 16]) {
+    elapsedMs += offHours * HOUR;
+    const time = boot(stored);
+    for (let hour = 0; hour < 8; hour++) {
+      elapsedMs += HOUR;
+      stored = time.state();
+    }
+    expect(read(time)).toEqual([0, 0, 0]);
+  }
 });

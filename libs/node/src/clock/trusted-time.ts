@@ -1,4 +1,4 @@
-import type { Clock, ClockTrust, Log } from '@coffer/kernel';
+import type { Clock, ClockStep, ClockTrust, Log } from '@coffer/kernel';
 
 /** A larger forward step of the wall clock starts a hold. */
 export const JUMP_MS = 60_000;
@@ -18,6 +18,10 @@ export interface ClockState {
   readonly confirmedMs: number;
   /** What is left of the hold; 0 without one. */
   readonly holdMs: number;
+  /** During a hold: the time since the last step. 0.5.0 neither writes nor reads this member and the next. */
+  readonly steadyMs?: number;
+  /** How long the site has served without a hold since the confirmed time fell behind. */
+  readonly observedMs?: number;
 }
 
 interface Hold {
@@ -30,6 +34,15 @@ interface Hold {
 /** A clock that was set back may remain ahead of the trusted time, which did not advance during a restart. */
 const isCorrected = (hold: Hold, aheadMs: number): boolean =>
   aheadMs <= JUMP_MS || (aheadMs <= RESTART_MS && hold.aheadMs - aheadMs > RESTART_MS);
+
+/** After the length of a step, all that it made look expired has expired by either time. */
+const holdAfterStep = (stepMs: number): number => (stepMs > JUMP_MS ? Math.min(stepMs, HOLD_MS) : 0);
+
+/**
+ * The uptime after which a lag of the confirmed time ends. A larger error would drop more revocations, so it gets more
+ * time to be noticed. With a tenth, one working day makes up for a weekend.
+ */
+export const observationMs = (lagMs: number): number => Math.max(lagMs / 10, holdAfterStep(lagMs));
 
 function holdAfterGap(gapMs: number): number {
   if (gapMs <= RESTART_MS) return 0;
@@ -48,8 +61,12 @@ export class TrustedTime implements ClockTrust {
   /** The sum of the jumps whose hold ran out. */
   #unconfirmedMs = 0;
   #hold: Hold | undefined;
-  /** While the node is sealed: the monotonic time of the last reading. */
-  #pausedMs: number | undefined;
+  #observedMs = 0;
+  #step: ClockStep | undefined;
+  /** The monotonic time of the last reading, and how far the wall clock was ahead of it. */
+  #readMs: number | undefined;
+  #wallOffsetMs: number | undefined;
+  #isPaused = false;
   /** Whether the time at which this process started has been compared with the cluster's. */
   #isCompared = false;
 
@@ -70,13 +87,15 @@ export class TrustedTime implements ClockTrust {
     return this.state().confirmedMs;
   }
 
+  lastStep(): ClockStep | undefined {
+    this.state();
+    return this.#step;
+  }
+
   state(): ClockState {
     const [wallMs, monotonicMs] = [this.#clock.nowMs(), this.#clock.monotonicMs()];
     const wallOffsetMs = wallMs - monotonicMs;
-    if (this.#pausedMs !== undefined) {
-      this.#hold &&= { ...this.#hold, endMs: this.#hold.endMs + monotonicMs - this.#pausedMs };
-      this.#pausedMs = monotonicMs;
-    }
+    this.#advance(monotonicMs, wallOffsetMs);
     if (this.#hold && isCorrected(this.#hold, wallOffsetMs - this.#offsetMs)) {
       this.#offsetMs = Math.max(this.#offsetMs, wallOffsetMs);
       this.#end('the clock was corrected');
@@ -88,27 +107,41 @@ export class TrustedTime implements ClockTrust {
     }
     const aheadMs = Math.round(wallOffsetMs - this.#offsetMs);
     if (aheadMs > JUMP_MS) {
-      const hold = this.#hold ?? this.#begin(aheadMs, HOLD_MS);
-      const holdMs = Math.ceil(hold.endMs - monotonicMs) + (aheadMs - hold.aheadMs > JUMP_MS ? HOLD_MS : 0);
-      return { wallMs, trustedMs: wallMs - aheadMs, confirmedMs: wallMs - aheadMs - this.#unconfirmedMs, holdMs };
+      const hold = this.#hold ?? this.#begin(aheadMs, holdAfterStep(aheadMs));
+      const holdMs = Math.ceil(hold.endMs - monotonicMs) + holdAfterStep(aheadMs - hold.aheadMs);
+      const steadyMs = monotonicMs - (this.#step?.monotonicMs ?? monotonicMs);
+      const confirmedMs = wallMs - aheadMs - this.#unconfirmedMs;
+      return { wallMs, trustedMs: wallMs - aheadMs, confirmedMs, holdMs, steadyMs, observedMs: this.#observedMs };
     }
     // A step back undoes as much of the earlier jumps.
     if (aheadMs < -JUMP_MS) this.#unconfirmedMs += aheadMs;
-    if (this.#unconfirmedMs <= JUMP_MS) this.#unconfirmedMs = 0;
+    if (this.#unconfirmedMs <= JUMP_MS || this.#observedMs >= observationMs(this.#unconfirmedMs))
+      this.#unconfirmedMs = this.#observedMs = 0;
     this.#offsetMs = wallOffsetMs;
-    return { wallMs, trustedMs: wallMs, confirmedMs: wallMs - this.#unconfirmedMs, holdMs: 0 };
+    const confirmedMs = wallMs - this.#unconfirmedMs;
+    return { wallMs, trustedMs: wallMs, confirmedMs, holdMs: 0, observedMs: this.#observedMs };
   }
 
-  /** A hold does not run while the node is sealed. */
+  #advance(monotonicMs: number, wallOffsetMs: number): void {
+    const passedMs = monotonicMs - (this.#readMs ?? monotonicMs);
+    const stepMs = wallOffsetMs - (this.#wallOffsetMs ?? wallOffsetMs);
+    this.#readMs = monotonicMs;
+    this.#wallOffsetMs = wallOffsetMs;
+    if (Math.abs(stepMs) > JUMP_MS) this.#step = { monotonicMs, isBack: stepMs < 0 };
+    if (this.#isPaused) this.#hold &&= { ...this.#hold, endMs: this.#hold.endMs + passedMs };
+    else if (!this.#hold && this.#unconfirmedMs > 0) this.#observedMs += passedMs;
+  }
+
+  /** Time in which the node is sealed shortens neither a hold nor a lag. */
   setPaused(isPaused: boolean): void {
     this.state();
-    this.#pausedMs = isPaused ? this.#clock.monotonicMs() : undefined;
+    this.#isPaused = isPaused;
   }
 
   /** An operator vouches that it was `wallMs` at the monotonic time `monotonicMs`. */
   confirm(wallMs: number, monotonicMs: number): void {
     this.#offsetMs = wallMs - monotonicMs;
-    this.#unconfirmedMs = 0;
+    this.#unconfirmedMs = this.#observedMs = 0;
     this.#end('an operator confirmed the time');
   }
 
@@ -132,7 +165,11 @@ export class TrustedTime implements ClockTrust {
     const aheadMs = wallMs - stored.trustedMs - passedMs;
     // A hold that ran out meanwhile ends at the next reading. It does not run while the node is stopped.
     let holdMs = stored.holdMs && Math.max(1, stored.holdMs - (this.#isCompared ? passedMs : 0));
-    if (!isContinuous) holdMs = holdAfterGap(aheadMs) && Math.max(holdMs, holdAfterGap(aheadMs));
+    if (!isContinuous) holdMs = holdAfterGap(aheadMs) && Math.max(holdMs, holdAfterGap(gapMs));
+    const steadyMs = isContinuous ? (stored.steadyMs ?? 0) + passedMs : 0;
+    const stepMs = Math.max(monotonicMs - steadyMs, this.#step?.monotonicMs ?? -Infinity);
+    if (holdMs > 0 || gapMs < -JUMP_MS) this.#step = { monotonicMs: stepMs, isBack: gapMs < -JUMP_MS };
+    this.#observedMs = stored.observedMs ?? 0;
     const isBack = !isContinuous && wallMs - stored.confirmedMs <= RESTART_MS;
     this.#unconfirmedMs = isBack ? 0 : Math.min(stored.trustedMs, wallMs - passedMs) - stored.confirmedMs;
     this.#offsetMs = wallMs - monotonicMs - (holdMs > 0 ? aheadMs : 0);
@@ -144,7 +181,7 @@ export class TrustedTime implements ClockTrust {
   #begin(aheadMs: number, holdMs: number): Hold {
     this.#log.warn(
       'clock hold: the time moved far ahead, so what appears expired is rejected, but not deleted or revoked. ' +
-        'Correct the clock, or if it is right, wait or run "coffer operator clock confirm"',
+        'Correct the clock, or if it is right, wait or run "coffer operator clock confirm" (condition: clock-hold)',
       { aheadSeconds: Math.round(aheadMs / 1000), holdSeconds: Math.ceil(holdMs / 1000) },
     );
     return (this.#hold = { aheadMs, endMs: this.#clock.monotonicMs() + holdMs });

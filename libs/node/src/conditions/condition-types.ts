@@ -1,5 +1,6 @@
 import type { ConditionInfo } from '@coffer/core-api';
 import { PART_CONDITIONS } from '@coffer/core-parts';
+import { clockConditions } from '../clock/clock.conditions.ts';
 import { membershipConditions } from '../cluster/membership.conditions.ts';
 import { storageConditions } from '../cluster/storage.conditions.ts';
 import { integrityConditions } from '../integrity/integrity.conditions.ts';
@@ -21,6 +22,7 @@ export const NODE_CONDITIONS: readonly NodeCondition[] = [
   backupCheck,
   ...sealChecks,
   ...mountChecks,
+  ...clockConditions,
   ...sealConditions,
   ...linkConditions,
   snapshotFailing,

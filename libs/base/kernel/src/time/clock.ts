@@ -15,11 +15,19 @@ export interface Clock {
   readonly trust?: ClockTrust;
 }
 
-/** How far the wall clock can be trusted. Read it with `isClockHeld`, `trustedMs` and `confirmedMs`. */
+/** How far the wall clock can be trusted. Read it with `trustedMs` and `confirmedMs`. */
 export interface ClockTrust {
   isHeld(): boolean;
   trustedMs(): number;
   confirmedMs(): number;
+  /** Returns the same object until the next step. */
+  lastStep?(): ClockStep | undefined;
+}
+
+/** The wall clock moved by more than a minute, and has kept pace with the monotonic clock since `monotonicMs`. */
+export interface ClockStep {
+  readonly monotonicMs: number;
+  readonly isBack: boolean;
 }
 
 /** Node's longest timer; longer delays are cut to it and the callee looks at the clock again. */

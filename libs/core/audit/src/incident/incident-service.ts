@@ -39,7 +39,7 @@ export interface IncidentQuery {
 const SEARCH_SHARE = 0.8;
 const CLOCK_HOLD =
   'a clock hold is in effect: credentials that appear expired count as inactive, but are valid again if the clock is ' +
-  'corrected. Repeat this request after the hold';
+  'corrected. Repeat this request after the hold (condition: clock-hold)';
 const BUSY = 'another incident report is in progress; try again';
 
 /** Reports what a leaked token and its descendants did, and contains the damage. Runs on the active node. */

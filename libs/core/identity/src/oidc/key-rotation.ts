@@ -30,6 +30,11 @@ export class KeyRotation {
       log,
       index: rotationIndex,
       settle: (name, dueMs) => this.#rotate(name, dueMs),
+      scheduledMsOf: async (due, dueMs) => {
+        const [namespaceId = '', name = ''] = due.split('/');
+        const key = await namedKeys.get(reader, namespaceId, name);
+        return key && dueMs - key.rotationPeriodSeconds * 1000;
+      },
       // Namespaces take turns: one may have thousands of keys that are due each minute.
       laneOf: (name) => name.slice(0, name.indexOf('/')),
       placesOf: () => 1,

@@ -15,7 +15,7 @@ const LOOK_AGAIN_MS = 1000;
  */
 const PUT_OFF_LOOK_MS = 10 * 60_000;
 
-type QueueRules = Pick<DueQueueDeps, 'laneOf' | 'placesOf'>;
+type QueueRules = Pick<DueQueueDeps, 'laneOf' | 'placesOf' | 'scheduledMsOf'>;
 
 /** One instance that does its duties. */
 interface Shift {
@@ -75,7 +75,7 @@ export class MountDuties {
         log: this.#deps.log,
         index: duties.index,
         ...rules,
-        runsDuringClockHold: (name) => !pauseOf({ clock: this.#deps.clock }, workOf(name)),
+        workOf,
         settle: (name, dueMs) => {
           if (!this.#pauseOf(workOf(name), shift)) return this.#noted(duties.settleDue(shift.live, name, dueMs, until));
           shift.hasSkipped = true;
@@ -85,6 +85,7 @@ export class MountDuties {
     const byKind = {
       laneOf: MountTasks.kindOf,
       placesOf: (kind: string) => typeOf(kind)?.atOnce,
+      scheduledMsOf: (id: string, dueMs: number) => this.tasks.plannedMsOf(id, dueMs),
     };
     const queues = [
       ...(intentTypes.length > 0 ? [queueOf(this.intents, () => 'maintenance')] : []),

@@ -113,6 +113,11 @@ export class MountTasks implements Tasks {
     return times;
   }
 
+  async plannedMsOf(id: string, dueMs: number): Promise<number | undefined> {
+    const task = (await this.#deps.barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
+    return task?.dueMs === dueMs ? task.plannedMs : undefined;
+  }
+
   #replace(store: Transaction, id: string, before: StoredTask | undefined, next: StoredTask | undefined): void {
     if (before) store.delete(this.index.key(before.dueMs, id));
     if (before?.plannedMs !== undefined) store.delete(this.#planned.key(before.plannedMs, id));

@@ -1,6 +1,14 @@
 import { POLICY_HISTORY, isRecordOf } from '@coffer/core-records';
 import { isRationedRevocation, writerOf } from '@coffer/core-authorizer';
-import type { GraceLogin, Mounts, NamespaceTree, PartContext, QuotaNamespace } from '@coffer/core-api';
+import type {
+  ExpiredCounts,
+  GraceLogin,
+  LeaseManager,
+  Mounts,
+  NamespaceTree,
+  PartContext,
+  QuotaNamespace,
+} from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -29,8 +37,11 @@ const FIRST_COUNT_MS = 200;
 const COUNT_WAIT_MS = 10_000;
 /** Between these, a large commit yields to the event loop, as all reads of a transaction do. */
 const MEASURED_AT_ONCE = 64;
+/** Other commits may add tokens before this one is checked, so expired ones are counted this far below a limit. */
+const TOKENS_IN_FLIGHT = 64;
 
-export interface QuotaGuardDeps extends Pick<PartContext, 'clock' | 'meter'> {
+export interface QuotaGuardDeps extends Pick<PartContext, 'barrier' | 'clock' | 'meter'> {
+  readonly leases: () => Pick<LeaseManager, 'countExpired'>;
   readonly mounts: () => Pick<Mounts, 'live'>;
   readonly namespaces: () => Pick<NamespaceTree, 'lineage'>;
 }
@@ -53,6 +64,8 @@ interface Charge {
 
 /** Checks each commit against the quotas of the namespaces whose keys it writes, whatever route it comes from. */
 export class QuotaGuard {
+  /** By namespace ID, with descendants. Undefined until a limit is reached or a usage is read. */
+  expiredTokens: ExpiredCounts | undefined;
   readonly #deps: QuotaGuardDeps;
   readonly #ledger: UsageLedger;
   readonly #firstCounts = new WeakMap<Account, Promise<void>>();
@@ -100,12 +113,32 @@ export class QuotaGuard {
     }
     const isOfPlugin = ops.some((each) => each.isOfPlugin);
     for (const charge of charges.values()) await this.#awaitCount(tx, charge, isOfPlugin);
+    for (const { namespace, changes } of charges.values())
+      if (this.#isNearTokenLimit(namespace) && this.#growthOf(changes).tokens > 0) await this.countExpiredTokens();
     return {
       check: () => {
         for (const charge of charges.values()) this.#check(tx, charge, isOfPlugin);
       },
       committing: (written) => this.#ledger.committing(all, written),
     };
+  }
+
+  #isNearTokenLimit(namespace: QuotaNamespace): boolean {
+    return (this.#ledger.get(namespace.id)?.usage.tokens ?? 0) + TOKENS_IN_FLIGHT >= limitOf(namespace, 'tokens');
+  }
+
+  countExpiredTokens(): Promise<void> {
+    const { barrier, leases, namespaces } = this.#deps;
+    this.expiredTokens ??= leases().countExpired(async ({ secret, namespace }) =>
+      secret ? [] : (await namespaces().lineage(barrier, namespace.id)).map(({ id }) => id),
+    );
+    return this.expiredTokens.refresh();
+  }
+
+  /** Leaves out expired tokens, whose revocation may be paused. */
+  used({ id }: NamespaceRef, resource: keyof Usage): number {
+    const expired = resource === 'tokens' ? (this.expiredTokens?.of(id) ?? 0) : 0;
+    return Math.max(0, (this.#ledger.get(id)?.usage[resource] ?? 0) - expired);
   }
 
   /** The namespace and its ancestors, as far as they have a quota. Starts to count their tenant. */
@@ -189,7 +222,7 @@ export class QuotaGuard {
     const reserve = account ? this.#overageOf(account).reserveEndBytes(limitBytes, account) : Number.POSITIVE_INFINITY;
     const bytesMax = { limit: limitBytes, reserve, none: Number.POSITIVE_INFINITY }[bound];
     for (const resource of STORED_RESOURCES) {
-      const used = account?.usage[resource] ?? 0;
+      const used = this.used(namespace, resource);
       const max = resource === 'storage_bytes' ? bytesMax : limitOf(namespace, resource);
       if (growth[resource] > 0 && used + growth[resource] > max)
         return { namespace, resource, used, isKnown: account?.isKnown ?? false };
@@ -213,6 +246,7 @@ export class QuotaGuard {
     if (id === ROOT_NAMESPACE.id || tx.epoch === undefined) return undefined;
     const growth = { ...noUsage(), tokens: storesToken ? 1 : 0, storage_bytes: LOGIN_BYTES_MAX };
     const quotas = await this.#quotasOf(await this.#deps.namespaces().lineage(tx, id));
+    if (quotas.some((each) => this.#isNearTokenLimit(each))) await this.countExpiredTokens();
     const violation = quotas.map((each) => this.violation(each, growth, 'reserve')).find(Boolean);
     this.#logins.set(tx, { client, hasGrace: violation !== undefined });
     if (!violation) return undefined;

@@ -3,6 +3,7 @@ import { isWithin } from '@coffer/core-router';
 import type {
   ExternalPlugins,
   GraceLogin,
+  LeaseManager,
   MountEntry,
   Mounts,
   NamespaceTree,
@@ -25,6 +26,7 @@ const READ_WAIT_MS = 2000;
 const MOVE_WAIT_MS = 30_000;
 
 export interface TenantQuotaDeps extends Pick<PartContext, 'barrier' | 'builtIn' | 'clock' | 'log' | 'meter'> {
+  readonly leases: () => LeaseManager;
   readonly mounts: () => Mounts;
   readonly namespaces: () => NamespaceTree;
   readonly externalPlugins: () => ExternalPlugins;
@@ -46,7 +48,10 @@ export class TenantQuotaService implements TenantQuotas {
     this.deps = deps;
     this.#ledger = new UsageLedger(deps);
     this.guard = new QuotaGuard(deps, this.#ledger);
-    this.#unsubscribe = deps.barrier.subscribe((batch) => this.#ledger.applied(batch));
+    this.#unsubscribe = deps.barrier.subscribe((batch) => {
+      this.#ledger.applied(batch);
+      this.guard.expiredTokens?.applied(batch);
+    });
   }
 
   deactivate(): void {
@@ -67,13 +72,15 @@ export class TenantQuotaService implements TenantQuotas {
   async count(namespace: NamespaceRef, waitMs = READ_WAIT_MS): Promise<void> {
     const [tenant] = await this.lineage(namespace);
     if (tenant) await this.#ledger.open(namespaceOwner(tenant)).whenKnown(this.deps.clock, waitMs);
+    await this.guard.countExpiredTokens();
   }
 
   /** As far as `count` has come. */
   usage(namespace: NamespaceRef): TenantUsage {
     const account = this.#ledger.get(namespace.id);
     const { current } = this.deps.externalPlugins().processCount(namespace);
-    return { ...(account?.isKnown ? account.usage : UNKNOWN), plugin_processes: current };
+    const stored = account?.isKnown ? { ...account.usage, tokens: this.guard.used(namespace, 'tokens') } : UNKNOWN;
+    return { ...stored, plugin_processes: current };
   }
 
   async initialQuota(tx: Transaction, parent: NamespaceRef): Promise<TenantQuota | undefined> {

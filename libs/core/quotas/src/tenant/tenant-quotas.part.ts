@@ -6,7 +6,7 @@ import { tenantQuotaPaths } from './tenant-quotas.path.ts';
 export const tenantQuotas = definePart({
   name: 'tenantQuotas',
   needs: [],
-  uses: ['externalPlugins', 'mounts', 'namespaces'],
+  uses: ['externalPlugins', 'leases', 'mounts', 'namespaces'],
   create: ({ log, ...deps }) => new TenantQuotaService({ ...deps, log: log.named('core').named('quotas') }),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),

@@ -1,3 +1,4 @@
+import { tidyWarnings } from '@coffer/kernel';
 import { badRequest, confirmedMs, definePath, field, isWithin, listResponse, returns, textPairs } from '@coffer/sdk';
 import type { DataOf, FieldValues, PathDeclaration, RequestContext, Response, ResponseOf } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
@@ -238,6 +239,7 @@ const tidyPath = definePath('tidy/secret-id', {
         mountType: '',
         warnings: [
           'Tidy operation successfully started. Any information from the operation will be printed to the server logs.',
+          ...tidyWarnings(engine.mount.clock, 'trustedMs'),
         ],
       };
     },

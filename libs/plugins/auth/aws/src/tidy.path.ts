@@ -1,3 +1,4 @@
+import { tidyWarnings } from '@coffer/kernel';
 import { definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
@@ -59,6 +60,7 @@ const tidyAt = (name: string, tidied: Tidied) =>
           mountType: '',
           warnings: [
             'Tidy operation successfully started. Any information from the operation will be printed to the server logs.',
+            ...tidyWarnings(mount.clock, 'confirmedMs'),
           ],
         };
       },

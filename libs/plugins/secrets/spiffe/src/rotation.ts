@@ -17,7 +17,9 @@ export const rotation = defineTask('rotation', {
       const config = await configs.get(view);
       const nowMs = mount.clock.nowMs();
       // Somebody may have changed the algorithm meanwhile: then there is another task.
-      if (!config || config.keys.nextRotationMs > nowMs || config.keys.algorithm !== algorithm) return;
+      if (!config || config.keys.algorithm !== algorithm) return;
+      // The task runs early after the clock was set back, and nothing else would schedule it again.
+      if (config.keys.nextRotationMs > nowMs) return rotation.at(mount, view, KEYS, config.keys.nextRotationMs);
       const keys = rotated(config.keys, next, nowMs, config.keys.verificationTtlSeconds, trustedMs(mount.clock));
       configs.put(view, { ...config, keys });
       await rotation.at(mount, view, KEYS, keys.nextRotationMs);

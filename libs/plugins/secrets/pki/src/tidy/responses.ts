@@ -23,7 +23,7 @@ export const statusResponse = returns.data({
   current_revoked_cert_count: schema.int('Revoked certificates, if they are counted.').nullable(),
   internal_backend_uuid: schema.string('UUID of the mount.'),
   error: schema.string('Always null.').nullable(),
-  message: schema.string('Always null.').nullable(),
+  message: schema.string('What the run kept because of a clock jump or an outage.').nullable(),
   tidy_invalid_certs: schema.bool('False after a run.').nullable().optional(),
   missing_issuer_cert_count: schema.int('0 after a run.').nullable().optional(),
   cmpv2_nonce_deleted_count: schema.int('0 after a run.').nullable().optional(),

@@ -1,3 +1,4 @@
+import { tidyWarnings } from '@coffer/kernel';
 import { definePath, returns } from '@coffer/sdk';
 import type { ResponseWith } from '@coffer/sdk';
 import { NO_COUNTS } from '../acme/tidy-acme.ts';
@@ -10,7 +11,7 @@ import { USUAL, hasTargets, wishFields, wishOf } from './tidy-wish.ts';
 import { statusResponse } from './responses.ts';
 
 /** Vault's 202 names no mount type. */
-const accepted = (warning: string): ResponseWith => ({ status: 202, mountType: '', warnings: [warning] });
+const accepted = (...warnings: string[]): ResponseWith => ({ status: 202, mountType: '', warnings });
 
 const tidyPath = definePath('tidy', {
   fields: wishFields,
@@ -25,7 +26,8 @@ const tidyPath = definePath('tidy', {
       if ((await tidyStatus.get(view))?.state === 'Running') return accepted('Tidy operation already in progress.');
       tidyStatus.put(view, begun('asked', wish, nowMs));
       await tidying.at(mount, view, 'asked', nowMs);
-      return accepted('Tidy operation successfully started. Read tidy-status for its progress.');
+      const kept = tidyWarnings(mount.clock, 'confirmedMs');
+      return accepted('Tidy operation successfully started. Read tidy-status for its progress.', ...kept);
     },
   },
 });
@@ -80,7 +82,7 @@ const statusPath = definePath('tidy-status', {
           current_revoked_cert_count: counts?.revoked ?? null,
           state: found?.state ?? 'Inactive',
           error: null,
-          message: null,
+          message: found?.message ?? null,
           time_started: time(found?.startedMs),
           time_finished: finished,
           // As in Vault: the end of any run, else the time that the mount was loaded.

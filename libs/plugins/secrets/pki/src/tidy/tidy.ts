@@ -1,4 +1,4 @@
-import { parseDurationSeconds } from '@coffer/kernel';
+import { parseDurationSeconds, tidyWarnings } from '@coffer/kernel';
 import { confirmedMs, defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, StorageView } from '@coffer/sdk';
 import { NO_COUNTS, tidyAcmePage } from '../acme/tidy-acme.ts';
@@ -58,6 +58,7 @@ export interface TidyStatus {
   readonly wish: TidyWish;
   readonly startedMs: number;
   readonly finishedMs?: number;
+  readonly message?: string | undefined;
   /** Records that were read since the last page ended. */
   readonly readOfPage?: number;
   readonly removedCertificates: number;
@@ -174,6 +175,7 @@ async function step(
   const nowMs = mount.clock.nowMs();
   // A certificate that is deleted too early leaves the CRL, or can no longer be revoked by its serial number.
   const untilMs = confirmedMs(mount.clock);
+  const message = status.message ?? tidyWarnings(mount.clock, 'confirmedMs')[0];
   const limit = Math.min(wish.page_size - readOfPage, RECORDS_AT_ONCE);
   const piece =
     (await certificatesPiece(view, walk, status, limit, untilMs)) ??
@@ -181,13 +183,18 @@ async function step(
     (await acmePiece(view, walk, status, limit, untilMs));
   if (piece) {
     const isPageFull = readOfPage + piece.read >= wish.page_size;
-    tidyStatus.put(view, { ...status, ...piece.changes, readOfPage: isPageFull ? 0 : readOfPage + piece.read });
+    tidyStatus.put(view, {
+      ...status,
+      ...piece.changes,
+      message,
+      readOfPage: isPageFull ? 0 : readOfPage + piece.read,
+    });
     return isPageFull ? (parseDurationSeconds(wish.pause_duration) ?? 0) * 1000 : 0;
   }
   if (wish.tidy_expired_issuers) await removeIssuers(view, untilMs - wish.issuer_safety_buffer * 1000);
   if (status.removedRevocations > 0 && !(await crlConfigOf(view)).auto_rebuild)
     await rebuildLists({ mount }, view, (work, ...args) => mount.offLoop(work, ...args), nowMs);
-  tidyStatus.put(view, { ...status, state: 'Finished', finishedMs: nowMs });
+  tidyStatus.put(view, { ...status, message, state: 'Finished', finishedMs: nowMs });
   const config = await autoTidy.get(view);
   if (task === 'auto' && config) await scheduleTidy(mount, view, config);
   return undefined;

@@ -1,0 +1,62 @@
+import { silentLog, systemClock } from '@coffer/kernel';
+import { InmemBackend } from '@coffer/storage';
+import { DueIndex, EMPTY } from './due-index.ts';
+import { DueQueue } from './due-queue.ts';
+
+const JUMP_MS = 86_400_000;
+
+let elapsedMs = 0;
+const timers = new Set<{ atMs: number; run: () => void }>();
+const clock = {
+  ...systemClock,
+  nowMs: () => 1_700_000_000_000 + elapsedMs,
+  monotonicMs: () => elapsedMs,
+  after: (delayMs: number, run: () => void) => {
+    const timer = { atMs: elapsedMs + delayMs, run };
+    timers.add(timer);
+    return () => void timers.delete(timer);
+  },
+};
+
+async function advance(byMs: number): Promise<void> {
+  for (let ms = 0; ms < byMs; ms += 100) {
+    elapsedMs += 100;
+    for (const timer of [...timers]) if (timer.atMs <= elapsedMs && timers.delete(timer)) timer.run();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+}
+
+it('during a hold, settles each entry once its own delay has passed since the jump, and retries', async () => {
+  const step = { monotonicMs: clock.monotonicMs(), isBack: false };
+  const trustedMs = (): number => clock.nowMs() - JUMP_MS;
+  const store = new InmemBackend();
+  const index = new DueIndex('due/');
+  const put = (key: string) => store.write({ epoch: 1, ops: [{ kind: 'put', key, value: EMPTY }] });
+  const left = async () => (await store.keys({ from: 'due/', to: 'due/~' })).map((key) => index.nameOf(key));
+  // The names are the delays. The stored time may be minutes older than the last entries before an outage.
+  await put(index.key(trustedMs() + 600_000, '10000'));
+  await put(index.key(clock.nowMs() + 1000, String(JUMP_MS)));
+  for (let ms = 0; ms < 200; ms++) await put(index.key(clock.nowMs() + 2000 + ms, '2000'));
+  let attempts = 0;
+  const queue = new DueQueue({
+    reader: store,
+    clock: Object.assign(clock, {
+      trust: { isHeld: () => true, trustedMs, confirmedMs: trustedMs, lastStep: () => step },
+    }),
+    log: silentLog,
+    index,
+    scheduledMsOf: (name, dueMs) => dueMs - Number(name),
+    settle: async (name, dueMs) => {
+      if (attempts++ === 0) throw new Error('storage is unavailable');
+      await store.write({ epoch: 1, ops: [{ kind: 'delete', key: index.key(dueMs, name) }] });
+    },
+  });
+  store.subscribe((batch) => queue.applied(batch));
+  queue.start();
+  await advance(1900);
+  expect(await left()).toHaveLength(202);
+  await advance(8000);
+  expect(await left()).toEqual(['10000', String(JUMP_MS)]);
+  await advance(1000);
+  expect([await left(), attempts]).toEqual([[String(JUMP_MS)], 202]);
+});
