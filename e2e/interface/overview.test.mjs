@@ -197,11 +197,11 @@ describe('the overview and the secret pages', () => {
     await page.getByRole('columnheader', { name: 'p99' }).waitFor();
   });
 
-  it('warns of no audit device, a failing rotation, and a certificate that was not renewed', async () => {
+  it('warns of failed checks, a failing rotation, and a certificate that was not renewed', async () => {
     await eventually('the rotation fails', async () => (await api('GET', 'sys/tasks/failing')).total === 1);
     await open('');
-    await see('No audit device is enabled.');
-    await see('Root credential rotation in auth/ldap/ is failing');
+    await see(/Production checks: \d+ failed/);
+    await see('task-failing · namespace root · auth/ldap/');
     await see('Certificate due.example.com in pki/ expires in 4 days.');
     await HANDS.keyboard(page).press('View certificates');
     await page.getByRole('heading', { name: 'Certificates', exact: true }).waitFor();
@@ -229,6 +229,8 @@ describe('the overview and the secret pages', () => {
     const ALL = 'path "*" { capabilities = ["read", "list", "sudo"] }';
     const SEARCH = /sys\/secrets\/search/;
     const REVIEWS = /sys\/control-group\/reviews/;
+    const CONDITIONS = /sys\/conditions/;
+    const CHECKS = /sys\/checks/;
     const fail = (status) => (route) => route.fulfill({ status, json: { errors: ['no'] } });
     const partial = (route) => route.fulfill({ json: { data: { keys: [] }, warnings: ['kv/ was not searched'] } });
     let operator;
@@ -246,6 +248,7 @@ describe('the overview and the secret pages', () => {
       await api('POST', 'ops/sys/auth/userpass', { type: 'userpass' });
       await api('POST', 'ops/auth/userpass/users/ann', { password: 'p', token_policies: 'ops' });
       const { auth } = await must(server, 'POST', 'ops/auth/userpass/login/ann', { password: 'p' });
+      await api('POST', 'ops/sys/checks/acknowledgements/password-mfa', { reason: 'A test' });
       ({ page: operator } = await openPage(browser));
       await signInByToken(operator, `${server.url}/ui/?namespace=ops`, auth.client_token);
     });
@@ -253,6 +256,10 @@ describe('the overview and the secret pages', () => {
 
     for (const [name, expected, ...setup] of [
       ['complete checks', /Nothing needs/, ALL],
+      ['denied conditions', /skipped/, `${ALL} path "sys/conditions" { capabilities = ["deny"] }`],
+      ['a failed list of conditions', /One issue/, ALL, CONDITIONS, fail(500)],
+      ['production checks without sudo', /skipped/, `${ALL} path "sys/checks" { capabilities = ["read"] }`],
+      ['production checks that did not run', /One issue/, ALL, CHECKS, fail(500)],
       ['a partial search', /skipped/, ALL, SEARCH, partial],
       ['a failed search', /One issue/, ALL, SEARCH, fail(500)],
       ['a denied search', /skipped/, ALL, SEARCH, fail(403)],
@@ -266,7 +273,7 @@ describe('the overview and the secret pages', () => {
         assert.match(await title(), expected);
       });
 
-    for (const url of [SEARCH, REVIEWS])
+    for (const url of [SEARCH, REVIEWS, CHECKS])
       it(`has no verdict while ${url.source} is pending`, async () => {
         const released = Promise.withResolvers();
         await load(ALL, url, (route) => released.promise.then(() => fail(500)(route)));
@@ -315,21 +322,15 @@ describe('the overview and the secret pages', () => {
     await narrow.getByRole('rowheader', { name: 'port' }).waitFor();
     assert.equal(await narrow.getByRole('button', { name: /Import|Destroy|Delete/ }).count(), 0);
     assert.deepEqual(
-      requested.filter((url) => /sys\/(metrics|audit|tasks|incidents)|expiring/.test(url)),
+      requested.filter((url) => /sys\/(metrics|conditions|checks|incidents)|expiring/.test(url)),
       [],
     );
     await narrow.context().close();
   });
 
-  it('drops the audit warning once a device is enabled', async () => {
-    await api('POST', 'sys/audit/file', { type: 'file', options: { file_path: join(server.folder, 'audit.log') } });
-    await open('');
-    await page.getByRole('heading', { name: /attention/ }).waitFor();
-    assert.equal(await page.getByText('No audit device').count(), 0);
-  });
-
   it('shows an exposed secret on the overview and on its page, until a new version is written', async () => {
     const hand = HANDS.keyboard(page);
+    await api('POST', 'sys/audit/file', { type: 'file', options: { file_path: join(server.folder, 'audit.log') } });
     await api('POST', 'secret/data/leaked', { data: { pin: 'old' } });
     const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['reader'] });
     assert.equal((await call(server.url, 'GET', 'secret/data/leaked', { token: auth.client_token })).status, 200);

@@ -81,13 +81,17 @@ describe('previews and notices of the web UI', () => {
 
   it('says what a narrow token could not check', async () => {
     await see(
-      'Not checked: exposed secrets, audit devices, rotations, secrets sync, the expiry of some secrets and certificates.',
+      'Not checked: conditions, production readiness, exposed secrets, whether sync is paused, the expiry of some secrets and certificates.',
       narrow,
     );
     assert.equal(await narrow.getByText('Nothing needs attention').count(), 0);
   });
 
-  it('warns of a new CA that expires within 30 days', () => see(/^CA certificate Issuing in int\/ expires in \d days/));
+  it('warns of a new CA that expires within 30 days', async () => {
+    await page.getByRole('region', { name: 'Expiring soon' }).getByRole('link', { name: 'Issuing' }).waitFor();
+    await open('checks');
+    await see(/int\/issuer\//);
+  });
 
   it('keeps all constraints when it rotates an intermediate CA', async () => {
     const former = await constraintsOf('int');

@@ -78,6 +78,7 @@ describe('the status of secrets sync', () => {
     assert.match(await cli(2, 'sync status gh/prod', await tokenWith(rule('sys/sync/*', 'read') + DENY)), /omitted/);
     await write('sys/sync/config', { disabled: true });
     assert.match(await cli(2, 'sync status'), /^Paused: .*disabled/);
+    for (const screen of ['', 'sync']) await see(await open(screen), /sync is paused/i);
     assert.match(await cli(0, 'sync preview gh/prod'), /APP_KEY +none/);
     await write('sys/sync/config', { disabled: false });
   });
@@ -200,7 +201,7 @@ describe('the status of secrets sync', () => {
     assert.match(text, /_ERROR .*adopt/);
     assert.match(text, /alien .*forged/);
     assert.ok(!text.includes('\u001b'));
-    for (const screen of ['', 'sync']) await see(await open(screen), /is failing for \d of \d copies/);
+    for (const screen of ['', 'sync']) await see(await open(screen), /gh\/prod fails for \d of its secrets/);
   });
 
   it('shows drift, pages and banners, also with part of the rights', async () => {

@@ -581,6 +581,7 @@ tasks:
   interface/attacks: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
   interface/concurrent-edits: { tier: rotating, seconds: 35, needs: [chromium, netns, oathtool] }
+  interface/conditions: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/reviews: { tier: rotating, seconds: 30, needs: [chromium, netns] }

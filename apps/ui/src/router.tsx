@@ -60,6 +60,11 @@ const routes = root.addChildren([
   }),
   createRoute({
     ...under,
+    path: '/checks',
+    component: lazyRouteComponent(() => import('./screens/overview/checks.tsx'), 'Checks'),
+  }),
+  createRoute({
+    ...under,
     path: '/secrets',
     component: lazyRouteComponent(() => import('./screens/secrets/secrets.tsx'), 'Secrets'),
   }),

@@ -13,18 +13,91 @@ const HISTORY = {
   })),
 };
 
+const CONDITIONS = [
+  {
+    code: 'disk-nearly-full',
+    status: 'active',
+    severity: 'critical',
+    scope: 'node',
+    node: 'node-2',
+    namespace: '',
+    path: '',
+    since: '2026-06-15T14:10:00Z',
+    message: 'The disk is down to its reserve.',
+    effect: 'Requests that add data fail with 507.',
+    remedy: 'Move other files off the volume, enlarge it, delete secrets, or lower min_free_space.',
+    command: '',
+    runbook: 'operations/runbooks.md#the-disk-is-nearly-full',
+  },
+  {
+    code: 'sync-failing',
+    status: 'active',
+    severity: 'warning',
+    scope: 'namespace',
+    node: '',
+    namespace: 'payments/',
+    path: 'sys/sync/destinations/gh/prod',
+    since: '2026-06-15T12:00:00Z',
+    message: 'Sync to gh/prod fails for 10 of its secrets.',
+    effect: 'The copies keep their former values.',
+    remedy: 'Fix the cause that "coffer sync status" shows. The command then retries at once.',
+    command: 'coffer write -namespace=payments/ -force sys/sync/destinations/gh/prod',
+    runbook: 'operations/sync.md#status-and-errors',
+  },
+];
+
+function check(code, title, result, [message, effect, remedy] = [], acknowledgement = null) {
+  const finding = { ...CONDITIONS[0], code, severity: 'advice', since: null, message, effect, remedy };
+  return { code, title, result, findings: message ? [finding] : [], acknowledgement };
+}
+
+const CHECKS = [
+  check('quorum', 'The cluster survives the loss of a node', 'passed'),
+  check('audit', 'Requests are audited', 'failed', [
+    'No audit device is enabled.',
+    'A leak cannot be investigated.',
+    'Enable two audit devices.',
+  ]),
+  check('process-hardening', 'Servers run unprivileged, without swap or core dumps', 'unknown', [
+    'The node did not respond.',
+    'Keys can reach the disk.',
+    'Start and unseal the node.',
+  ]),
+  check(
+    'tls',
+    'Every TCP listener uses TLS',
+    'failed',
+    ['A listener has tls_disable.', 'Tokens cross the network in plaintext.', 'Configure a certificate.'],
+    {
+      reason: 'The service mesh encrypts it.',
+      acknowledged_by: 'userpass-ann',
+      acknowledged_at: '2026-06-01T09:00:00Z',
+      expires_at: '2026-07-01T09:00:00Z',
+    },
+  ),
+];
+
+/** Real results depend on the machine, such as on its swap. conditions.test.mjs uses those. */
+async function reloadWithFixedResults(page) {
+  await page.route('**/sys/metrics?format=history', (route) => route.fulfill({ json: HISTORY }));
+  await page.route('**/sys/conditions', (route) => route.fulfill({ json: { data: { conditions: CONDITIONS } } }));
+  await page.route('**/sys/checks', (route) => route.fulfill({ json: { data: { checks: CHECKS } } }));
+  await page.reload();
+  await page.getByText('1 failed, 1 unknown').waitFor();
+}
+
 export default {
   screens: {
     overview: {
       at: '',
       there: /Your secrets/,
       open: async (page) => {
-        await page.route('**/sys/metrics?format=history', (route) => route.fulfill({ json: HISTORY }));
-        await page.reload();
+        await reloadWithFixedResults(page);
         await page.getByRole('heading', { name: /attention/ }).waitFor();
         for (const text of [/^v2, /, 'node-1']) await page.getByText(text).first().waitFor();
       },
     },
+    checks: { at: 'checks', there: /fit for production/, open: reloadWithFixedResults },
     'import-keys': {
       at: 'secret/secret/production/shop/stripe',
       there: /api_key/,
@@ -39,7 +112,11 @@ export default {
   prepare: async () => undefined,
   requests: () => ({
     'GET sys/metrics': () => ({ format: 'history' }),
-    'GET sys/tasks/failing': () => ({}),
+    'GET sys/conditions': () => ({}),
+    'GET sys/health': () => ({ conditions: true }),
+    'GET sys/checks': () => ({}),
+    'POST sys/checks/acknowledgements/{code}': () => ({ code: 'tls', reason: 'A test', ttl: 0 }),
+    'DELETE sys/checks/acknowledgements/{code}': () => ({ code: 'tls' }),
   }),
   testedElsewhere: [],
 };

@@ -9,6 +9,7 @@ export interface Requests {
   'DELETE identity/persona/id/{id}': { id: string };
   'DELETE sys/audit/{path}': { path: string };
   'DELETE sys/auth/{path}': { path: string };
+  'DELETE sys/checks/acknowledgements/{code}': { code: string };
   'DELETE sys/events/webhooks/{name}': { name: string };
   'DELETE sys/import-job': Record<string, never>;
   'DELETE sys/incidents/exposed/{path}': { path: string };
@@ -43,9 +44,26 @@ export interface Requests {
   'GET identity/oidc/client/{name}': { name: string };
   'GET sys/audit': Record<string, never>;
   'GET sys/auth': Record<string, never>;
+  'GET sys/checks': Record<string, never>;
+  'GET sys/conditions': Record<string, never>;
   'GET sys/events/config': Record<string, never>;
   'GET sys/events/webhooks/{name}': { name: string };
   'GET sys/events/webhooks/{name}/deliveries': { name: string };
+  'GET sys/health': {
+    conditions?: boolean;
+    standbyok?: string;
+    perfstandbyok?: string;
+    activecode?: string;
+    standbycode?: string;
+    sealedcode?: string;
+    uninitcode?: string;
+    drsecondarycode?: string;
+    stalecode?: string;
+    unconfirmedcode?: string;
+    performancestandbycode?: string;
+    removedcode?: string;
+    haunhealthycode?: string;
+  };
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/incidents/exposed/{path}': { path: string };
@@ -90,7 +108,6 @@ export interface Requests {
     after?: string;
     limit?: number;
   };
-  'GET sys/tasks/failing': Record<string, never>;
   'GET {database}/config/{name}': { database: string; name: string };
   'GET {database}/creds/{name}': { database: string; name: string };
   'GET {database}/roles/{name}': { database: string; name: string };
@@ -358,6 +375,7 @@ export interface Requests {
     namespace?: string;
     conditions?: boolean;
   };
+  'POST sys/checks/acknowledgements/{code}': { code: string; reason?: string; ttl?: string | number };
   'POST sys/control-group/authorize': { accessor: string };
   'POST sys/control-group/reject': { accessor?: string; reason?: string };
   'POST sys/control-group/review': { accessor: string };

@@ -3,6 +3,8 @@ import type { AuditEntry } from './audit-log.ts';
 /** What the UI requests by itself, to learn the state of the cluster and what to show. */
 const STATUS_PATHS: ReadonlySet<string> = new Set([
   'auth/token/lookup-self',
+  'sys/checks',
+  'sys/conditions',
   'sys/internal/specs/openapi',
   'sys/internal/ui/mounts',
   'sys/internal/ui/namespaces',
@@ -12,7 +14,6 @@ const STATUS_PATHS: ReadonlySet<string> = new Set([
   'sys/replication/dr/status',
   'sys/replication/status',
   'sys/storage/raft/autopilot/state',
-  'sys/tasks/failing',
 ]);
 
 /** Whether an entry is a successful status request. One that was denied or failed is always worth showing. */

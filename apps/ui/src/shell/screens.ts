@@ -54,7 +54,7 @@ const PATHS = {
 const mayListWithSudo = (may: May, path: string): boolean => may(path, 'list') && may(path, 'sudo');
 
 const SCREENS: readonly Screen[] = [
-  { to: '/', icon: 'overview', name: 'Overview' },
+  { to: '/', icon: 'overview', name: 'Overview', subpages: /^\/checks$/ },
   { to: '/secrets', icon: 'secrets', name: 'Secrets', subpages: /^\/secret\// },
   { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
   { to: '/engines', icon: 'engines', name: 'Engines and auth', subpages: /^\/(?:engine|configure|settings|setup)\b/ },

@@ -9,6 +9,7 @@ export interface Responses {
   'DELETE identity/persona/id/{id}': EmptyResult | undefined;
   'DELETE sys/audit/{path}': EmptyResult | undefined;
   'DELETE sys/auth/{path}': EmptyResult | undefined;
+  'DELETE sys/checks/acknowledgements/{code}': EmptyResult | undefined;
   'DELETE sys/events/webhooks/{name}': EmptyResult | undefined;
   'DELETE sys/import-job': EmptyResult | undefined;
   'DELETE sys/incidents/exposed/{path}': EmptyResult | undefined;
@@ -84,7 +85,6 @@ export interface Responses {
   'GET sys/sync/destinations/gcp-sm/{name}': SysReadSyncDestinationsAwsSmByNameResult;
   'GET sys/sync/destinations/gh/{name}': SysReadSyncDestinationsAwsSmByNameResult;
   'GET sys/sync/destinations/{type}/{name}/associations': SysReadSyncDestinationsByTypeByNameAssociationsResult;
-  'GET sys/tasks/failing': SysReadTasksFailingResult;
   'GET {database}/config/{name}': DatabaseReadConfigByNameResult;
   'GET {database}/creds/{name}': DatabaseReadCredsByNameResult;
   'GET {database}/roles/{name}': DatabaseReadRolesByNameResult;
@@ -161,6 +161,7 @@ export interface Responses {
   'POST sys/audit/{path}': EmptyResult | undefined;
   'POST sys/auth/{path}': EmptyResult | undefined;
   'POST sys/capabilities-self': SysWriteCapabilitiesSelfResult;
+  'POST sys/checks/acknowledgements/{code}': EmptyResult | undefined;
   'POST sys/control-group/authorize': SysWriteControlGroupAuthorizeResult;
   'POST sys/control-group/reject': EmptyResult | undefined;
   'POST sys/control-group/review': SysWriteControlGroupReviewResult;
@@ -2346,14 +2347,6 @@ type SysReadSyncDestinationsByTypeByNameAssociationsResult = Envelope & {
     >;
     readonly paused_reason: string;
     readonly next: string | null;
-  };
-  readonly auth: null;
-};
-
-type SysReadTasksFailingResult = Envelope & {
-  readonly data: {
-    readonly total: number;
-    readonly tasks: readonly { readonly mount: string; readonly type: string; readonly name: string }[];
   };
   readonly auth: null;
 };

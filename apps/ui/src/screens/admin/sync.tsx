@@ -2,11 +2,14 @@ import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, useSearch } from '@tanstack/react-router';
 import { copiesOf } from '../../api/copies.ts';
+import { namespace } from '../../api/namespace.ts';
+import { CONDITIONS, useConditions } from '../../conditions/use-conditions.ts';
+import { Needs } from '../../parts/needs.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { SyncDestination } from './sync-destination.tsx';
-import { listDestinations, syncHealthQuery } from './sync-health.ts';
+import { conditionsOfDestination, listDestinations, syncPausedQuery } from './sync-status.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 
@@ -28,10 +31,14 @@ const COLUMNS: readonly Column<string>[] = [
 ];
 
 function Health({ id }: { readonly id: string }): ReactElement | null {
-  const { data, error, isPending } = useQuery(syncHealthQuery);
-  const health = error ? undefined : data?.find((each) => each.id === id);
-  if (health?.problem) return <span className="bad">Sync is {health.problem}</span>;
-  return isPending ? null : <>{health?.isComplete ? 'No errors' : 'Not fully checked'}</>;
+  const { conditions, error, isDenied, isPending } = useConditions();
+  const paused = useQuery(syncPausedQuery);
+  if (isPending || paused.isPending) return null;
+  if (paused.data) return <span className="bad">Sync is paused</span>;
+  if (isDenied) return <Needs capability="read" path={CONDITIONS} />;
+  const messages = new Set(conditionsOfDestination(conditions, namespace(), id).map(({ message }) => message));
+  if (messages.size > 0) return <span className="bad">{[...messages].join(' ')}</span>;
+  return <>{error || paused.error || paused.data === null ? 'Not fully checked' : 'No errors'}</>;
 }
 
 export function Sync(): ReactElement {

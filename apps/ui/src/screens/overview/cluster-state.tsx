@@ -1,57 +1,76 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
+import { useMayTry } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
-import { copy } from '../../parts/copy.ts';
+import { ConditionList } from '../../conditions/findings.tsx';
+import { CHECKS, isOpen, summaryOf, useChecks } from '../../conditions/use-checks.ts';
+import { CONDITIONS, useConditions } from '../../conditions/use-conditions.ts';
 import { Icon } from '../../parts/icon.tsx';
+import { Needs } from '../../parts/needs.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { storageOf, useRaft, useSeal } from '../../session/cluster.ts';
 import type { RaftState } from '../../session/cluster.ts';
 import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
-import { ago, moment } from '../../words/time.ts';
+import { ago, listed, moment } from '../../words/time.ts';
 import { ExposedSecrets } from '../incident/exposed-secrets.tsx';
 import { LastHour } from './last-hour.tsx';
-import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
+import { evidenceOf, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
 import { RefusedSignIns } from './refused-sign-ins.tsx';
 import { unchecked, useWarnings } from './use-warnings.ts';
 
+const CHECKS_LINK: NonNullable<Need['link']> = { label: 'View checks', to: '/checks' };
+
 /** One sentence answers the question; the rest is evidence. */
 export function ClusterState({ searchesAll }: { readonly searchesAll: boolean }): ReactElement {
   const { data: seal, error: sealError } = useSeal();
-  const { data: raft, error: raftError, isPending, dataUpdatedAt } = useRaft();
-  const { data: snapshots, error: snapshotsError, isPending: isAsking } = useSnapshots();
-  const { warnings, skipped, isPending: isChecking } = useWarnings(searchesAll);
-  if (isPending || isAsking) return <Wait />;
-  const storage = storageOf(seal) ?? 'raft';
-  const hasCluster = storage === 'raft' && namespace() === '';
+  const { data: raft, error: raftError, dataUpdatedAt } = useRaft();
+  const { data: snapshots } = useSnapshots();
+  const { conditions, error, isDenied, isPending } = useConditions();
+  const mayCheck = useMayTry(CHECKS, 'read', 'sudo');
+  const checks = useChecks(mayCheck === true);
+  const own = useWarnings(searchesAll, conditions);
+  if (isPending) return <Wait />;
+  const summary = checks.data && `${summaryOf(checks.data)}.`;
+  const hasOpenChecks = checks.data?.some(isOpen);
   const needs = [
-    ...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null),
-    ...needsOfSeal(seal),
-    ...warnings,
+    ...(summary && hasOpenChecks ? [{ subject: 'Production checks:', text: summary, link: CHECKS_LINK }] : []),
+    ...own.warnings,
+    ...unchecked('Conditions', error),
     // A query keeps its last data when a refresh fails.
-    ...unchecked('The seal', sealError),
-    ...(hasCluster ? [...unchecked('Nodes', raftError), ...unchecked('Snapshots', snapshotsError)] : []),
+    ...unchecked('Production readiness', checks.error).map((need) => ({ ...need, link: CHECKS_LINK })),
+    ...unchecked('Nodes', sealError ?? raftError),
   ];
-  const { title, evidence } = verdictOf(
-    raft ?? null,
-    needs,
-    storage,
-    [...(hasCluster && !raft ? ['nodes'] : []), ...(hasCluster && !snapshots ? ['snapshots'] : []), ...skipped],
-    namespace(),
-  );
+  const skipped = [
+    ...(isDenied ? ['conditions'] : []),
+    ...(mayCheck === false ? ['production readiness'] : []),
+    ...own.skipped,
+  ];
+  const isChecking = own.isPending || (mayCheck !== false && checks.isPending);
   return (
     <>
       <PageHead
-        title={isChecking ? 'Serving.' : title}
-        copies={raft ? copiesOf({ path: 'sys/storage/raft/autopilot/state', does: 'read' }) : undefined}
+        title={isChecking && conditions.length === 0 ? 'Serving.' : verdictOf(conditions, needs, skipped)}
+        copies={isDenied ? undefined : copiesOf({ path: CONDITIONS, does: 'read' })}
         action={raft && <p className="aside n">{new Date(dataUpdatedAt).toLocaleTimeString('en-GB')}, live</p>}
       >
-        <p>{evidence}</p>
+        <p>
+          {raft !== undefined && !raftError && evidenceOf(raft, storageOf(seal) ?? 'raft', namespace())}
+          {skipped.length > 0 && ` Not checked: ${listed(skipped)}.`}
+        </p>
+        {isDenied && <Needs what="Listing all conditions" capability="read" path={CONDITIONS} />}
+        {mayCheck === false && <Needs what="Running the production checks" capability="read" needsSudo path={CHECKS} />}
+        {hasOpenChecks === false && (
+          <p>
+            <Link to="/checks">Production checks</Link>: {summary}
+          </p>
+        )}
       </PageHead>
-      {needs.length > 0 && <Needs needs={needs} />}
+      {conditions.length > 0 && <ConditionList conditions={conditions} />}
+      {needs.length > 0 && <Warnings needs={needs} />}
       <ExposedSecrets />
       <LastHour />
       {raft && <Nodes raft={raft} />}
@@ -63,9 +82,9 @@ export function ClusterState({ searchesAll }: { readonly searchesAll: boolean })
   );
 }
 
-const Needs = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => (
+const Warnings = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => (
   <ul className="needs">
-    {needs.map(({ subject, text, command, link }) => (
+    {needs.map(({ subject, text, link }) => (
       <li key={subject + text}>
         <Icon name="warn" />
         <p>
@@ -75,16 +94,6 @@ const Needs = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => 
           <Link className="button" to={link.to}>
             {link.label}
           </Link>
-        )}
-        {command !== undefined && (
-          <button
-            type="button"
-            className="button"
-            aria-label={`Copy command for: ${subject}`}
-            onClick={() => void copy(command, 'the command')}
-          >
-            Copy command
-          </button>
         )}
       </li>
     ))}

@@ -3,6 +3,8 @@ import type { ReactElement } from 'react';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
 import { AUDIT_SEARCH } from '../../audit/audit-log.ts';
+import { CHECKS } from '../../conditions/use-checks.ts';
+import { CONDITIONS } from '../../conditions/use-conditions.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { Credentials } from '../credentials/credentials.tsx';
@@ -16,6 +18,8 @@ import './overview.css';
 
 /** A token with access to one of these sees the state of the cluster or the namespace. */
 const OPERATOR_PATHS = [
+  CONDITIONS,
+  CHECKS,
   'sys/storage/raft/autopilot/state',
   'sys/storage/raft/snapshot-auto/config/',
   'sys/metrics',

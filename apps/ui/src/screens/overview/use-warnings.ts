@@ -1,25 +1,25 @@
 import { useQuery } from '@tanstack/react-query';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
-import { namespace } from '../../api/namespace.ts';
 import { useWaiting } from '../../approvals/use-waiting.ts';
 import { nowMs } from '../../clock.ts';
-import { syncHealthQuery } from '../admin/sync-health.ts';
+import type { Condition } from '../../conditions/use-conditions.ts';
+import { syncPausedQuery } from '../admin/sync-status.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
-import { needsOfAudit, needsOfAuthorities, needsOfCertificates, needsOfSync, needsOfTasks } from './needs.ts';
+import { needsOfCertificates } from './needs.ts';
 import type { Need } from './needs.ts';
-import { readIfGranted, readInRoot } from './read-if-granted.ts';
+import { readIfGranted } from './read-if-granted.ts';
 import { useEndingCertificates } from './use-ending-certificates.ts';
 import { useExpiredSecrets } from './use-expired-secrets.ts';
 
-const REFRESH_MS = 60_000;
 const EXPOSED_NEED: Need = {
   subject: 'A leaked token',
   text: 'has read secrets that were not replaced since. They are listed below.',
 };
+const SYNC_NEED: Need = { subject: 'Secrets sync', text: 'is paused.', link: { label: 'View sync', to: '/sync' } };
 
 /** A check that failed is a warning too: silence would say that all is well. */
-export const unchecked = (subject: string, error: Error | null): readonly Need[] =>
+export const unchecked = (subject: string, error: unknown): readonly Need[] =>
   error ? [{ subject, text: `could not be checked. ${sentenceOf(error)}` }] : [];
 
 /** A denied check is skipped, and has not failed. */
@@ -33,22 +33,8 @@ interface Warnings {
   readonly isPending: boolean;
 }
 
-/** Warnings about secrets, reviews, audit devices, tasks and certificates, as far as the token may read them. */
-export function useWarnings(searchesAll: boolean): Warnings {
-  const audit = useQuery({
-    queryKey: ['overview', 'audit devices'],
-    queryFn: ({ client, signal }) =>
-      readInRoot(client, 'sys/audit', ['read', 'sudo'], async () =>
-        Object.keys(await askData('GET sys/audit', {}, { signal })),
-      ),
-    refetchInterval: REFRESH_MS,
-  });
-  const tasks = useQuery({
-    queryKey: ['overview', 'failing tasks'],
-    queryFn: ({ client, signal }) =>
-      readIfGranted(client, 'sys/tasks/failing', ['read'], () => askData('GET sys/tasks/failing', {}, { signal })),
-    refetchInterval: REFRESH_MS,
-  });
+/** Warnings that no condition or production check covers, as far as the token may read them. */
+export function useWarnings(searchesAll: boolean, conditions: readonly Condition[]): Warnings {
   const exposed = useQuery({
     queryKey: ['exposed', 'any'],
     queryFn: ({ client, signal }) =>
@@ -57,16 +43,14 @@ export function useWarnings(searchesAll: boolean): Warnings {
       ),
     staleTime: 0,
   });
-  const sync = useQuery(syncHealthQuery);
+  const sync = useQuery(syncPausedQuery);
   const reviews = useWaiting();
   const secrets = useExpiredSecrets(searchesAll);
   const pki = useEndingCertificates();
   return {
     skipped: [
       ...(exposed.data === null ? ['exposed secrets'] : []),
-      ...(audit.data === null && namespace() === '' ? ['audit devices'] : []),
-      ...(tasks.data === null ? ['rotations'] : []),
-      ...(sync.data === null || sync.data?.some(({ isComplete }) => !isComplete) ? ['secrets sync'] : []),
+      ...(sync.data === null ? ['whether sync is paused'] : []),
       ...(secrets.isComplete || secrets.isPending ? [] : ['the expiry of some secrets']),
       ...(reviews.toReview || reviews.isPending ? [] : ['requests to review']),
       ...(pki.isComplete || pki.isPending
@@ -75,21 +59,16 @@ export function useWarnings(searchesAll: boolean): Warnings {
     ],
     warnings: [
       ...(exposed.data?.keys.length ? [EXPOSED_NEED] : []),
-      ...needsOfAudit(audit.data ?? null),
-      ...needsOfTasks(tasks.data ?? null),
-      ...needsOfSync(sync.data ?? []),
-      ...needsOfAuthorities(pki.authorities, nowMs()),
+      ...(sync.data && !conditions.some(({ code }) => code === 'sync-paused') ? [SYNC_NEED] : []),
       ...needsOfCertificates(pki.certificates, nowMs()),
       ...(secrets.hasExpired ? [{ subject: 'Expired secrets', text: 'are listed below.' }] : []),
       ...(reviews.toReview?.length ? [{ subject: 'Requests to review', text: 'are listed below.' }] : []),
       ...unchecked('Exposed secrets', exposed.error),
-      ...unchecked('Audit devices', audit.error),
-      ...unchecked('Rotations', tasks.error),
       ...unchecked('Secrets sync', sync.error),
       ...unchecked('Certificates', pki.error),
       ...unchecked('Expiry dates of secrets', unlessDenied(secrets.error)),
       ...unchecked('Requests to review', unlessDenied(reviews.error)),
     ],
-    isPending: [audit, tasks, sync, exposed, pki, secrets, reviews].some(({ isPending }) => isPending),
+    isPending: [sync, exposed, pki, secrets, reviews].some(({ isPending }) => isPending),
   };
 }
