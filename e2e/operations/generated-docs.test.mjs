@@ -5,12 +5,28 @@ import { randomBytes } from 'node:crypto';
 import { it } from 'node:test';
 import { STANZAS } from '../../libs/base/config/dist/settings/stanzas.js';
 import { SEAL_TYPES } from '../../libs/encryption/seals/dist/seal-types.js';
+import { CONDITION_TYPES } from '../../libs/node/dist/index.js';
+import { alertRules, conditionsPage } from '../../tools/docs/reference/conditions.mjs';
 import { node, root } from '../harness/program.mjs';
 
-it('has API, CLI and settings references that are up to date', () => {
+it('has API, CLI, settings and conditions references that are up to date', () => {
   const args = ['--conditions=@coffer/source', 'tools/docs/reference.mjs', '--check'];
   const { status, stderr } = spawnSync(node, args, { cwd: root, encoding: 'utf8' });
   assert.equal(status, 0, stderr);
+});
+
+it('rejects alert rules that map an unknown condition or alert', () => {
+  const types = CONDITION_TYPES.filter(({ code }) => code !== 'node-unreachable');
+  assert.throws(() => conditionsPage(types), /unknown code in .*"node-unreachable"/);
+  const rules = alertRules().filter(({ alert }) => alert !== 'CofferSealed');
+  assert.throws(() => conditionsPage(CONDITION_TYPES, rules), /unknown alert CofferSealed/);
+});
+
+it('rejects a condition whose runbook does not exist', () => {
+  for (const runbook of ['operations/runbooks.md#missing', 'missing.md#triage']) {
+    const types = [...CONDITION_TYPES, { ...CONDITION_TYPES[0], code: 'new', runbook }];
+    assert.throws(() => conditionsPage(types), /new: the runbook/);
+  }
 });
 
 /** Enough for each seal type to read its whole stanza, which contacts nothing. */

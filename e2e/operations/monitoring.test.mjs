@@ -116,6 +116,13 @@ describe('a cluster that Prometheus watches', { skip: !isInstalled && 'needs pro
     });
   });
 
+  /** Waits until the dashboard's first panel shows a condition. */
+  function shows(code) {
+    const { panels } = JSON.parse(readFileSync(join(root, 'deploy/monitoring/dashboard.json'), 'utf8'));
+    const text = panels[0].targets[0].expr.replaceAll('$job', '.*');
+    return eventually(code, async () => (await prometheus.query(text)).some(({ metric }) => metric.code === code));
+  }
+
   it('sets off each alarm of the document by what it is for', async () => {
     // milliseconds, as in Vault: what took longer than one of them is slow to this rule
     await fires('VaultHighRequestLatency');
@@ -126,8 +133,10 @@ describe('a cluster that Prometheus watches', { skip: !isInstalled && 'needs pro
     assert.equal((await cluster.request(node, 'PUT', 'sys/seal')).status, 204);
     await fires('VaultSealed');
     await fires('VaultLeadershipChange');
+    await shows('node-sealed');
     await cluster.kill(node);
     await fires('VaultDown');
+    await shows('node-unreachable');
   });
 });
 

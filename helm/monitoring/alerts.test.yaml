@@ -488,3 +488,138 @@ tests:
             exp_annotations:
               summary: Lease expiry and rotations are paused on a
               runbook: docs/operations/replication.md#a-cluster-is-paused
+
+  - name: a condition fires once for all nodes, also across a failover, and resolves
+    interval: 1m
+    input_series:
+      - series: 'vault_core_conditions{job="vault",instance="a",code="storage-rolled-back",severity="critical",status="active"}'
+        values: 1x12 stale
+      - series: 'vault_core_conditions{job="vault",instance="b",code="storage-rolled-back",severity="critical",status="active"}'
+        values: 1x12 stale
+      - series: 'vault_core_conditions{job="vault",instance="a",code="mount-tainted",severity="warning",status="active"}'
+        values: 1x5 stale
+      - series: 'vault_core_conditions{job="vault",instance="b",code="mount-tainted",severity="warning",status="active"}'
+        values: _x6 1x9
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CofferConditionCritical
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: CofferConditionCritical
+        exp_alerts:
+          - exp_labels: { severity: critical, job: vault, code: storage-rolled-back }
+            exp_annotations:
+              summary: Condition storage-rolled-back in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#storage-rolled-back
+      - eval_time: 10m
+        alertname: CofferConditionWarning
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vault, code: mount-tainted }
+            exp_annotations:
+              summary: Condition mount-tainted in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#mount-tainted
+      - eval_time: 13m
+        alertname: CofferConditionCritical
+        exp_alerts: []
+
+  - name: unknown conditions share one warning
+    interval: 1m
+    input_series:
+      - series: 'vault_core_conditions{job="vault",instance="a",code="storage-failing",severity="critical",status="unknown"}'
+        values: 1x10
+      - series: 'vault_core_conditions{job="vault",instance="b",code="sync-failing",severity="warning",status="unknown"}'
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferConditionCritical
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: CofferConditionWarning
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vault, code: unknown }
+            exp_annotations:
+              summary: Condition unknown in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#unknown
+
+  - name: a fault with a specific alert never fires a second one
+    interval: 1m
+    input_series:
+      - series: 'vault_core_unsealed{job="vault",instance="a"}'
+        values: 0x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="node-sealed",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_core_active{job="vault",instance="a",namespace="one"}'
+        values: 0x20
+      - series: 'vault_core_conditions{job="vault",instance="b",namespace="one",code="no-leader",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_seal_unreachable_time{job="vault",instance="a"}'
+        values: 0+60000x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="kms-unavailable",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_replication_performance_serving{job="vault",instance="a"}'
+        values: 0x20
+      - series: 'vault_core_conditions{job="vault",instance="b",code="secondary-not-serving",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_secrets_sync_failing{job="vault",instance="a"}'
+        values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="sync-failing",severity="warning",status="active"}'
+        values: 1x20
+      - series: 'vault_core_clock_hold_remaining_seconds{job="vault",instance="a"}'
+        values: 900-60x15
+      - series: 'vault_core_conditions{job="vault",instance="a",code="clock-hold",severity="warning",status="active"}'
+        values: 1x14 stale
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferSealed"}', value: 1 }
+          - { labels: '{alertname="CofferWithoutActiveNode"}', value: 1 }
+          - { labels: '{alertname="CofferKeyServiceAway"}', value: 1 }
+          - { labels: '{alertname="CofferSecondaryNotServing"}', value: 1 }
+          - { labels: '{alertname="CofferSyncFails"}', value: 1 }
+          - { labels: '{alertname="CofferClockJumped"}', value: 1 }
+
+  - name: a case or a node that the specific alert misses
+    interval: 1m
+    input_series:
+      - series: 'vault_expire_num_irrevocable_leases{job="vault",instance="a"}'
+        values: 0x10
+      - series: 'vault_core_conditions{job="vault",instance="a",code="revocation-failing",severity="warning",status="active"}'
+        values: 1x10
+      - series: 'vault_raft_storage_disk_ok{job="vault",instance="a"}'
+        values: 0x10
+      - series: 'vault_core_conditions{job="vault",instance="b",code="storage-failing",severity="critical",status="active"}'
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferConditionWarning
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vault, code: revocation-failing }
+            exp_annotations:
+              summary: Condition revocation-failing in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#revocation-failing
+      - eval_time: 10m
+        alertname: CofferConditionCritical
+        exp_alerts:
+          - exp_labels: { severity: critical, job: vault, code: storage-failing }
+            exp_annotations:
+              summary: Condition storage-failing in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#storage-failing
+
+  - name: an alert of one cluster does not cover another
+    interval: 1m
+    input_series:
+      - series: 'vault_autopilot_node_healthy{job="vault",instance="a",namespace="one"}'
+        values: 0x10
+      - series: 'vault_core_conditions{job="vault",instance="b",namespace="one",code="no-leader",severity="critical",status="active"}'
+        values: 1x10
+      - series: 'vault_core_conditions{job="vault",instance="c",namespace="two",code="no-leader",severity="critical",status="active"}'
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferConditionCritical
+        exp_alerts:
+          - exp_labels: { severity: critical, job: vault, code: no-leader, namespace: two }
+            exp_annotations:
+              summary: Condition no-leader in the cluster vault. Run `coffer operator check`
+              runbook: docs/reference/conditions.md#no-leader

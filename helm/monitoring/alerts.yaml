@@ -361,3 +361,71 @@ groups:
         annotations:
           summary: Lease expiry and rotations are paused on {{ $labels.instance }}
           runbook: docs/operations/replication.md#a-cluster-is-paused
+
+      # Maps condition codes to the alerts above that report the same fault. It has a series only while such an alert is
+      # pending or firing, so a case that the alert misses falls to the two below. An alert covers its own node, or
+      # without `instance` all nodes. The rules from here on must stay last, because a group is evaluated in order.
+      - record: coffer:condition_alerts
+        expr: |-
+          label_replace(ALERTS{alertname=~"CofferAuditDeviceFails"}, "code", "audit-device-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferClockJumped"}, "code", "clock-hold", "", "")
+          or label_replace(ALERTS{alertname=~"CofferClockWrong"}, "code", "clock-skew", "", "")
+          or label_replace(ALERTS{alertname=~"CofferDataDiffers|CofferDataNotCompared"}, "code", "digest-mismatch", "", "")
+          or label_replace(ALERTS{alertname=~"CofferDiskRejectsGrowth|CofferDiskNearlyFull"}, "code", "disk-nearly-full", "", "")
+          or label_replace(ALERTS{alertname=~"CofferReplicationPaused"}, "code", "dr-drill", "", "")
+          or label_replace(ALERTS{alertname=~"CofferKeyServiceAway"}, "code", "kms-unavailable", "", "")
+          or label_replace(ALERTS{alertname=~"CofferCertificateExpires"}, "code", "listener-certificate-expiry", "", "")
+          or label_replace(max without (instance) (ALERTS{alertname=~"CofferWithoutActiveNode|CofferMemberUnhealthy"}), "code", "no-leader", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSealed"}, "code", "node-removed", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSealed"}, "code", "node-sealed", "", "")
+          or label_replace(ALERTS{alertname=~"CofferMemberUnhealthy"}, "code", "node-unhealthy", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSealed"}, "code", "node-uninitialized", "", "")
+          or label_replace(ALERTS{alertname=~"CofferDown|CofferSealed|CofferMemberUnhealthy"}, "code", "node-unreachable", "", "")
+          or label_replace(ALERTS{alertname=~"CofferPrimaryUnconfirmed|CofferReplicationPaused"}, "code", "primary-unconfirmed", "", "")
+          or label_replace(ALERTS{alertname=~"CofferRecordsDoNotDecrypt"}, "code", "records-undecryptable", "", "")
+          or label_replace(ALERTS{alertname=~"CofferReplicationConflict"}, "code", "replication-conflict", "", "")
+          or label_replace(ALERTS{alertname=~"CofferReplicationDiverged"}, "code", "replication-diverged", "", "")
+          or label_replace(ALERTS{alertname=~"CofferReplicationDisconnected|CofferReplicationLag"}, "code", "replication-lagging", "", "")
+          or label_replace(ALERTS{alertname=~"CofferReplicationPaused"}, "code", "restore-hold", "", "")
+          or label_replace(ALERTS{alertname=~"CofferLeaseCannotBeRevoked"}, "code", "revocation-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferRotationFails"}, "code", "rotation-postponed", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSecondaryNotReady"}, "code", "secondary-not-ready", "", "")
+          or label_replace(max without (instance) (ALERTS{alertname=~"CofferSecondaryNotServing"}), "code", "secondary-not-serving", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSnapshotFails"}, "code", "snapshot-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSnapshotsRest"}, "code", "snapshot-paused", "", "")
+          or label_replace(ALERTS{alertname=~"CofferDataCorrupt"}, "code", "storage-damaged", "", "")
+          or label_replace(ALERTS{alertname=~"CofferDiskFails|CofferDatabaseRefusesWrites"}, "code", "storage-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSyncFails"}, "code", "sync-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferSyncPaused"}, "code", "sync-paused", "", "")
+          or label_replace(ALERTS{alertname=~"CofferRotationFails"}, "code", "task-failing", "", "")
+          or label_replace(ALERTS{alertname=~"CofferWebhookFails"}, "code", "webhook-failing", "", "")
+
+      - record: coffer:conditions_without_alert
+        # CofferWithoutActiveNode keeps only the label `job`.
+        expr: >-
+          vault_core_conditions
+          unless on (job, instance, code) coffer:condition_alerts
+          unless on (job, namespace, cluster, code) coffer:condition_alerts{instance=""}
+          unless on (job, code) coffer:condition_alerts{alertname="CofferWithoutActiveNode"}
+
+      - alert: CofferConditionCritical
+        expr: max by (job, namespace, cluster, code) (coffer:conditions_without_alert{severity="critical", status="active"})
+        # CofferKeyServiceAway begins after two minutes, without being pending.
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Condition {{ $labels.code }} in the cluster {{ $labels.job }}. Run `coffer operator check`'
+          runbook: docs/reference/conditions.md#{{ $labels.code }}
+
+      - alert: CofferConditionWarning
+        # One fault can make many conditions unknown, so they share one alert.
+        expr: >-
+          max by (job, namespace, cluster, code) (coffer:conditions_without_alert{severity="warning", status="active"})
+          or label_replace(
+          max by (job, namespace, cluster) (coffer:conditions_without_alert{status="unknown"}), "code", "unknown", "", "")
+        # The clock hold after an ordinary outage ends by itself after five minutes.
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Condition {{ $labels.code }} in the cluster {{ $labels.job }}. Run `coffer operator check`'
+          runbook: docs/reference/conditions.md#{{ $labels.code }}

@@ -1,12 +1,14 @@
 /**
- * `npm run docs:reference`: writes the API, CLI and settings references from their declarations. With `--check` it
+ * `npm run docs:reference`: writes the API, CLI, settings and conditions references from the code. With `--check` it
  * writes nothing, and fails if a page differs. Needs the bundled program, and Node's `--conditions=@coffer/source`.
  */
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { CONDITION_TYPES } from '@coffer/node';
 import { apiPages } from './reference/api.mjs';
 import { cliPage } from './reference/cli.mjs';
+import { conditionsPage } from './reference/conditions.mjs';
 import { settingsPage } from './reference/settings.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
@@ -14,6 +16,7 @@ const folder = join(import.meta.dirname, '../../docs/reference');
 
 const pages = new Map([
   ['cli.md', cliPage()],
+  ['conditions.md', conditionsPage(CONDITION_TYPES)],
   ['settings.md', settingsPage()],
   ...(await apiPages()).map(([file, text]) => [`api/${file}`, text]),
 ]);

@@ -38,7 +38,8 @@ describe('each alert', () => {
     const alerts = read('deploy/monitoring/alerts.yaml').split('- alert: ').slice(1);
     expect(alerts.length).toBeGreaterThan(5);
     const without = alerts.filter((alert) => {
-      const [, page, anchor] = /runbook: ([^#\s]+)(?:#(\S+))?/.exec(alert) ?? [];
+      // An anchor that is a template is a condition's code, for which the generated page has a heading.
+      const [, page, anchor] = /runbook: ([^#\s]+)(?:#(?!\{\{)(\S+))?/.exec(alert) ?? [];
       const anchors = page === undefined ? [] : anchorsOf(page);
       return anchor === undefined ? anchors.length === 0 : !anchors.includes(anchor);
     });
