@@ -9,7 +9,7 @@ import type { Data } from './whole-node.fixture.ts';
 
 const clock = new ManualClock();
 const { node, handle, close, unseal } = await wholeNode(new InmemBackend(), 1 << 20, clock);
-const types = PART_CONDITIONS as ConditionType<never>[];
+const types = PART_CONDITIONS as unknown as ConditionType<never>[];
 const builtIn = types.length;
 afterEach(() => void (types.length = builtIn));
 afterAll(close);
@@ -21,7 +21,8 @@ function declare(code: string, detect: ConditionType<never>['detect'], more: Par
 async function ask(operation: 'read' | 'update', path: string, data: Data = {}, token = 'root') {
   const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);
   const parsed = JSON.parse(String(body ?? '') || '{}') as Data;
-  return { http: status, ...((parsed.auth ?? parsed.data ?? parsed) as Data) } as Data & { conditions: Data[] };
+  const result: Data = { http: status, ...((parsed.auth ?? parsed.data ?? parsed) as Data) };
+  return result as Data & { conditions: Data[] };
 }
 
 const list = (namespace = '', token = 'root') => ask('read', `${namespace}sys/conditions`, {}, token);
