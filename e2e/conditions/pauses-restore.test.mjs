@@ -17,9 +17,20 @@ let deliveries = 0;
 const receiver = createServer((_, response) => response.end(String(++deliveries)));
 const put = (path, value) => site.must('POST', path, { data: { value } });
 
+const codesIn = async (namespace) => {
+  const { conditions } = await check(cluster, site.nodes[0], undefined, [
+    '-conditions-only',
+    `-namespace=${namespace}`,
+  ]);
+  return conditions.map(({ code }) => code).sort();
+};
+
 async function fill(source) {
   const post = (...request) => source.must('POST', ...request);
   await post('sys/namespaces/team');
+  await post('sys/namespaces/other');
+  await post('sys/config/internal-addresses', { allowed_in_namespaces: '127.0.0.1/32' });
+  await post(`team/${DESTINATION}`, store.fields);
   for (const path of ['sys/mounts/kv', 'team/sys/mounts/kv']) await post(path, { type: 'kv-v2' });
   await post('sys/mounts/pki', { type: 'pki' });
   await post('kv/data/app', { data: { value: 'old' } });
@@ -70,6 +81,8 @@ conditionTest('restore-hold', 'a snapshot was restored on hold', async () => {
       'webhook-paused',
     ]);
     assert.match((await check(cluster, node, '')).conditions[0].message, /restore hold or a DR drill/);
+    assert.deepEqual(await codesIn('team'), ['restore-hold', 'sync-paused', 'webhook-paused']);
+    assert.deepEqual(await codesIn('other'), ['restore-hold']);
     assert.partialDeepStrictEqual(await site.status(), { paused: 'drill', paused_by: 'restore-hold' });
     assert.match((await cluster.cli(node, ['operator', 'replication', 'status'])).stdout, /Paused +restore hold/);
     const root = await site.must('POST', 'pki/root/generate/internal', { common_name: 'ca', key_type: 'ec' });

@@ -149,3 +149,10 @@ it('explains sys/health on request, with nothing that it does not tell', async (
   });
   await unseal();
 });
+
+it('tells a tenant of a hold on its own mounts, and no other tenant', async () => {
+  await ask('update', 'red/dark/sys/mounts/imported', { type: 'ssh', import_hold: 'vault' });
+  expect((await list('red/')).conditions).toMatchObject([{ code: 'import-hold', namespace: 'red/', command: '' }]);
+  expect((await list('redder/')).conditions).toEqual([]);
+  expect((await list()).conditions).toMatchObject([{ code: 'import-hold', scope: 'cluster' }]);
+});

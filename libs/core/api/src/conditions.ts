@@ -51,4 +51,6 @@ export interface ConditionType<S> extends ConditionInfo {
    * @param within findings outside of this namespace and its descendants are not needed
    */
   readonly detect: (subject: S, within: NamespaceRef) => MaybePromise<readonly Finding[]>;
+  /** For a part's cluster-wide condition: whether it stops work in a namespace or below, whose tenant is then told. */
+  readonly affects?: ((subject: S, within: NamespaceRef) => Promise<boolean>) | undefined;
 }

@@ -104,7 +104,11 @@ export function definePart<const N extends string, S, Needs extends Known = neve
   return {
     name,
     needs,
-    conditions: conditions.map((type) => ({ ...type, detect: (all, within) => type.detect(all[name], within) })),
+    conditions: conditions.map(({ detect, affects, ...info }) => ({
+      ...info,
+      detect: (all, within) => detect(all[name], within),
+      affects: affects && ((all, within) => affects(all[name], within)),
+    })),
     make: (context, known) => {
       const service = spec.create(depsOf(context, known, needs, uses));
       return {

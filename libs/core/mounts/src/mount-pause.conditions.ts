@@ -17,6 +17,7 @@ export const importHold: ConditionType<MountService> = {
     const message = `An import holds ${String(count)} of the mounts until its cut-over.`;
     return count > 0 ? [{ message, command: [END_COMMANDS['import-hold'], '-yes'] }] : [];
   },
+  affects: async ({ hold }, within) => (await hold.mounts()).some(({ path }) => path.startsWith(within.path)),
 };
 
 export const rotationPostponed: ConditionType<MountService> = {

@@ -1,6 +1,7 @@
 import type { ConditionType } from '@coffer/core-api';
 import { isInEffect } from '@coffer/core-records';
-import { readConfig } from './association-store.ts';
+import { hasAny, readConfig } from './association-store.ts';
+import { destinations, readerIn } from './records.ts';
 import type { SyncService } from './sync-service.ts';
 
 export const syncPaused: ConditionType<SyncService> = {
@@ -15,5 +16,11 @@ export const syncPaused: ConditionType<SyncService> = {
     if (!isInEffect(deps, 'sync-paused', config)) return [];
     const message = `Secrets sync is paused after a ${String(config.pausedBy)}: copies may be newer than their secrets.`;
     return [{ message, sinceMs: config.rolledBackMs, command: ['coffer write', '-f', 'sys/sync/resume'] }];
+  },
+  affects: async ({ deps: { barrier, namespaces } }, within) => {
+    const syncs = (id: string): Promise<boolean> => hasAny(readerIn(barrier, id), destinations.prefix);
+    if (await syncs(within.id)) return true;
+    for await (const { id } of namespaces.below(within)) if (await syncs(id)) return true;
+    return false;
   },
 };

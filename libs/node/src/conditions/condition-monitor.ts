@@ -5,7 +5,7 @@ import type { Reading } from '@coffer/metrics';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { conditionData, limited } from './condition.ts';
 import type { Condition } from './condition.ts';
-import { evaluate } from './evaluate.ts';
+import { evaluate, withTenantEffects } from './evaluate.ts';
 import type { Evaluation, Query } from './evaluate.ts';
 import type { NodeSubject } from './node-subject.ts';
 
@@ -45,8 +45,10 @@ export class ConditionMonitor {
   }
 
   /** The result is never older than the call. */
-  evaluate(query: Query): Promise<Evaluation> {
-    return query.kind === 'conditions' ? this.#refresh() : this.#evaluate(query);
+  async evaluate(query: Query): Promise<Evaluation> {
+    if (query.kind === 'checks') return this.#evaluate(query);
+    const all = await this.#refresh();
+    return query.within.path === '' ? all : withTenantEffects(this.#subject, all, query.within);
   }
 
   /** The number of conditions by code. */

@@ -61,3 +61,25 @@ export async function evaluate(
   ]);
   return { codes, conditions: conditions.flat() };
 }
+
+/** Adds a condition of the tenant's namespace for each one of the cluster that stops work there. */
+export async function withTenantEffects(
+  { life }: NodeSubject,
+  all: Evaluation,
+  within: NamespaceRef,
+): Promise<Evaluation> {
+  const conditions = [...all.conditions];
+  for (const { type, sinceMs, isUnknown } of all.conditions) {
+    const affects = PART_CONDITIONS.find(({ code }) => code === type.code)?.affects;
+    if (!(await affects?.(life.unsealed(), within))) continue;
+    conditions.push({
+      type: { ...type, scope: 'namespace' },
+      namespace: within,
+      sinceMs,
+      isUnknown,
+      message: 'Work of this namespace is paused.',
+      remedy: 'Ask an operator of the cluster to end the pause.',
+    });
+  }
+  return { ...all, conditions };
+}

@@ -45,7 +45,9 @@ export async function readConditions(settings: ClientSettings): Promise<Conditio
   const conditions = await publicConditions(settings);
   if (!conditions) return { conditions: [], nodes: [], error: 'this server does not report conditions' };
   try {
-    return await listConditions({ ...settings, retriesMax: 0 });
+    const listed = await listConditions({ ...settings, retriesMax: 0 });
+    // A tenant's list has no nodes. It also lacks holds of the whole cluster, which everyone may know of.
+    return listed.nodes.length > 0 ? listed : { ...listed, conditions: [...conditions, ...listed.conditions] };
   } catch (error) {
     return { conditions, nodes: [], error: `reading sys/conditions failed: ${reasonOf(error)}` };
   }
