@@ -206,3 +206,23 @@ it.each([
   await setError(0);
   expect(await fill()).toEqual([]);
 });
+
+it('goes on rotating signing keys that were made at a wrong time', async () => {
+  await done('sys/mounts/spiffe', { type: 'spiffe' });
+  await setError(400 * DAY);
+  await done('spiffe/config', {
+    trust_domain: 'example.org',
+    key_lifetime: '1h',
+    bundle_refresh_hint: '1m',
+    jwt_signing_algorithm: 'ES256',
+  });
+  await done('identity/oidc/key/hourly', { algorithm: 'ES256', rotation_period: '1h', verification_ttl: '1h' });
+  await setError(0);
+  const writes = jest.spyOn(InmemBackend.prototype, 'write');
+  writes.mockClear();
+  const wrote = (pattern: RegExp) => writes.mock.calls.some(([{ ops }]) => ops.some(({ key }) => pattern.test(key)));
+  const { uuid } = await read('sys/mounts/spiffe');
+  await clock.leap(HOUR);
+  await runUntil(() => Promise.resolve(wrote(new RegExp(`${String(uuid)}/config$`)) && wrote(/oidc.*hourly$/)));
+  writes.mockRestore();
+}, 20_000);

@@ -152,7 +152,7 @@ export interface LeaseManager {
 /** The groups in which a lease is counted. */
 export type LeaseGroups = (lease: LeaseEntry) => Promise<readonly string[]>;
 
-/** Counts the leases that have expired and still wait for the first attempt to revoke them, whatever the reason. */
+/** Counts the expired tokens, and the expired secrets whose revocation is paused. */
 export interface ExpiredCounts {
   /** Reads the leases that have expired or changed since the last call. */
   refresh(): Promise<void>;

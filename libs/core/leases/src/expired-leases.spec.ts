@@ -1,19 +1,32 @@
-import { leaseWorld } from './lease-world.fixture.ts';
+import { systemClock } from '@coffer/kernel';
+import { StorageError } from '@coffer/storage';
+import type { ParsingBackend } from '@coffer/storage';
+import { ExpiredLeases } from './expired-leases.ts';
+import { DUE_INDEX } from './records.ts';
 
-it('counts expired leases while revocation is paused, and neither revoked nor failing ones', async () => {
-  const { store, clock, leases, grant, faults, revoked } = leaseWorld();
-  const expired = leases.countExpired(({ path }) => Promise.resolve([path]));
-  store.subscribe((batch) => expired.applied(batch));
-  const countAfter = async (ms: number): Promise<number> => {
-    await clock.advance(ms);
-    await expired.refresh();
-    return expired.of('database/creds/r');
-  };
-  for (const seconds of [10, 20, 3600]) await grant(String(seconds), seconds);
-  expect([await countAfter(0), await countAfter(15_000), await countAfter(15_000)]).toEqual([0, 1, 2]);
-  faults.revoke = 1;
-  leases.activate();
-  await clock.advance(500);
-  leases.deactivate();
-  expect([revoked.length, await countAfter(5000)]).toEqual([1, 0]);
+async function countExpired(ids: readonly string[], isPaused: boolean): Promise<number> {
+  const keys = ids.map((id) => DUE_INDEX.key(1000, `root/${id}`));
+  const backend = {
+    keys: ({ from }: { from: string }) => keys.filter((key) => key >= from),
+    getParsed(key: string) {
+      if (key.includes('damaged')) throw new StorageError('corrupt', 'a record is damaged');
+      return { dueMs: 1000, secret: key.includes('secret') ? {} : undefined };
+    },
+  } as unknown as ParsingBackend;
+  const expired = new ExpiredLeases(
+    backend,
+    systemClock,
+    () => Promise.resolve(['all']),
+    () => Promise.resolve(isPaused),
+  );
+  await expired.refresh();
+  return expired.of('all');
+}
+
+it('counts the other expired leases if one is damaged', async () => {
+  expect(await countExpired(['damaged', 'token'], false)).toBe(1);
+});
+
+it('frees the place of an expired secret only while its revocation is paused', async () => {
+  expect([await countExpired(['secret'], true), await countExpired(['secret'], false)]).toEqual([1, 0]);
 });

@@ -1,9 +1,12 @@
-import { SerialQueue, loopShare } from '@coffer/kernel';
+import { SerialQueue, isCorrupt, loopShare } from '@coffer/kernel';
 import { changedBelow } from '@coffer/core-records';
 import type { ExpiredCounts, LeaseGroups } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend } from '@coffer/storage';
 import { DUE_INDEX, idKey, leaseNameOf, parseLease } from './records.ts';
+import type { StoredLease } from './records.ts';
+
+type IsPaused = (lease: StoredLease) => Promise<boolean>;
 
 const PAGE = 256;
 /** Unless revocation is paused, a lease is gone by then, so there is nothing to keep track of. */
@@ -14,6 +17,7 @@ export class ExpiredLeases implements ExpiredCounts {
   readonly #backend: ParsingBackend;
   readonly #clock: Clock;
   readonly #groupsOf: LeaseGroups;
+  readonly #isPaused: IsPaused;
   readonly #turns = new SerialQueue();
   /** By the key in the index of due times. */
   readonly #groups = new Map<string, readonly string[]>();
@@ -22,7 +26,8 @@ export class ExpiredLeases implements ExpiredCounts {
   readonly #changed = new Set<string>();
   #to = DUE_INDEX.prefix;
 
-  constructor(backend: ParsingBackend, clock: Clock, groupsOf: LeaseGroups) {
+  constructor(backend: ParsingBackend, clock: Clock, groupsOf: LeaseGroups, isPaused: IsPaused) {
+    this.#isPaused = isPaused;
     this.#backend = backend;
     this.#clock = clock;
     this.#groupsOf = groupsOf;
@@ -65,17 +70,27 @@ export class ExpiredLeases implements ExpiredCounts {
       for (const key of keys) {
         await loopShare();
         this.#changed.delete(key);
-        const { namespaceId, id } = leaseNameOf(DUE_INDEX.nameOf(key), '');
-        const lease = await this.#backend.getParsed(idKey(namespaceId, id), parseLease);
-        // The quota still bounds the secrets that pile up in a service where revocations fail.
-        const isWaiting = lease?.dueMs === DUE_INDEX.dueMsOf(key) && lease.revokeError === undefined;
-        const groups = isWaiting ? await this.#groupsOf(lease) : [];
+        const groups = await this.#groupsAt(key);
         if (this.#to !== to) return this.#read();
         if (!this.#changed.has(key)) this.#set(key, groups);
       }
       keys = from < to ? await this.#backend.keys({ from, to, limit: PAGE }) : [];
       from = `${keys.at(-1) ?? ''}\u0000`;
     } while (keys.length > 0);
+  }
+
+  async #groupsAt(key: string): Promise<readonly string[]> {
+    const { namespaceId, id } = leaseNameOf(DUE_INDEX.nameOf(key), '');
+    try {
+      const lease = await this.#backend.getParsed(idKey(namespaceId, id), parseLease);
+      // The quota still bounds the secrets that pile up in a service where revocations are slow or fail.
+      const isWaiting = lease?.dueMs === DUE_INDEX.dueMsOf(key) && lease.revokeError === undefined;
+      return isWaiting && (!lease.secret || (await this.#isPaused(lease))) ? await this.#groupsOf(lease) : [];
+    } catch (error) {
+      // A damaged lease keeps its place in the quota, and must not fail the requests of others.
+      if (isCorrupt(error)) return [];
+      throw error;
+    }
   }
 
   #set(key: string, groups: readonly string[]): void {

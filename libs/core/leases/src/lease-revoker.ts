@@ -151,6 +151,10 @@ export class LeaseRevoker {
     return lease && this.#holderOf(lease);
   }
 
+  async isExpiryPaused(lease: StoredLease): Promise<boolean> {
+    return pauseOf(this.#deps, 'lease-expiry', await this.#mountOf(lease)) !== undefined;
+  }
+
   async #holderOf(lease: StoredLease): Promise<LiveMount | undefined> {
     const mount = await this.#mountOf(lease);
     return pauseOf(this.#deps, 'lease-request', mount) && mount;

@@ -399,7 +399,7 @@ export class LeaseService implements LeaseManager {
   }
 
   countExpired: LeaseManager['countExpired'] = (groupsOf) =>
-    new ExpiredLeases(this.#deps.backend, this.#deps.clock, groupsOf);
+    new ExpiredLeases(this.#deps.backend, this.#deps.clock, groupsOf, (lease) => this.#revoker.isExpiryPaused(lease));
 
   /** As `tidy`, in the background, and looks for what is due. @returns warnings */
   tidySoon(namespace: NamespaceRef): readonly string[] {

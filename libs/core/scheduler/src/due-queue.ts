@@ -59,6 +59,7 @@ export class DueQueue {
   }
 
   start(): void {
+    if (!this.#running) this.#steps.start();
     if (this.#running) return;
     this.#running = true;
     this.look();

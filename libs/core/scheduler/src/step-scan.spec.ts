@@ -1,5 +1,5 @@
 import { silentLog, systemClock } from '@coffer/kernel';
-import { InmemBackend } from '@coffer/storage';
+import { InmemBackend, StorageError } from '@coffer/storage';
 import { DueIndex, EMPTY } from './due-index.ts';
 import { DueQueue } from './due-queue.ts';
 
@@ -37,15 +37,20 @@ it('during a hold, settles each entry once its own delay has passed since the ju
   await put(index.key(trustedMs() + 600_000, '10000'));
   await put(index.key(clock.nowMs() + 1000, String(JUMP_MS)));
   for (let ms = 0; ms < 200; ms++) await put(index.key(clock.nowMs() + 2000 + ms, '2000'));
+  await put(index.key(trustedMs() + 500_000, 'damaged'));
+  const warnings: string[] = [];
   let attempts = 0;
   const queue = new DueQueue({
     reader: store,
     clock: Object.assign(clock, {
       trust: { isHeld: () => true, trustedMs, confirmedMs: trustedMs, lastStep: () => step },
     }),
-    log: silentLog,
+    log: { ...silentLog, warn: (text) => void warnings.push(text) },
     index,
-    scheduledMsOf: (name, dueMs) => dueMs - Number(name),
+    scheduledMsOf: (name, dueMs) => {
+      if (name === 'damaged') throw new StorageError('corrupt', 'a record is damaged');
+      return dueMs - Number(name);
+    },
     settle: async (name, dueMs) => {
       if (attempts++ === 0) throw new Error('storage is unavailable');
       await store.write({ epoch: 1, ops: [{ kind: 'delete', key: index.key(dueMs, name) }] });
@@ -54,9 +59,41 @@ it('during a hold, settles each entry once its own delay has passed since the ju
   store.subscribe((batch) => queue.applied(batch));
   queue.start();
   await advance(1900);
-  expect(await left()).toHaveLength(202);
+  expect(await left()).toHaveLength(203);
   await advance(8000);
-  expect(await left()).toEqual(['10000', String(JUMP_MS)]);
+  expect(await left()).toEqual(['damaged', '10000', String(JUMP_MS)]);
   await advance(1000);
-  expect([await left(), attempts]).toEqual([[String(JUMP_MS)], 202]);
+  expect([await left(), attempts]).toEqual([['damaged', String(JUMP_MS)], 202]);
+  expect(warnings).toHaveLength(1);
+  queue.stop();
+});
+
+it.each([false, true])("keeps the former leader's entries, whose clock stepped later (back: %s)", async (isBack) => {
+  const step = { monotonicMs: clock.monotonicMs() - 50_000, isBack };
+  const trustedMs = (): number => clock.nowMs() - (isBack ? 0 : JUMP_MS);
+  const store = new InmemBackend();
+  const index = new DueIndex('due/');
+  const keys = [
+    index.key(clock.nowMs() + (isBack ? JUMP_MS : -JUMP_MS) + 10_000, 'other-clock'),
+    index.key(clock.nowMs() + 1000, 'same-clock'),
+  ];
+  await store.write({ epoch: 1, ops: keys.map((key) => ({ kind: 'put', key, value: EMPTY })) });
+  const settled: string[] = [];
+  const queue = new DueQueue({
+    reader: store,
+    clock: { ...clock, trust: { isHeld: () => !isBack, trustedMs, confirmedMs: trustedMs, lastStep: () => step } },
+    log: silentLog,
+    index,
+    scheduledMsOf: (_name, dueMs) => dueMs - 10_000,
+    settle: async (name, dueMs) => {
+      settled.push(name);
+      await store.write({ epoch: 1, ops: [{ kind: 'delete', key: index.key(dueMs, name) }] });
+    },
+  });
+  queue.start();
+  await advance(9000);
+  expect(settled).toEqual(['same-clock']);
+  await advance(2000);
+  expect(settled).toEqual(['same-clock', 'other-clock']);
+  queue.stop();
 });

@@ -1,5 +1,5 @@
 import { pauseOf } from '@coffer/core-records';
-import { trustedMs } from '@coffer/kernel';
+import { isCorrupt, trustedMs } from '@coffer/kernel';
 import type { WorkKind } from '@coffer/core-api';
 import type { CancelTimer, Clock, ClockStep, MaybePromise } from '@coffer/kernel';
 import type { Reader } from '@coffer/storage';
@@ -33,10 +33,16 @@ export class StepScan {
   readonly #timers = new Map<string, CancelTimer>();
   #step: ClockStep | undefined;
   #from = '';
+  #startedMs = -Infinity;
 
   constructor(deps: StepScanDeps, release: (key: string) => void) {
     this.#deps = deps;
     this.#release = release;
+  }
+
+  /** From now on, only this node writes entries. */
+  start(): void {
+    this.#startedMs = this.#deps.clock.monotonicMs();
   }
 
   reset(): void {
@@ -76,6 +82,8 @@ export class StepScan {
     for (const key of [...this.#unread]) {
       this.#unread.delete(key);
       const atMs = await this.#releaseMsOf(key, step).catch((error: unknown) => {
+        // A damaged entry waits for the trusted time, and holds up no other.
+        if (isCorrupt(error)) return Infinity;
         this.#unread.add(key);
         throw error;
       });
@@ -94,8 +102,11 @@ export class StepScan {
     if (isPast && workOf && !pauseOf({ clock }, workOf(index.nameOf(key)))) return -Infinity;
     const scheduledMs = await scheduledMsOf?.(index.nameOf(key), dueMs);
     if (scheduledMs === undefined || (!isPast && scheduledMs <= clock.nowMs() + SKEW_MS)) return Infinity;
+    // An earlier leader's clock may have stepped later than this one, so its entries may be younger than the step.
+    const isByThisTime = isPast && clock.nowMs() - scheduledMs <= clock.monotonicMs() - step.monotonicMs;
+    const writtenMs = isByThisTime ? step.monotonicMs : Math.max(step.monotonicMs, this.#startedMs);
     // A due time that was long past when it was scheduled may be derived from a time before the step.
-    return step.monotonicMs + Math.abs(dueMs - scheduledMs);
+    return writtenMs + Math.abs(dueMs - scheduledMs);
   }
 
   /** @param atMs monotonic */

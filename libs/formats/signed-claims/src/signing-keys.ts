@@ -58,6 +58,10 @@ export function rotated<K extends SigningKeys>(
   };
 }
 
+/** A rotation that is more than a period away was scheduled before the clock was set back. */
+export const isRotationDue = ({ nextRotationMs, rotationPeriodSeconds }: SigningKeys, nowMs: number): boolean =>
+  nextRotationMs <= nowMs || nextRotationMs > nowMs + rotationPeriodSeconds * 1000;
+
 /** All that may have signed a token that is still good, or will sign the next ones. */
 export function publicKeys(key: SigningKeys, nowMs: number): readonly JWK[] {
   const former = key.former.filter(({ untilMs }) => untilMs > nowMs).map(({ publicKey }) => publicKey);

@@ -27,7 +27,7 @@ function read(time: TrustedTime): readonly number[] {
 function jumped(byMs = 3 * DAY): TrustedTime {
   const time = boot();
   errorMs = byMs;
-  expect(read(time)).toEqual([Math.min(byMs, HOUR), 0, 0]);
+  expect(read(time)).toEqual([byMs <= 5 * MINUTE ? byMs : HOUR, 0, 0]);
   return time;
 }
 
@@ -90,7 +90,7 @@ it('holds after a failover, even if the former leader did not store the jump', (
   const standby = boot(stored, STANDBY);
   errorMs = 30 * MINUTE;
   standby.follow(stored, LEADER);
-  expect(read(standby)).toEqual([30 * MINUTE, 0, 0]);
+  expect(read(standby)).toEqual([HOUR, 0, 0]);
 });
 
 it.each([30 * MINUTE, 3 * DAY])('continues the hold of a jump by %i ms after a restart', (byMs) => {
@@ -129,7 +129,7 @@ it('ignores an old record while catching up, and after running all the time', ()
   for (const each of [running, boot(stored, STANDBY)]) expect(read(each)).toEqual([0, 0, 0]);
 });
 
-it('holds no longer than the step', () => {
+it('holds no longer than a small step', () => {
   const time = jumped(90_000);
   elapsedMs += 90_000;
   expect(read(time)).toEqual([0, 90_000, 0]);

@@ -35,14 +35,17 @@ interface Hold {
 const isCorrected = (hold: Hold, aheadMs: number): boolean =>
   aheadMs <= JUMP_MS || (aheadMs <= RESTART_MS && hold.aheadMs - aheadMs > RESTART_MS);
 
-/** After the length of a step, all that it made look expired has expired by either time. */
-const holdAfterStep = (stepMs: number): number => (stepMs > JUMP_MS ? Math.min(stepMs, HOLD_MS) : 0);
+/** Accepting a small step revokes nothing more than minutes early. A larger one leaves time to correct the clock. */
+function holdAfterStep(stepMs: number): number {
+  if (stepMs <= JUMP_MS) return 0;
+  return stepMs <= OUTAGE_HOLD_MS ? stepMs : HOLD_MS;
+}
 
 /**
  * The uptime after which a lag of the confirmed time ends. A larger error would drop more revocations, so it gets more
  * time to be noticed. With a tenth, one working day makes up for a weekend.
  */
-export const observationMs = (lagMs: number): number => Math.max(lagMs / 10, holdAfterStep(lagMs));
+export const observationMs = (lagMs: number): number => Math.max(lagMs / 10, Math.min(lagMs, HOLD_MS));
 
 function holdAfterGap(gapMs: number): number {
   if (gapMs <= RESTART_MS) return 0;

@@ -3,7 +3,7 @@ import type { OffLoop } from '@coffer/core-api';
 import { trustedMs } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transactor } from '@coffer/storage';
-import { makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
+import { isRotationDue, makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
 import { putKey, rotationIndex } from './named-key-store.ts';
 import { namedKeys } from './records.ts';
 
@@ -65,7 +65,7 @@ export class KeyRotation {
       const key = await namedKeys.get(tx, namespaceId, name);
       const nowMs = clock.nowMs();
       // Somebody may have rotated it, or changed its algorithm, meanwhile.
-      if (!key || key.nextRotationMs > nowMs || key.algorithm !== seen.algorithm) return;
+      if (!key || !isRotationDue(key, nowMs) || key.algorithm !== seen.algorithm) return;
       putKey(tx, namespaceId, name, rotated(key, next, nowMs, key.verificationTtlSeconds, trustedMs(clock)), key);
     });
   }

@@ -1,4 +1,4 @@
-import { makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
+import { isRotationDue, makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
 import { defineTask, trustedMs } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { configs } from './records.ts';
@@ -19,7 +19,7 @@ export const rotation = defineTask('rotation', {
       // Somebody may have changed the algorithm meanwhile: then there is another task.
       if (!config || config.keys.algorithm !== algorithm) return;
       // The task runs early after the clock was set back, and nothing else would schedule it again.
-      if (config.keys.nextRotationMs > nowMs) return rotation.at(mount, view, KEYS, config.keys.nextRotationMs);
+      if (!isRotationDue(config.keys, nowMs)) return rotation.at(mount, view, KEYS, config.keys.nextRotationMs);
       const keys = rotated(config.keys, next, nowMs, config.keys.verificationTtlSeconds, trustedMs(mount.clock));
       configs.put(view, { ...config, keys });
       await rotation.at(mount, view, KEYS, keys.nextRotationMs);
