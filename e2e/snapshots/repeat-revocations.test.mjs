@@ -1,6 +1,6 @@
 /** A restore repeats the revocations that it would undo, before any node serves. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { eventually, pause } from '../harness/program.mjs';
@@ -169,6 +169,28 @@ it('does not wait for the diverged secondary of a strict primary', async (t) => 
   await b.must('POST', 'sys/replication/recover');
   await caughtUp(a, b);
   await assertEqualCopy(b);
+});
+
+it('waits for a restored audit device that fails, and loses no withdrawal', async (t) => {
+  const own = await Site.start();
+  t.after(() => own.stop());
+  const directory = join(own.cluster.folder, 'audit');
+  mkdirSync(directory);
+  await own.must('POST', 'sys/audit/old', { type: 'file', options: { file_path: join(directory, 'audit.log') } });
+  await own.must('POST', 'sys/auth/userpass', { type: 'userpass' });
+  await own.must('POST', 'auth/userpass/users/gone', { password: 'p' });
+  const file = await saveToFile(own);
+  for (const path of ['sys/audit/old', 'auth/userpass/users/gone']) await own.must('DELETE', path);
+  rmSync(directory, { recursive: true });
+  writeFileSync(directory, '');
+  const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
+  assert.equal(code, 3);
+  rmSync(directory);
+  mkdirSync(directory);
+  own.nodes[0].process.signal('SIGHUP');
+  await own.cluster.ready();
+  assert.equal((await own.request('GET', 'auth/userpass/users/gone')).status, 404);
+  assert.match(stderr, /audit-device-failing/);
 });
 
 it('is finished by the next active node after a crash', async () => {

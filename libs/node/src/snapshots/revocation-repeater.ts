@@ -17,6 +17,9 @@ const RETRY_MS = 1000;
 /** After these a page is given up and logged, since the cluster would never serve again. */
 const ATTEMPTS_MAX = 5;
 const INTERRUPTED = 'Whether all revocations were repeated is unknown: see the log of each node.';
+const AUDIT_FAILS =
+  'No restored audit device works. Repair one: the remaining revocations are then repeated, and the cluster serves. ' +
+  '(condition: audit-device-failing)';
 
 /** Carries out the plan that a restore installed. It lives as long as the services of that state. */
 export class RevocationRepeater {
@@ -28,6 +31,7 @@ export class RevocationRepeater {
   readonly #services: NodeServices;
   readonly #repeated: Record<string, number> = {};
   readonly #left: UndoneSummary;
+  readonly #blocked = Promise.withResolvers<string>();
   #handled = 0;
   #work: Promise<void> | undefined;
 
@@ -49,13 +53,15 @@ export class RevocationRepeater {
     if (this.isPending) this.#work ??= this.#run().finally(() => (this.#work = undefined));
   }
 
-  /** Waits until this node has done the plan or lost the lead, and adds the outcome to the result of the restore. */
+  /** Waits until this node has done the plan or cannot go on, and adds the outcome to the result of the restore. */
   async report(result: RestoreResult): Promise<RestoreResult> {
     if (!result.plan) return result;
-    await this.#work;
+    const obstacle = await Promise.race([this.#work, this.#blocked.promise]);
     const isKnown = this.#handled === result.plan.count;
     const complete = isKnown && result.plan.isComplete && this.#left.warning === undefined;
-    const warning = [result.warning, this.#left.warning, !isKnown && INTERRUPTED].filter(Boolean).join(' ');
+    const warning = [result.warning, this.#left.warning, !isKnown && (obstacle ?? INTERRUPTED)]
+      .filter(Boolean)
+      .join(' ');
     return { ...result, warning, revocations: { complete, repeated: this.#repeated, not_repeated: this.#left.counts } };
   }
 
@@ -72,6 +78,11 @@ export class RevocationRepeater {
             failures < ATTEMPTS_MAX
               ? await this.#repeat(page, (present ??= await PresentState.of(this.#deps)))
               : page.map(() => 'All attempts failed.');
+          // No client would be served meanwhile anyway, so waiting costs nothing.
+          if (reasons.some(Boolean) && !this.#services.audit.works) {
+            this.#blocked.resolve(AUDIT_FAILS);
+            throw new StorageError('deadline', AUDIT_FAILS);
+          }
           await transactor.run((tx) => tx.delete(key));
           page.forEach((object, at) => this.#record(object, reasons[at]));
           failures = 0;

@@ -25,12 +25,12 @@ export async function confirm(
 }
 
 /** Asks at the terminal. */
-export async function agrees(question: string): Promise<boolean> {
+export async function agrees(question: string, signal?: AbortSignal): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await terminal
-    .question(`${question} Type "yes": `)
+    .question(`${question} Type "yes": `, { signal })
     .catch((error: unknown) => {
-      // Ctrl-C and Ctrl-D mean no.
+      // Ctrl-C, Ctrl-D and the signal mean no.
       if ((error as Error).name === 'AbortError') return '';
       throw error;
     })

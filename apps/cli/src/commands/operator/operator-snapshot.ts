@@ -112,7 +112,7 @@ const restore: Command = {
     {
       name: 'repeat-revocations',
       kind: 'bool',
-      help: 'Before serving, repeat the revocations made since the snapshot, and the deletions of users, roles and auth methods. Exits with 3 if the snapshot was restored, but some withdrawn access is or may be valid again.',
+      help: 'Before serving, repeat the revocations made since the snapshot, and the deletions of users, roles and auth methods. Make sure that you have a login that is in the snapshot and was not withdrawn since: no other works afterwards. Exits with 3 if the snapshot was restored, but some withdrawn access is or may be valid again.',
     },
     {
       name: 'skip-seal-check',
@@ -186,7 +186,7 @@ const releaseHold: Command = {
   name: 'operator raft snapshot release-hold',
   synopsis: 'Ends the hold of a restored snapshot',
   usage: '[options]',
-  help: 'Ends the hold that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without a hold, has left paused. On a terminal, it offers to resume that.\n\n    $ vault operator raft snapshot release-hold',
+  help: 'Ends the hold that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without a hold, has left paused. On a terminal, it offers for 30 seconds to resume that.\n\n    $ vault operator raft snapshot release-hold',
   http: true,
   flags: [
     {

@@ -8,6 +8,9 @@ import { readConditions, reasonOf } from './read-conditions.ts';
 import type { Condition } from './read-conditions.ts';
 
 const CODES = ['sync-paused', 'webhook-paused', 'snapshot-paused'];
+const QUESTION = 'Resume them? Do so only if no other cluster does this work.';
+/** An existing script may run on a terminal, as under `ssh -t`, and must not hang. */
+const ANSWER_MS_MAX = 30_000;
 
 const titleOf = ({ code, namespace, path, message }: Condition): string =>
   visibleLine(`${path ? namespace + path : message} (${code})`);
@@ -45,7 +48,7 @@ export async function resumeRestored(context: CommandContext): Promise<void> {
     if (!paused) return;
     const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
     const mayAsk = isTerminal && !flags.has('resume') && !flags.bool('non-interactive');
-    if (!mayAsk || !(await agrees('Resume them? Do so only if no other cluster does this work.')))
+    if (!mayAsk || !(await agrees(QUESTION, AbortSignal.timeout(ANSWER_MS_MAX))))
       return print.error('To resume them, run this command with -resume.');
   }
   for (const one of paused?.filter(({ command }) => command) ?? []) {
