@@ -4,7 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { after, before } from 'node:test';
 import { REDIS_ADMIN, runRedis } from '../../libs/testing/dist/databases/run-redis.js';
 import { Cluster } from '../harness/cluster.mjs';
-import { conditionTest, runCommand } from './condition-test.mjs';
+import { eventually } from '../harness/program.mjs';
+import { conditionTest, restartAll, runCommand } from './condition-test.mjs';
 
 let cluster;
 let redis;
@@ -95,4 +96,15 @@ conditionTest('lease-quota-full', 'tokens fill a quota', async () => {
   await create();
   assert.match((await create()).body.errors[0], /\(condition: lease-quota-full\)/);
   return { cluster, repair: () => limit(3), verify: async () => assert.equal((await create()).status, 200) };
+});
+
+conditionTest('tenant-quota-full', 'a tenant has all its tokens', async () => {
+  const limit = (max) => cluster.must('POST', 'sys/quotas/tenant/small', { max_tokens: max });
+  const create = async () => (await request('POST', 'small/auth/token/create', { policies: ['default'] })).status;
+  const exceed = () => eventually('a request is rejected', async () => (await create()) === 429);
+  await cluster.must('POST', 'sys/namespaces/small');
+  await limit(1);
+  await exceed();
+  const restart = () => restartAll(cluster).then(exceed);
+  return { cluster, restart, repair: () => limit(2), verify: async () => assert.equal(await create(), 200) };
 });

@@ -228,7 +228,7 @@ describe('disaster recovery replication', () => {
     const started = await a.must('POST', `${DR}/secondary/disable`);
     assert.match(started.warnings.join(), /writes to it are discarded.*only secondary.*strict=true/);
     await b.must('POST', `${DR}/config`, { strict: false });
-    assert.deepEqual(await a.status(), { mode: 'disabled', paused: 'drill' });
+    assert.deepEqual(await a.status(), { mode: 'disabled', paused: 'drill', paused_by: 'dr-drill' });
     assert.equal(await valueAt(a, 'again'), 'promoted again');
     await a.must('POST', 'kv/drill', { value: 'only here' });
     await eventually('472', async () => (await healthOf(a, '?standbyok=true')).every((status) => status === 472));

@@ -102,6 +102,12 @@ it('hides an object that the caller is denied', async () => {
   expect(JSON.stringify(listed)).not.toContain('hush');
 });
 
+it('shows a command with a lease ID only to a caller who may list the leases', async () => {
+  declare('own', () => [{ message: 'm', command: ['coffer', 'ID'], commandNeedsList: 'sys/leases/lookup/db/' }]);
+  expect((await list('', await tokenWith('', READ))).conditions).toMatchObject([{ message: 'm', command: '' }]);
+  expect((await list()).conditions).toMatchObject([{ command: 'coffer ID' }]);
+});
+
 it('keeps a name one word in the command, which gets the namespace', async () => {
   const name = `a b'; echo "$HOME" \`id\` *`;
   declare('own', () => [{ namespace: red, message: '', command: ['coffer write', name] }]);
@@ -148,6 +154,17 @@ it('explains sys/health on request, with nothing that it does not tell', async (
     conditions: [{ code: 'node-sealed', node: '', since: null }],
   });
   await unseal();
+});
+
+it('reports a tenant quota that rejects requests, until there is room', async () => {
+  const create = () => ask('update', 'redder/auth/token/create', { policies: ['default'] });
+  await ask('update', 'sys/quotas/tenant/redder', { max_tokens: 1 });
+  await create();
+  expect(await create()).toMatchObject({ http: 429, errors: [expect.stringContaining('tenant-quota-full')] });
+  expect((await list('redder/')).conditions).toMatchObject([{ code: 'tenant-quota-full', namespace: 'redder/' }]);
+  expect((await list('red/')).conditions).toEqual([]);
+  await ask('update', 'sys/quotas/tenant/redder', { max_tokens: 2 });
+  expect((await list()).conditions).toEqual([]);
 });
 
 it('tells a tenant of a hold on its own mounts, and no other tenant', async () => {

@@ -169,7 +169,21 @@ it('ends an acknowledgement at a new finding, and at its TTL', async () => {
   expect((await read('root-tokens'))?.acknowledgement).toBeNull();
 });
 
+it('ends an acknowledgement once its check has passed, so that it hides no regression', async () => {
+  await write('sys/quotas/lease-count/all', { max_leases: 1000 });
+  await write('sys/checks/acknowledgements/quotas', { reason: 'setup' });
+  await write('sys/quotas/rate-limit/all', { rate: 1e6, inheritable: false });
+  expect(await read('quotas')).toMatchObject({ result: 'failed', acknowledgement: { reason: 'setup' } });
+  await write('sys/quotas/rate-limit/all', { rate: 1e6, inheritable: true });
+  expect((await read('quotas'))?.result).toBe('passed');
+  await send('delete', 'sys/quotas/rate-limit/all');
+  expect(await read('quotas')).toMatchObject({ result: 'failed', acknowledgement: null });
+});
+
 it.each([
+  ['', 'audit', { reason: 'a', ttl: '' }, 'ttl'],
+  ['', 'audit', { reason: 'a', ttl: '500ms' }, 'ttl'],
+  ['', 'audit', { reason: 'a', tll: '1h' }, 'ttl'],
   ['', 'nothing', { reason: 'a' }, 'code'],
   ['', 'node-sealed', { reason: 'a' }, 'code'],
   ['team/', 'tls', { reason: 'a' }, 'code'],

@@ -22,8 +22,10 @@ const HEALTH_QUERY = { conditions: true, ...Object.fromEntries(STATES.map((state
 async function readConditions(mayList: boolean, signal: AbortSignal): Promise<Partial<Conditions>> {
   const failure = (error: unknown): Partial<Conditions> => ({ error });
   const listed = mayList ? await askData('GET sys/conditions', {}, { signal }).catch(failure) : {};
-  if (listed.conditions) return listed;
-  return { ...(await ask('GET sys/health', HEALTH_QUERY, { signal, namespace: '' }).catch(failure)), ...listed };
+  // A tenant's list has no nodes. It also lacks holds of the whole cluster, which everyone may know of.
+  if ('nodes' in listed && listed.nodes.length > 0) return listed;
+  const health = await ask('GET sys/health', HEALTH_QUERY, { signal, namespace: '' }).catch(failure);
+  return { ...health, ...listed, conditions: [...(health.conditions ?? []), ...(listed.conditions ?? [])] };
 }
 
 /** What is wrong with the cluster, or with the page's namespace and its descendants. */

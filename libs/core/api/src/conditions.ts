@@ -18,6 +18,8 @@ export interface Finding {
   readonly path?: string | undefined;
   /** Only a caller who may list `path` sees the details. */
   readonly needsList?: true;
+  /** Only a caller who may list this path sees the command, which names one of its entries. */
+  readonly commandNeedsList?: string;
   /** The ID of the affected node, if another node reports it. */
   readonly node?: string | undefined;
   /** The start, if it is recorded. Default: when the reporting node first saw it. */

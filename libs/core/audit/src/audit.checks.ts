@@ -17,6 +17,8 @@ export const auditCheck: ConditionType<Pick<AuditService, 'list'>> = {
     if (devices.length === 0) return [{ message: 'No audit device records requests.' }];
     if (devices.every((device) => device.routed && !isFallback(device)))
       return [{ message: 'Every audit device has a filter: requests that match none are not audited.' }];
-    return devices.length === 1 ? [{ message: 'There is only one audit device.' }] : [];
+    // The filtered devices and the fallback together record each request once.
+    const copies = devices.filter((device) => !device.routed || isFallback(device)).length;
+    return copies === 1 ? [{ message: 'There is only one audit device without a filter.' }] : [];
   },
 };

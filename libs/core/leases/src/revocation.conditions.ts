@@ -1,6 +1,8 @@
 import type { ConditionType, Finding } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
 
+const ofRole = (path: string): Partial<Finding> => ({ path, commandNeedsList: `sys/leases/lookup/${path}/` });
+
 export const revocationFailing: ConditionType<LeaseService> = {
   code: 'revocation-failing',
   severity: 'warning',
@@ -16,7 +18,7 @@ export const revocationFailing: ConditionType<LeaseService> = {
         const message = `Revocation fails for ${count} of the leases of ${path}.`;
         const command = ['coffer lease revoke', '-sync', '--', firstId] as const;
         const sinceMs = (await leases.get(namespace, firstId))?.expiresMs;
-        findings.set(`${namespace.id}/${path}`, { namespace, path, message, command, sinceMs });
+        findings.set(`${namespace.id}/${path}`, { ...ofRole(path), namespace, message, command, sinceMs });
       }
     return [...findings.values()];
   },
@@ -32,6 +34,11 @@ export const revocationUnconfirmed: ConditionType<LeaseService> = {
   detect: ({ indexes }) =>
     Array.fromAsync(indexes.unconfirmed.roles(), ({ namespace, path, firstId, count }): Finding => {
       const message = `Revocation is unconfirmed for ${count} of the leases of ${path}.`;
-      return { namespace, path, message, command: ['coffer lease revoke', '-force', '-prefix', '--', firstId] };
+      return {
+        ...ofRole(path),
+        namespace,
+        message,
+        command: ['coffer lease revoke', '-force', '-prefix', '--', firstId],
+      };
     }),
 };

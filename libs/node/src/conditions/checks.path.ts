@@ -1,8 +1,10 @@
 import type { ConditionInfo } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { conditionShape } from '@coffer/core-system';
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { isCorrupt } from '@coffer/kernel';
+import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import { checkResult } from './check-results.ts';
 import type { CheckResult } from './check-results.ts';
 import type { ClusterConditions } from './cluster-conditions.ts';
@@ -55,18 +57,36 @@ function covers({ data, fingerprints }: Acknowledgement, checked: CheckResult, n
   return checked.fingerprints.every((one) => accepted.has(one));
 }
 
+async function readAcknowledgement(type: ConditionInfo, context: RequestContext): Promise<Acknowledgement | undefined> {
+  try {
+    return await context.view.getJson<Acknowledgement>(keyOf(type));
+  } catch (error) {
+    if (!isCorrupt(error)) throw error;
+    context.warn(`The acknowledgement of ${type.code} is damaged, and does not count.`);
+    return undefined;
+  }
+}
+
 async function readChecks(cluster: ClusterConditions, context: RequestContext): Promise<Infer<typeof checkShape>[]> {
   const within = context.request.namespace;
   const reports = await cluster.collect({ kind: 'checks', within });
+  const outdated: string[] = [];
   const checks = checksOf(within).map(async (type) => {
     const { code, title = code, remedy, runbook } = type;
     const checked = checkResult(type, reports, within);
-    const stored = await context.view.getJson<Acknowledgement>(keyOf(type));
+    const stored = await readAcknowledgement(type, context);
+    if (stored && checked.result === 'passed') outdated.push(coreContext(context).mount.storagePrefix + keyOf(type));
     const acknowledgement = stored && covers(stored, checked, context.nowMs) ? stored.data : null;
     const findings = visibleConditions(checked.findings, context).map(conditionData);
     return { code, title, result: checked.result, remedy, runbook, findings, acknowledgement };
   });
-  return Promise.all(checks);
+  const results = await Promise.all(checks);
+  // Kept, they would hide the same findings when those return.
+  await cluster.endAcknowledgements(outdated).catch((error: unknown) => {
+    if (!(error instanceof RequestError || error instanceof StorageError)) throw error;
+    context.warn('The acknowledgements of checks that now pass could not be removed.');
+  });
+  return results;
 }
 
 const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknown> =>
@@ -79,6 +99,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
     help: { synopsis: 'Accepts the current findings of a production check, for requests in this namespace.' },
     sudo: true,
     rootNamespaceOnly: false,
+    destructive: { update: ['ttl'], rejectsUnknown: true },
     sinceFormat: 7,
     effect: 'ordinary',
     // Forwarded, it would acknowledge the primary's findings, which the caller has not seen.
@@ -86,12 +107,13 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
     update: {
       summary: 'Acknowledge a production check',
       response: returns.empty,
-      handler: async (_: unknown, { code, reason = '', ttl = 0 }, context): Promise<undefined> => {
+      handler: async (_: unknown, { code, reason = '', ttl }, context): Promise<undefined> => {
         const { request, nowMs, view } = context;
         const within = request.namespace;
         const type = checkNamed(code, within);
         if (reason.trim() === '' || reason.length > REASON_LENGTH_MAX)
           throw badRequest(`reason: must have 1 to ${String(REASON_LENGTH_MAX)} characters`);
+        if (ttl === 0) throw badRequest('ttl: must be at least one second');
         const reports = await cluster.collect({ kind: 'checks', within });
         const { result, fingerprints, isComplete } = checkResult(type, reports, within);
         if (!isComplete) throw badRequest('code: the check did not complete, so its findings are not known');
@@ -102,7 +124,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
           acknowledged_by: token?.displayName ?? '',
           entity_id: token?.entityId ?? '',
           acknowledged_at: new Date(nowMs).toISOString(),
-          expires_at: ttl === 0 ? null : new Date(nowMs + ttl * 1000).toISOString(),
+          expires_at: ttl === undefined ? null : new Date(nowMs + ttl * 1000).toISOString(),
         };
         view.putJson(keyOf(type), { data, fingerprints } satisfies Acknowledgement);
       },

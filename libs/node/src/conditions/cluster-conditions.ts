@@ -1,5 +1,6 @@
 import { ForwardError } from '@coffer/cluster';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { NEVER_ABORTED } from '@coffer/sdk';
 import type { NodeAddress } from '@coffer/storage';
 import { PartCalls } from '../forwarding/part-calls.ts';
 import type { ConditionMonitor } from './condition-monitor.ts';
@@ -8,6 +9,7 @@ import type { Evaluation, Query } from './evaluate.ts';
 import type { NodeSubject } from './node-subject.ts';
 
 const CALL = 'conditions';
+const END_CALL = 'end-acknowledgements';
 const NETWORK_MS_MAX = 1000;
 
 export interface NodeReport extends Evaluation {
@@ -31,6 +33,17 @@ export class ClusterConditions {
     this.#monitor = monitor;
     this.#nodes = new PartCalls(ha, forward, cluster, clock);
     this.#nodes.answer(CALL, async (query) => encodeJson(await this.#ownReport(parseFrozen(query) as Query)));
+    this.#nodes.serve(END_CALL, async (keys) => {
+      await subject.life.unsealed().transactor.run((tx) => {
+        for (const key of parseFrozen(keys) as readonly string[]) tx.delete(key);
+      });
+    });
+  }
+
+  /** Has the active node delete these records. A secondary's results end none of the primary's. */
+  async endAcknowledgements(keys: readonly string[]): Promise<void> {
+    if (keys.length === 0 || this.#subject.life.replication?.mode === 'secondary') return;
+    await this.#nodes.ask(END_CALL, NEVER_ABORTED, new Uint8Array(encodeJson(keys)));
   }
 
   /** One report for each node, by node ID. For a tenant, only this node and the leader are asked. */

@@ -21,8 +21,11 @@ export function visibleConditions(conditions: readonly Condition[], context: Req
     if (isUnknown && path === undefined && namespace.path === '') return [{ ...condition, namespace: own }];
     if (!isWithin(namespace, own)) return [];
     const isGranted = namespace.id === own.id || permits(caller, { namespace, path: route, operation: 'read' });
-    const mayList = !condition.needsList || permits(caller, { namespace, path: path ?? '', operation: 'list' });
-    if (isGranted && mayList && !(path && forbids(caller, { namespace, path, operation: 'read' }))) return [condition];
+    const mayList = (listed?: string): boolean =>
+      !listed || permits(caller, { namespace, path: listed, operation: 'list' });
+    const isForbidden = path && forbids(caller, { namespace, path, operation: 'read' });
+    if (isGranted && !isForbidden && mayList(condition.needsList && path))
+      return [mayList(condition.commandNeedsList) ? condition : { ...condition, command: undefined }];
     return [{ type, isUnknown, namespace: own, message: 'Your token may not see the details.' }];
   });
 }

@@ -56,7 +56,9 @@ export const linkConditions: readonly NodeCondition[] = [
     severity: 'critical',
     scope: 'cluster',
     effect: 'A promotion of the secondary would lose the writes that it lacks.',
-    remedy: "Check that both sites are unsealed and have a leader, and the network to the primary's cluster port.",
+    remedy:
+      "Check that both sites are unsealed and have a leader, and the network to the primary's cluster port. " +
+      'If a secondary is lost for good, run "coffer write sys/replication/dr/primary/revoke-secondary id=SITE".',
     runbook: 'operations/replication.md#a-secondary-lags-or-is-disconnected',
     detect: ofSite(lag),
   },

@@ -135,7 +135,8 @@ async function statusOf(replication: NodeReplication | undefined, kind: Kind): P
   if (kind === 'performance' && replication?.performanceMode === 'disabled') return DISABLED;
   if (replication?.mode === 'secondary') await replication.plugins.refresh();
   const site = replication && enabledSite(replication.records);
-  if (!site) return { ...DISABLED, ...(replication && pauseData(replication)) };
+  const pause = replication && pauseData(replication);
+  if (!site) return pause ? { ...DISABLED, ...pause } : DISABLED;
   const state = replication.deps.raft.state();
   if (state.role === 'standby' && state.leader) throw new StorageError('not-active', 'the active node has the status');
   const { set } = replication.records;

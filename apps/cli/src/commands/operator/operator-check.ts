@@ -83,6 +83,8 @@ const check: Command = {
     const errors = [all.error, checked?.error].filter((error) => error !== undefined);
     const result = resultOf(conditions, checks, errors);
     if (print.value({ result, conditions, checks, nodes, errors })) return EXIT_CODES[result];
+    if (all.error === undefined && nodes.length === 0)
+      print.line('Only this namespace and its descendants are checked.\n');
     print.line(`Conditions\n----------\n${describeConditions(all)}`);
     if (checked) print.line(`\nProduction checks\n-----------------\n${describeChecks(checked)}`);
     const count = String(conditions.length) + (all.error === undefined ? '' : ' known');

@@ -29,9 +29,13 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   failed: 'Verification failed. See docs/operations/runbooks.md, "The data on disk is corrupt".',
 };
 
-const LOCAL_REPAIR =
-  'No intact member is left. Before you stop a node, rewrite or delete each damaged object, and save a snapshot.\n' +
-  'Then stop it, run "coffer operator raft repair -local" with its -config, and start it.';
+const localRepair = (isDamaged: boolean): string =>
+  'No intact member is left. Before you stop a node, ' +
+  (isDamaged ? 'rewrite or delete each damaged object, and ' : '') +
+  'save a snapshot.\nThen stop it, run "coffer operator raft repair -local" with its -config, and start it.';
+
+/** The node's error ends with advice that does not consider the other members. */
+const GENERAL_ADVICE = /[:;] run "coffer operator raft repair" on the stopped node.*$/;
 
 export const raftVerifyCommand: Command = {
   name: 'operator raft verify',
@@ -50,7 +54,8 @@ export const raftVerifyCommand: Command = {
       const rows = servers.map((server) => [server.node_id, String(server.leader), server.status, server.digest]);
       const problems = servers.filter((server) => server.status !== 'intact').map(problemText);
       if (undecryptable) problems.push(listed('Records did not decrypt. Rewrite or delete them.', undecryptable));
-      if (servers.every((server) => server.status === 'damaged')) problems.push(LOCAL_REPAIR);
+      if (servers.every((server) => server.status === 'damaged'))
+        problems.push(localRepair(servers.some((server) => server.damaged_records !== 0)));
       const summary = SUMMARIES[status] ?? 'The result is unknown: not all members could be checked.';
       print.line([titledTable(['Node', 'Leader', 'Status', 'Digest'], rows), ...problems, summary].join('\n\n'));
     }
@@ -65,8 +70,9 @@ function problemText(server: Verification['servers'][number]): string {
   const { node_id, error, repairable, repair_risk, damaged_records: count, damaged_objects: names = [] } = server;
   const repair = repairable
     ? 'It is safe to repair it from the others: stop it, run "coffer operator raft repair" on it, and start it.'
-    : `Do not empty it: ${repair_risk}.`;
+    : `Do not empty this node's storage: ${repair_risk}.`;
   const partial = count === names.length ? '' : ' (of the first 100, those that your token may read are named)';
   const records = count === undefined ? [] : [listed(`Damaged records: ${String(count)}${partial}`, names)];
-  return [`${node_id}: ${error || 'its digest is not that of most members'}`, ...records, repair].join('\n');
+  const cause = error.replace(GENERAL_ADVICE, '') || 'its digest is not that of most members';
+  return [`${node_id}: ${cause}`, ...records, repair].join('\n');
 }

@@ -1,7 +1,7 @@
-import { ApiClient, ApiError } from '@coffer/api-client';
+import { ApiError } from '@coffer/api-client';
 import type { ClientSettings } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { reasonOf } from './read-conditions.ts';
+import { readReport, reasonOf } from './read-conditions.ts';
 
 type Listed = Data<'GET sys/checks'>;
 export type Check = Listed['checks'][number];
@@ -15,8 +15,7 @@ const RIGHTS = '. The token needs read and sudo on sys/checks; -conditions-only 
 
 export async function readChecks(settings: ClientSettings): Promise<Checks> {
   try {
-    const client = new ApiClient({ ...settings, retriesMax: 0 });
-    return (await client.send({ method: 'GET', path: 'sys/checks', wrapTtl: '' }))?.data as Listed;
+    return (await readReport(settings, 'sys/checks')) as Listed;
   } catch (error) {
     const hint = error instanceof ApiError && error.status === 403 ? RIGHTS : '';
     return { checks: [], error: `reading sys/checks failed: ${reasonOf(error)}${hint}` };

@@ -2,6 +2,7 @@ import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { ClientSettings } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
 import { shellWord } from '@coffer/kernel';
+import { NEVER_HELD } from '../../held-requests.ts';
 
 type Listed = Data<'GET sys/conditions'>;
 export type Condition = Listed['conditions'][number];
@@ -32,20 +33,23 @@ export async function publicConditions(settings: ClientSettings): Promise<readon
   return health?.conditions as readonly Condition[] | undefined;
 }
 
-/** @throws ApiError, ConnectionError */
-export async function listConditions(settings: ClientSettings): Promise<Listed> {
-  // A token that needs approval is denied, since a held request has no list.
-  const headers = { 'X-Coffer-Approval': 'check' };
-  const response = await new ApiClient(settings).send({ method: 'GET', path: 'sys/conditions', headers });
-  return response?.data as Listed;
+/** A token that needs approval is denied, since a held request has no report. @throws ApiError, ConnectionError */
+export async function readReport(settings: ClientSettings, path: string): Promise<unknown> {
+  const client = new ApiClient({ ...settings, retriesMax: 0 });
+  const response = await client.send({ method: 'GET', path, headers: NEVER_HELD });
+  if (!response?.data) throw new ConnectionError('the response has no data');
+  return response.data;
 }
+
+export const listConditions = (settings: ClientSettings): Promise<Listed> =>
+  readReport(settings, 'sys/conditions') as Promise<Listed>;
 
 /** As much as the token and the server's state allow. @throws ApiError, ConnectionError if `sys/health` fails */
 export async function readConditions(settings: ClientSettings): Promise<Conditions> {
   const conditions = await publicConditions(settings);
   if (!conditions) return { conditions: [], nodes: [], error: 'this server does not report conditions' };
   try {
-    const listed = await listConditions({ ...settings, retriesMax: 0 });
+    const listed = await listConditions(settings);
     // A tenant's list has no nodes. It also lacks holds of the whole cluster, which everyone may know of.
     return listed.nodes.length > 0 ? listed : { ...listed, conditions: [...conditions, ...listed.conditions] };
   } catch (error) {
@@ -70,7 +74,8 @@ export async function withUnreachableNodes(listed: Conditions, settings: ClientS
       const at = (command: string): string =>
         command.startsWith('coffer ') ? `${command} ${shellWord(`-address=${address}`)}` : command;
       const own = all?.filter(({ scope }) => scope === 'node') ?? [];
-      return [...own.map((one) => ({ ...one, node, command: at(one.command) })), condition];
+      const explained = own.map((one) => ({ ...one, node, command: at(one.command) }));
+      return own.some((one) => one.code === 'node-sealed') ? explained : [...explained, condition];
     } catch (error) {
       return [{ ...condition, message: `${message} Its API does not either: ${reasonOf(error)}` }];
     }

@@ -70,7 +70,7 @@ function CheckResult({ check, open }: { readonly check: Check; readonly open: Op
   const [shown, more] = useFirst(findings);
   const done = useDone('checks');
   const save = async ({ reason, ttl }: Readonly<Record<'reason' | 'ttl', string>>): Promise<void> => {
-    await ask('POST sys/checks/acknowledgements/{code}', { code, reason, ttl: ttl || 0 });
+    await ask('POST sys/checks/acknowledgements/{code}', { code, reason, ...(ttl && { ttl }) });
     done(`Acknowledged ${code}.`);
   };
   const undo = async (): Promise<void> => {

@@ -40,11 +40,11 @@ export const describeViolation = ({ namespace, resource, used, isKnown }: Violat
   `and uses ${isKnown ? '' : 'at least '}${String(used)}`;
 
 /** Counts a violation. @throws RequestError `tenant-quota-exceeded` */
-export function reject(meter: Meter, violation: Violation, needed: number): never {
+export function reject(meter: Meter, violation: Violation, needed: number, suffix = ''): never {
   meter.count('quota.tenant.violation', { namespace: violation.namespace.path, resource: violation.resource });
   throw new RequestError(
     'tenant-quota-exceeded',
     `${describeViolation(violation)}; the request needs ${String(needed)} more. ` +
-      'Delete or revoke what is no longer needed, or ask an operator to raise the limit',
+      `Delete or revoke what is no longer needed, or ask an operator to raise the limit${suffix}`,
   );
 }

@@ -66,6 +66,8 @@ interface Charge {
 export class QuotaGuard {
   /** By namespace ID, with descendants. Undefined until a limit is reached or a usage is read. */
   expiredTokens: ExpiredCounts | undefined;
+  /** By namespace ID, the last growth that its quota had no room for, with the monotonic time. */
+  readonly violations = new Map<string, { growth: Usage; bound: StorageBound; atMs: number }>();
   readonly #deps: QuotaGuardDeps;
   readonly #ledger: UsageLedger;
   readonly #firstCounts = new WeakMap<Account, Promise<void>>();
@@ -170,8 +172,10 @@ export class QuotaGuard {
 
   #check(tx: Transaction, { namespace, changes }: Charge, isOfPlugin: boolean): void {
     const growth = this.#growthOf(changes);
-    const violation = this.violation(namespace, growth, this.#boundOf(tx, changes, isOfPlugin));
+    const bound = this.#boundOf(tx, changes, isOfPlugin);
+    const violation = this.violation(namespace, growth, bound);
     if (!violation) return;
+    this.violations.set(namespace.id, { growth, bound, atMs: this.#deps.clock.monotonicMs() });
     const login = this.#logins.get(tx);
     const account = this.#ledger.get(namespace.id);
     const hasGrace =
@@ -179,7 +183,7 @@ export class QuotaGuard {
       account &&
       growth.storage_bytes <= LOGIN_BYTES_MAX &&
       this.#overageOf(account).takeLogin(login.client, this.#deps.clock.monotonicMs());
-    if (!hasGrace) reject(this.#deps.meter, violation, growth[violation.resource]);
+    if (!hasGrace) reject(this.#deps.meter, violation, growth[violation.resource], ' (condition: tenant-quota-full)');
   }
 
   #growthOf(changes: readonly Change[]): Growth {

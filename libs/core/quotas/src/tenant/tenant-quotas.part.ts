@@ -1,6 +1,7 @@
 import { definePart } from '@coffer/core-define-part';
 import { TenantQuotaService } from './tenant-quota-service.ts';
 import { tenantQuotaPaths } from './tenant-quotas.path.ts';
+import { tenantQuotaFull } from './tenant-quota.conditions.ts';
 
 /** Limits the storage, mounts, namespaces, tokens and plugin processes of a namespace and its descendants. */
 export const tenantQuotas = definePart({
@@ -10,5 +11,6 @@ export const tenantQuotas = definePart({
   create: ({ log, ...deps }) => new TenantQuotaService({ ...deps, log: log.named('core').named('quotas') }),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  conditions: [tenantQuotaFull],
   paths: tenantQuotaPaths,
 });
