@@ -222,7 +222,10 @@ it('goes on rotating signing keys that were made at a wrong time', async () => {
   writes.mockClear();
   const wrote = (pattern: RegExp) => writes.mock.calls.some(([{ ops }]) => ops.some(({ key }) => pattern.test(key)));
   const { uuid } = await read('sys/mounts/spiffe');
+  // The first leap lets the mount bring its task forward.
+  await clock.leap(HOUR);
+  await runTasks();
   await clock.leap(HOUR);
   await runUntil(() => Promise.resolve(wrote(new RegExp(`${String(uuid)}/config$`)) && wrote(/oidc.*hourly$/)));
   writes.mockRestore();
-}, 20_000);
+});
