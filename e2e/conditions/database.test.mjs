@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before } from 'node:test';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
 import { openWay } from '../storage/way.mjs';
 import { conditionTest, restartAll } from './condition-test.mjs';
 
@@ -56,4 +57,13 @@ conditionTest('storage-rolled-back', 'the database was restored', async () => {
   await cluster.ready();
   forEachTable('DELETE FROM @; INSERT INTO @ TABLE saved_@');
   return { cluster, restart: restartStandby, repair: () => restartAll(cluster), verify: write };
+});
+
+conditionTest('node-unhealthy', 'a standby is lost', async () => {
+  const active = await cluster.active();
+  const [lost] = await cluster.standbys();
+  await eventually('the standby is known', async () => (await cluster.must('GET', 'sys/ha-status')).nodes.length > 1);
+  await cluster.kill(lost);
+  // Only the running leader knows that the node existed, so it is the lost one that restarts, sealed.
+  return { cluster, through: [active], restart: () => cluster.launch(lost), repair: () => cluster.unseal(lost) };
 });

@@ -53,6 +53,8 @@ export interface ClusterPart {
   readonly traits?: MemberTraits;
   /** The other members, as far as known, each with its last word. */
   standbys(): readonly Standby[];
+  /** Where the storage has no list of members: see `StandbyList.missing`. */
+  missingNodes?(): readonly string[];
   /** Left out where every node can lead. */
   isVoter?(): boolean;
   /** Whether the cluster has removed this node, where that can be. */

@@ -34,6 +34,9 @@ export const membershipConditions: readonly NodeCondition[] = [
       '"coffer operator raft remove-peer".',
     runbook: 'operations/runbooks.md#a-node-is-down',
     detect: ({ parts }) => {
+      const missing = parts.cluster?.missingNodes?.();
+      const remedy = 'Start and unseal the node. If it was retired, this ends after an hour.';
+      if (missing) return missing.map((node) => ({ node, remedy, message: 'The node at this address is silent.' }));
       const { servers = [], failureTolerance } = parts.raft?.autopilotState() ?? {};
       const message = `The node is silent or far behind. The failure tolerance is ${String(failureTolerance)}.`;
       // A damaged member reports that itself, and must not be restarted.

@@ -186,6 +186,10 @@ export class RemoteMember implements ClusterPart {
     }));
   }
 
+  missingNodes(): readonly string[] {
+    return this.#deps.standbys?.missing() ?? [];
+  }
+
   trouble(): StorageTrouble | undefined {
     const { backend, clocks, clock } = this.#deps;
     const state = backend.ha.state();

@@ -49,6 +49,21 @@ describe('the standbys of nodes that share a database', () => {
     expect(names(a)).toEqual([]);
   });
 
+  it('are missed for an hour, or until they return, and so is the former leader', async () => {
+    const nodes = new Nodes();
+    const b = nodes.open('b');
+    b.tend();
+    nodes.leader = 'b';
+    nodes.open('c').tend();
+    expect(b.missing()).toEqual([]);
+    await nodes.clock.leap(31_000);
+    expect(b.missing()).toEqual(['https://a:1', 'https://c:1']);
+    nodes.open('c-2', 'c').tend();
+    expect(b.missing()).toEqual(['https://a:1']);
+    await nodes.clock.leap(3_601_000);
+    expect(b.missing()).toEqual([]);
+  });
+
   it('are listed once after a restart, which gives them another name', () => {
     const nodes = new Nodes();
     const a = nodes.open('a');

@@ -24,6 +24,8 @@ const TELL_EVERY_MS = 1000;
 const ANSWER_MS_MAX = 5000;
 /** A standby that is silent for so long is gone: nobody else says so where there is no list of members. */
 const GONE_MS = 10_000;
+/** Nothing tells a lost node from a retired one, so a silent one is reported only for so long. */
+const MISSING_MS_MAX = 3_600_000;
 const STANDBYS_MAX = 1000;
 const TEXT_LENGTH_MAX = 256;
 
@@ -36,6 +38,8 @@ export class StandbyList {
   readonly #log: Log;
   /** By cluster address: a node has another name after each start. */
   readonly #known = new Map<string, KnownStandby & { readonly heardMs: number }>();
+  /** By cluster address: when a standby, or the former active node, was last known to run. */
+  readonly #seenMs = new Map<string, number>();
   #toldMs = -Infinity;
 
   constructor(ha: HaCoordinator, forward: ForwardChannel, own: StandbyWord, clock: Clock, log: Log) {
@@ -50,6 +54,7 @@ export class StandbyList {
         log.warn('a standby runs an older release: upgrade it', { address: word.apiAddress });
       if (word && (this.#known.has(word.clusterAddress) || this.#known.size < STANDBYS_MAX))
         this.#known.set(word.clusterAddress, { ...word, nodeId, atMs: clock.nowMs(), heardMs: clock.monotonicMs() });
+      if (word && this.#known.has(word.clusterAddress)) this.#seenMs.set(word.clusterAddress, clock.monotonicMs());
       return Promise.resolve(new Uint8Array(0));
     });
   }
@@ -62,6 +67,15 @@ export class StandbyList {
     return [...this.#known.values()];
   }
 
+  /** On the active node: the cluster addresses of the nodes that have fallen silent. */
+  missing(): readonly string[] {
+    const nowMs = this.#clock.monotonicMs();
+    // The former active node may have been this one, before its restart.
+    this.#seenMs.delete(this.#own.clusterAddress);
+    for (const [address, seenMs] of this.#seenMs) if (nowMs - seenMs > MISSING_MS_MAX) this.#seenMs.delete(address);
+    return [...this.#seenMs].filter(([, seenMs]) => nowMs - seenMs > GONE_MS).map(([address]) => address);
+  }
+
   /** To be called often while the node is unsealed. */
   tend(): void {
     const state = this.#ha.state();
@@ -69,6 +83,8 @@ export class StandbyList {
     if (state.role === 'active' || !state.leader || nowMs - this.#toldMs < TELL_EVERY_MS) return;
     this.#toldMs = nowMs;
     const { leader } = state;
+    this.#seenMs.clear();
+    this.#seenMs.set(leader.clusterAddress, nowMs);
     const payload = Buffer.from(JSON.stringify(this.#own));
     within(this.#clock, ANSWER_MS_MAX, new Error('timed out'), (signal) =>
       this.#forward.call(leader, KIND, payload, signal),
