@@ -68,8 +68,12 @@ it('during a hold, settles each entry once its own delay has passed since the ju
   queue.stop();
 });
 
-it.each([false, true])("keeps the former leader's entries, whose clock stepped later (back: %s)", async (isBack) => {
-  const step = { monotonicMs: clock.monotonicMs() - 50_000, isBack };
+it.each([
+  [50_000, false],
+  [50_000, true],
+  [2 * JUMP_MS, false],
+])('keeps the entries of a leader that stepped %i ms later (back: %s)', async (laterMs, isBack) => {
+  const step = { monotonicMs: clock.monotonicMs() - laterMs, isBack };
   const trustedMs = (): number => clock.nowMs() - (isBack ? 0 : JUMP_MS);
   const store = new InmemBackend();
   const index = new DueIndex('due/');

@@ -103,7 +103,9 @@ export class StepScan {
     const scheduledMs = await scheduledMsOf?.(index.nameOf(key), dueMs);
     if (scheduledMs === undefined || (!isPast && scheduledMs <= clock.nowMs() + SKEW_MS)) return Infinity;
     // An earlier leader's clock may have stepped later than this one, so its entries may be younger than the step.
-    const isByThisTime = isPast && clock.nowMs() - scheduledMs <= clock.monotonicMs() - step.monotonicMs;
+    const wallAtStepMs = clock.nowMs() - (clock.monotonicMs() - step.monotonicMs);
+    const trustedAtStartMs = trustedMs(clock) - (clock.monotonicMs() - this.#startedMs);
+    const isByThisTime = isPast && scheduledMs >= Math.max(wallAtStepMs, trustedAtStartMs + SKEW_MS);
     const writtenMs = isByThisTime ? step.monotonicMs : Math.max(step.monotonicMs, this.#startedMs);
     // A due time that was long past when it was scheduled may be derived from a time before the step.
     return writtenMs + Math.abs(dueMs - scheduledMs);
