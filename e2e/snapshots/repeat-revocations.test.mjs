@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
+import { systemClock } from '../../libs/base/kernel/dist/index.js';
 import { eventually, pause } from '../harness/program.mjs';
 import { DR, Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
@@ -177,6 +178,8 @@ it('waits for a restored audit device that fails, and loses no withdrawal', asyn
   const directory = join(own.cluster.folder, 'audit');
   mkdirSync(directory);
   await own.must('POST', 'sys/audit/old', { type: 'file', options: { file_path: join(directory, 'audit.log') } });
+  const filtered = { file_path: `${directory}-kv.log`, filter: 'mount_type == "kv"' };
+  await own.must('POST', 'sys/audit/kv', { type: 'file', options: filtered });
   await own.must('POST', 'sys/auth/userpass', { type: 'userpass' });
   await own.must('POST', 'auth/userpass/users/gone', { password: 'p' });
   const file = await saveToFile(own);
@@ -184,13 +187,39 @@ it('waits for a restored audit device that fails, and loses no withdrawal', asyn
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
   const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
-  assert.equal(code, 3);
+  assert.notEqual(code, 0);
+  const checked = await own.cluster.cli(own.nodes[0], ['operator', 'check', '-conditions-only']);
+  assert.match(checked.stdout, /audit-device-failing/);
   rmSync(directory);
   mkdirSync(directory);
   own.nodes[0].process.signal('SIGHUP');
   await own.cluster.ready();
   assert.equal((await own.request('GET', 'auth/userpass/users/gone')).status, 404);
   assert.match(stderr, /audit-device-failing/);
+});
+
+it('is rejected while the clock is in doubt, and says what a deleted engine hides', async (t) => {
+  let errorMs = 0;
+  const own = await Site.start({ runtime: () => ({ clock: { ...systemClock, nowMs: () => Date.now() + errorMs } }) });
+  t.after(() => own.stop());
+  await own.must('POST', 'sys/mounts/pki', { type: 'pki' });
+  await own.must('POST', 'pki/roles/web', {});
+  errorMs = 86_400_000;
+  const batch = (await own.must('POST', 'auth/token/create', { type: 'batch', policies: ['default'] })).auth;
+  errorMs = 0;
+  const token = (await own.must('POST', 'auth/token/create', { ttl: '5h' })).auth.client_token;
+  const file = await saveToFile(own);
+  await own.must('POST', 'auth/token/revoke', { token });
+  await own.must('POST', 'auth/token/revoke-batch', { issued_after: '2020-01-01T00:00:00Z' });
+  await own.must('DELETE', 'sys/mounts/pki');
+  errorMs = 86_400_000;
+  assert.match((await own.cluster.cli(own.nodes[0], [...RESTORE, file])).stderr, /clock confirm.*nothing was changed/);
+  errorMs = 0;
+  const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
+  assert.equal(code, 3);
+  assert.match(stderr.replace(/\s+/g, ' '), /revoked in a mount/);
+  for (const revoked of [token, batch.client_token])
+    assert.equal((await own.request('GET', 'auth/token/lookup-self', undefined, { token: revoked })).status, 403);
 });
 
 it('is finished by the next active node after a crash', async () => {

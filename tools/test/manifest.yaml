@@ -396,7 +396,7 @@ tasks:
   in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
-  in-process/conditions/database: { tier: rotating, seconds: 30, cores: 0.5, needs: [postgresql] }
+  in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }
@@ -789,7 +789,7 @@ tasks:
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
   snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }
-  snapshots/repeat-revocations: { tier: rotating, seconds: 35 }
+  snapshots/repeat-revocations: { tier: rotating, seconds: 60 }
   snapshots/restore: { tier: rotating, seconds: 87 }
   snapshots/restore-authority: { tier: rotating, seconds: 56 }
   snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }

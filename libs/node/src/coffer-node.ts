@@ -224,7 +224,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
     assert(replication !== undefined, 'storage that has snapshots can be replicated');
     const target = { storage, barrier: this.#barrier, seal: this.sealServices, systemPrefix: system.storagePrefix };
     const withRole = (role: ReadonlyMap<string, Uint8Array>): Promise<RestoreResult> =>
-      restoreSite({ ...target, comparison: replication.deps, role }, snapshot);
+      restoreSite(
+        { ...target, comparison: { ...replication.deps, clock: this.#life.clockHold.clock }, role },
+        snapshot,
+      );
     const restore = (): Promise<RestoreResult> => replication.keepingRole(withRole);
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
@@ -273,7 +276,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   storageCondition(): string | undefined {
-    return conditionOfStatus(this.storageTrouble()?.status);
+    return conditionOfStatus(this.storageTrouble()?.status) ?? this.#life.revocations?.blockedBy;
   }
 
   isDamaged(): boolean {

@@ -131,7 +131,7 @@ export interface NodeStatus {
   readonly knowsCompatibility?: () => boolean;
   /** Whether this node may say by its clock that a token has ended; otherwise the active one does. */
   readonly knowsTime?: () => boolean;
-  /** The code of the condition for this node's `storage_status`, if that makes requests fail. */
+  /** The code of the condition that makes this node's storage, or a restore, fail requests. */
   readonly storageCondition?: () => string | undefined;
   /** See `HaCoordinator.isDamaged`. */
   readonly isDamaged?: () => boolean;

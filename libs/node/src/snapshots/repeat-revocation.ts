@@ -23,12 +23,15 @@ export async function repeatRevocation(object: StoredObject, context: RepeatCont
   if (request && namespace) {
     // The credential's own system must not delay serving, nor be called during a hold.
     const isQueued = object.type === 'lease' && !object.saltedTokenId;
+    const data: Record<string, unknown> = { ...object.repeat?.body, ...(isQueued && { sync: false }) };
+    // An end time would miss the batch tokens that were issued while the clock was ahead.
+    if (object.isOpenEnded) delete data.issued_before;
     failure = await serveInternal(context, {
       id: random.uuid(),
       operation: request.method === 'DELETE' ? 'delete' : 'update',
       namespace,
       path: request.path,
-      data: { ...object.repeat?.body, ...(isQueued && { sync: false }) },
+      data,
       token,
       headers: {},
       connection: { remoteAddress: '127.0.0.1', remotePort: 0 },

@@ -17,9 +17,10 @@ const RETRY_MS = 1000;
 /** After these a page is given up and logged, since the cluster would never serve again. */
 const ATTEMPTS_MAX = 5;
 const INTERRUPTED = 'Whether all revocations were repeated is unknown: see the log of each node.';
+const AUDIT_CONDITION = 'audit-device-failing';
 const AUDIT_FAILS =
-  'No restored audit device works. Repair one: the remaining revocations are then repeated, and the cluster serves. ' +
-  '(condition: audit-device-failing)';
+  'A restored audit device fails. Repair it: the remaining revocations are then repeated, and the cluster serves. ' +
+  `(condition: ${AUDIT_CONDITION})`;
 
 /** Carries out the plan that a restore installed. It lives as long as the services of that state. */
 export class RevocationRepeater {
@@ -40,6 +41,11 @@ export class RevocationRepeater {
     this.#deps = deps;
     this.#services = services;
     this.#left = new UndoneSummary(parts.log);
+  }
+
+  /** The condition that the plan waits for. Errors name it, since no token is accepted for `sys/conditions` yet. */
+  get blockedBy(): string | undefined {
+    return this.isPending && this.#services.audit.failingPaths.length > 0 ? AUDIT_CONDITION : undefined;
   }
 
   /** On every node, before it serves. */
@@ -78,8 +84,8 @@ export class RevocationRepeater {
             failures < ATTEMPTS_MAX
               ? await this.#repeat(page, (present ??= await PresentState.of(this.#deps)))
               : page.map(() => 'All attempts failed.');
-          // No client would be served meanwhile anyway, so waiting costs nothing.
-          if (reasons.some(Boolean) && !this.#services.audit.works) {
+          // Giving up would bring the access back as soon as the device is repaired.
+          if (reasons.some((reason) => reason?.includes(AUDIT_CONDITION))) {
             this.#blocked.resolve(AUDIT_FAILS);
             throw new StorageError('deadline', AUDIT_FAILS);
           }

@@ -5,7 +5,7 @@ import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-parts';
 import { namespaceIdOfKey } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
-import { AssertionFailure } from '@coffer/kernel';
+import { AssertionFailure, confirmedMs } from '@coffer/kernel';
 import { canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
 import type { ComparedView, LostObject } from '@coffer/sdk';
@@ -29,6 +29,10 @@ const PLAN_PHASE_MS_MAX = 120_000;
 /** Only the report of a DR failover needs these. */
 const NO_FAILOVER = { id: '', snapshotPath: '', nodeId: '', promotedMs: 0, sharedTerm: Number.MAX_SAFE_INTEGER };
 const OPTION = 'Next time, -repeat-revocations (API: repeat_revocations=true) can repeat revocations before serving.';
+const CLOCK_IN_DOUBT =
+  'after a clock jump or an outage, credentials may only appear expired (correct the clock, or run "coffer operator ' +
+  'clock confirm")';
+const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace before its deletion left no record';
 const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
@@ -57,6 +61,7 @@ async function compare(
   const phaseMs = plan ? PLAN_PHASE_MS_MAX : PHASE_MS_MAX;
   // With a plan, all of the snapshot is known to precede the present state: see `requireAncestor`.
   const fork: Fork = { ...FORK, isPromotion: plan !== undefined, endMs: clock.nowMs() };
+  const isClockInDoubt = confirmedMs(clock) < fork.endMs;
   const present = await PresentState.of(deps);
   let endMs = clock.monotonicMs() + phaseMs;
   const isLate = (): boolean => clock.monotonicMs() > endMs;
@@ -74,6 +79,8 @@ async function compare(
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
+    if (plan && isInDeletedContainer(present, key) && !(await describer.locate(key)).mount.startsWith('auth/'))
+      summary.addUnknown(NO_TRACE);
     const objects = await describer.describe(key, difference).catch((): readonly LostObject[] => {
       summary.addUnknown('some records could not be read');
       return [];
@@ -96,7 +103,8 @@ async function compare(
       } else summary.add(object, place);
     }
   }
-  return isTruncated || isLate() ? 'the comparison reached its limit of time or memory' : undefined;
+  if (isTruncated || isLate()) return 'the comparison reached its limit of time or memory';
+  return isClockInDoubt ? CLOCK_IN_DOUBT : undefined;
 }
 
 /**

@@ -57,6 +57,8 @@ export interface LostObject {
   readonly resolvedBy?: { readonly member: string; readonly item?: unknown };
   /** Of a revoked token: its salted ID, which the orphans that it created refer to. It is not shown. */
   readonly saltedTokenId?: string;
+  /** Of a revocation of batch tokens: its request had no end time. */
+  readonly isOpenEnded?: boolean;
   /** Of a login credential: how to find its batch tokens. It is not shown. */
   readonly login?:
     | {

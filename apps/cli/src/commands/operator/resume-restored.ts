@@ -16,7 +16,11 @@ const titleOf = ({ code, namespace, path, message }: Condition): string =>
   visibleLine(`${path ? namespace + path : message} (${code})`);
 
 /** Prints what is still paused. @returns undefined if that is unknown */
-async function listPaused({ print }: CommandContext, client: ApiClient): Promise<readonly Condition[] | undefined> {
+async function listPaused(
+  { print }: CommandContext,
+  client: ApiClient,
+  isQuiet = false,
+): Promise<readonly Condition[] | undefined> {
   const { conditions, error } = await readConditions(client.settings).catch((cause: unknown) => ({
     conditions: [] as Condition[],
     error: reasonOf(cause),
@@ -25,7 +29,8 @@ async function listPaused({ print }: CommandContext, client: ApiClient): Promise
   if (unknown)
     return void print.error(`Whether sync, webhooks or snapshot schedules are paused is unknown: ${unknown}`);
   const paused = conditions.filter(({ code }) => CODES.includes(code));
-  for (const one of paused) print.error(`${one.status === 'active' ? 'Still' : 'Possibly'} paused: ${titleOf(one)}`);
+  if (!isQuiet)
+    for (const one of paused) print.error(`${one.status === 'active' ? 'Still' : 'Possibly'} paused: ${titleOf(one)}`);
   return paused;
 }
 
@@ -42,7 +47,7 @@ export async function resumeRestored(context: CommandContext): Promise<void> {
     ...Object.entries(NEVER_HELD),
   ];
   const client = new ApiClient({ ...settings, headers, wrapTtl: undefined });
-  const paused = await listPaused(context, client);
+  const paused = await listPaused(context, client, flags.bool('resume'));
   if (paused?.length === 0) return;
   if (!flags.bool('resume')) {
     if (!paused) return;

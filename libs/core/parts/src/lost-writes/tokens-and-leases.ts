@@ -143,6 +143,7 @@ async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[
       issued_before: isoTime(range.toMs),
       creation_ttl: range.ttlSeconds,
     }),
+    ...('generation' in range && { isOpenEnded: true }),
     // Repeated with an end time, the range has no generation.
     resolvedBy: {
       member: 'ranges',
