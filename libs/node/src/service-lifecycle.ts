@@ -47,7 +47,7 @@ export class ServiceLifecycle {
   readonly replication: NodeReplication | undefined;
   /** Only with Raft storage. */
   readonly decryptionCheck: DecryptionCheck | undefined;
-  /** Of the latest services, with Raft storage. */
+  /** While unsealed, with Raft storage. */
   revocations: RevocationRepeater | undefined;
   readonly #deps: ServiceLifecycleDeps;
   /** As the services see it: the leader of a secondary is a standby to them. */
@@ -273,6 +273,8 @@ export class ServiceLifecycle {
     this.formats.stop();
     this.compatibility.stop();
     this.revocations?.stop?.();
+    // It would keep the services, and so their keys, in the memory of a sealed node.
+    this.revocations = undefined;
     this.clockHold.stop();
     await this.#calls.releaseAfter(() => services?.sequence.stop());
     services?.transactor.close();
