@@ -115,7 +115,7 @@ export default {
     'GET sys/conditions': () => ({}),
     'GET sys/health': () => ({ conditions: true }),
     'GET sys/checks': () => ({}),
-    'POST sys/checks/acknowledgements/{code}': () => ({ code: 'tls', reason: 'A test', ttl: 0 }),
+    'POST sys/checks/acknowledgements/{code}': () => ({ code: 'tls', reason: 'A test', ttl: '1h' }),
     'DELETE sys/checks/acknowledgements/{code}': () => ({ code: 'tls' }),
   }),
   testedElsewhere: [],
