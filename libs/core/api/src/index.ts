@@ -38,3 +38,4 @@ export * from './managed-keys.ts';
 export * from './sync.ts';
 export * from './dependents.ts';
 export type * from './conditions.ts';
+export type * from './clients.ts';

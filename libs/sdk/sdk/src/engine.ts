@@ -2,6 +2,7 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
+import type { LoginGrant } from './login-grant.ts';
 import type { IntentType } from './work/intent.ts';
 import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { ManagedKeys } from './managed-key.ts';
@@ -272,6 +273,11 @@ export interface EngineType<E = unknown> {
    * @throws RequestError to reject the token
    */
   importLogin?(engine: E, internal: ImportedLogin, view: ReadableView): MaybePromise<ImportedLogin>;
+  /**
+   * Auth methods: all users, roles and groups, from storage alone. Without it, as in an external plugin, the access
+   * review reports the mount's logins as unknown.
+   */
+  loginGrants?(engine: E, view: ReadableView): AsyncIterable<LoginGrant>;
   /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
   loginAlias?(
     engine: E,
