@@ -136,6 +136,7 @@ const group = (name: string, synopsis: string): CommandGroup => ({
 
 /** Words with commands below them. */
 export const GROUPS: readonly CommandGroup[] = [
+  group('access', 'Review and remove access'),
   group('approval', 'Review and collect requests that need approval'),
   group('audit', 'Interact with audit devices'),
   group('auth', 'Interact with auth methods'),
