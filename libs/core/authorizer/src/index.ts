@@ -13,5 +13,6 @@ export * from './ordinary-access.ts';
 export * from './permit.ts';
 export * from './policy-summary.ts';
 export * from './token-likeness.ts';
+export * from './unknown-policies.ts';
 export * from './writer.ts';
 export { isRoleAlias, publicAliasNames } from './alias-names.ts';
