@@ -52,5 +52,5 @@ export async function askedNode(clock?: Clock, kmsLibraries?: Readonly<Record<st
     const made = await done('auth/token/create', { policies: [name], no_default_policy: true });
     return String(made.client_token);
   };
-  return { ask, done, tokenWith, close };
+  return { node, ask, done, tokenWith, close };
 }

@@ -7,20 +7,34 @@ export interface MountGrant {
   readonly grant: LoginGrant;
 }
 
+/** The users, roles and groups of a namespace's auth methods. */
+export interface NamespaceGrants {
+  readonly grants: readonly MountGrant[];
+  /** A sentence for each mount that cannot list them. */
+  readonly unknown: readonly string[];
+}
+
 /** A person or workload, as an operator named it. */
 export interface NamedClient {
-  /** Unambiguous, and accepted by `Clients.find`: `userpass/ann`, `approle/ci`, `entity/ann`. Never a credential. */
+  /** Accepted by `Clients.find` in the same namespace: `userpass/ann`, `team/entity/ann`. Never a credential. */
   readonly name: string;
   readonly namespace: NamespaceRef;
   /** Undefined for a user who never logged in, and for a role whose logins have different entities. */
   readonly entityId: string | undefined;
   /** The named user or role, and all others whose `alias` belongs to the same entity. */
   readonly grants: readonly MountGrant[];
+  /** Why it may have more: see `NamespaceGrants`. */
+  readonly unknown: readonly string[];
 }
 
 /** Finds clients by the names that operators use. */
 export interface Clients {
+  /** Reads every user and role, and authorizes nothing. Token roles are no logins, and are left out. */
+  grants(namespace: NamespaceRef): Promise<NamespaceGrants>;
   /**
+   * A name may begin with a descendant namespace, if the caller may review or remove access there. The route must still
+   * authorize its own operation in `NamedClient.namespace`.
+   *
    * @param name `MOUNT/NAME` of a user, role or alias; `entity/NAME`; an entity ID; or a bare name
    * @throws RequestError `bad-request` if nothing has the name, or with the candidates if several clients have it
    */

@@ -1,6 +1,7 @@
 import type { AuditUsage } from './audit-usage.ts';
 import type { AuditBroker, AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorization.ts';
+import type { Clients } from './clients.ts';
 import type { Dependents } from './dependents.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
@@ -22,6 +23,7 @@ export interface KnownParts {
   readonly audit: AuditLogs & AuditBroker;
   readonly auditUsage: AuditUsage;
   readonly authorizer: Authorizer;
+  readonly clients: Clients;
   readonly dependents: Dependents;
   readonly router: RoutingTable;
   readonly events: EventSender;

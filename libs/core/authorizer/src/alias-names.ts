@@ -4,7 +4,7 @@ import type { EntityView } from '@coffer/sdk';
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** An AppRole's alias is named by its role ID, which is a credential. @param alias with its stored metadata */
-export const isRoleAlias = (alias: EntityView['aliases'][number]): boolean =>
+export const isRoleAlias = (alias: Pick<EntityView['aliases'][number], 'mountAccessor' | 'metadata'>): boolean =>
   hasSecretAliasNames(alias.mountAccessor) || alias.metadata.role_name !== undefined;
 
 /** For callers who may not read the entity. A UUID names no person. */

@@ -4,3 +4,5 @@ export * from './identity.part.ts';
 export { entitiesByAlias, entityOfToken } from './entities.ts';
 export { groupKey } from './group/records.ts';
 export * from './lost-writes.ts';
+export * from './clients/clients.part.ts';
+export type * from './clients/client-directory.ts';

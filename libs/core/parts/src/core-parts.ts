@@ -2,7 +2,7 @@ import { activity } from '@coffer/core-activity';
 import type { ConditionType } from '@coffer/core-api';
 import { audit, auditSearch, auditUsage, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
-import { identity } from '@coffer/core-identity';
+import { clients, identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
 import { lockout } from '@coffer/core-lockout';
 import { managedKeys } from '@coffer/core-managed-keys';
@@ -40,6 +40,7 @@ export const CORE_PARTS = [
   auditVerify,
   authorizer,
   capabilities,
+  clients,
   controlGroups,
   dependents,
   events,

@@ -276,8 +276,10 @@ export interface EngineType<E = unknown> {
   /**
    * Auth methods: all users, roles and groups, from storage alone. Without it, as in an external plugin, the access
    * review reports the mount's logins as unknown.
+   *
+   * @param path of a request within the mount: only the grant that it writes or deletes, if any
    */
-  loginGrants?(engine: E, view: ReadableView): AsyncIterable<LoginGrant>;
+  loginGrants?(engine: E, view: ReadableView, path?: string): AsyncIterable<LoginGrant>;
   /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
   loginAlias?(
     engine: E,

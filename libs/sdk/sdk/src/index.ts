@@ -13,7 +13,7 @@ export * from './fields/field.ts';
 export * from './fields/header-name.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
-export type * from './login-grant.ts';
+export * from './login-grant.ts';
 export * from './lost-writes.ts';
 export * from './mount-event.ts';
 export type * from './paths/issued-credential.ts';

@@ -1,5 +1,13 @@
-import { RequestError, requireSameBounds } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { RequestError, requireSameBounds, storedGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
@@ -41,6 +49,14 @@ export class AppRoleMethod implements EngineType<AppRole> {
     if (!role) throw new RequestError('bad-request', 'the role that issued the token no longer exists');
     requireSameBounds(auth, boundsOf(role));
     return { parameters: role.parameters };
+  }
+
+  loginGrants(_: AppRole, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    const source = { type: 'role', records: roles, folder: 'role/' } as const;
+    return storedGrants(view, path?.split('/', 2).join('/'), source, ({ name, roleId, parameters }) => {
+      const metadata = { role_name: name };
+      return { parameters, alias: { name: roleId, metadata }, aliasMetadata: metadata, hasCredentials: true };
+    });
   }
 
   /** Whether there is such a role or not: who tries ids is locked out alike. */

@@ -1,5 +1,14 @@
-import { lostAccessRecord, lostVersions } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
+import { lostAccessRecord, lostVersions, storedGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  LostObject,
+  LostRecord,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
@@ -39,6 +48,15 @@ export class UserpassMethod implements EngineType<null> {
     // A token outlives the password that it was made for, as in Vault.
     if (isWaiting && user && printOf(user) !== internal?.password) return undefined;
     return user && { parameters: user.parameters, policies: user.parameters.policies };
+  }
+
+  loginGrants(_: null, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    const source = { type: 'user', records: users, folder: 'users/' } as const;
+    return storedGrants(view, path?.split('/', 2).join('/'), source, ({ parameters }, name) => ({
+      parameters,
+      alias: { name },
+      hasCredentials: true,
+    }));
   }
 
   aliasName(name: string): string {

@@ -1,0 +1,111 @@
+import type {
+  LiveMount,
+  Located,
+  MountGrant,
+  NamedClient,
+  NamespaceGrants,
+  PartContext,
+  Router,
+} from '@coffer/core-api';
+import { isRoleAlias } from '@coffer/core-authorizer';
+import { hasSecretAliasNames } from '@coffer/kernel';
+import { foldName } from '@coffer/sdk';
+import type { LoginGrant } from '@coffer/sdk';
+import { entitiesByAlias, entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
+import type { ParsedReader } from '../reader.ts';
+import type { StoredAlias, StoredEntity } from '../records.ts';
+
+type Deps = Pick<PartContext, 'barrier'> & { readonly router: () => Router };
+
+interface Match {
+  readonly name: string;
+  readonly entity?: StoredEntity | undefined;
+  readonly named?: MountGrant;
+}
+
+const DELETED_ROLES_MAX = 100_000;
+
+/** An entity's alias of this name, in any spelling that is the same to the auth method. */
+export function aliasOf(entity: StoredEntity, { entry, type }: LiveMount, name: string): StoredAlias | undefined {
+  const spelled = (text: string): string => type.aliasName?.(text) ?? text;
+  return entity.aliases.find((each) => each.mountAccessor === entry.accessor && spelled(each.name) === spelled(name));
+}
+
+export async function aliasOwner(
+  reader: ParsedReader,
+  mount: LiveMount,
+  name: string,
+): Promise<StoredEntity | undefined> {
+  const owners = await entitiesByAlias(reader, mount.entry.namespace.id, mount.entry.accessor, name);
+  return owners.find((entity) => aliasOf(entity, mount, name));
+}
+
+function hasName({ router }: Deps, mount: LiveMount, grant: LoginGrant, name: string): boolean {
+  if (grant.type !== 'user' && grant.type !== 'role') return false;
+  if (name === grant.name || name === grant.path) return true;
+  if (foldName(name) !== foldName(grant.name)) return false;
+  const path = mount.prefix + grant.path.slice(0, -grant.name.length) + name;
+  return router().route(mount.entry.namespace, path)?.relativePath === grant.path;
+}
+
+async function* matchesIn(deps: Deps, mount: LiveMount, name: string, all: NamespaceGrants): AsyncIterable<Match> {
+  const { barrier } = deps;
+  const { accessor, namespace, path } = mount.entry;
+  const own = all.grants.filter((each) => each.mount.accessor === accessor && hasName(deps, mount, each.grant, name));
+  for (const named of own) {
+    const { grant } = named;
+    const entity = grant.alias && (await aliasOwner(barrier, mount, grant.alias.name));
+    yield { name: path + (name === grant.path ? name : grant.name), entity, named };
+  }
+  if (!hasSecretAliasNames(accessor)) {
+    const entity = await aliasOwner(barrier, mount, name);
+    const alias = entity && aliasOf(entity, mount, name);
+    if (alias && !isRoleAlias({ ...alias, metadata: alias.metadata ?? {} })) yield { name: path + alias.name, entity };
+  } else if (own.length === 0) {
+    // The alias of a deleted role is named by its role ID, so only its metadata may be matched.
+    const ids = await entityAliases.someOfMount(barrier, namespace.id, accessor, DELETED_ROLES_MAX);
+    for (const entity of await entitiesById(barrier, ids))
+      if (entity.aliases.some((each) => each.mountAccessor === accessor && each.metadata?.role_name === foldName(name)))
+        yield { name: path + name, entity };
+  }
+}
+
+async function* matches(deps: Deps, { namespace, path: name }: Located, all: NamespaceGrants): AsyncIterable<Match> {
+  const entityName = name.replace(/^entity\//, '');
+  const byId = /^[\w.-]+$/.test(entityName) ? await entityOfToken(deps.barrier, entityName) : undefined;
+  // An ID is the last resort against ambiguity, so no name competes with it.
+  if (byId?.namespaceId === namespace.id) return yield { name: `entity/${byId.name}`, entity: byId };
+  const mounts = deps
+    .router()
+    .all(namespace)
+    .filter(({ entry }) => entry.table === 'auth');
+  const prefixOf = ({ prefix, entry }: LiveMount): string | undefined =>
+    [prefix, entry.path].find((each) => name.startsWith(each));
+  const isBare = entityName === name && !mounts.some(prefixOf);
+  for (const mount of mounts) {
+    const prefix = isBare ? '' : prefixOf(mount);
+    if (prefix !== undefined) yield* matchesIn(deps, mount, name.slice(prefix.length), all);
+  }
+  const entity = (isBare || entityName !== name) && (await entityByName(deps.barrier, namespace.id, entityName));
+  if (entity) yield { name: `entity/${entity.name}`, entity };
+}
+
+/** The clients of one namespace that have a name, each under a longer name that no other one has. */
+export async function clientsNamed(
+  deps: Deps,
+  place: Located,
+  all: NamespaceGrants,
+): Promise<Map<string, NamedClient>> {
+  const found = new Map<string, NamedClient>();
+  for await (const { name, entity, named } of matches(deps, place, all)) {
+    const exactName = entity?.id ?? (named ? `auth/${named.mount.path}${named.grant.path}` : name);
+    if (found.has(exactName)) continue;
+    const others = all.grants.filter(({ mount, grant }) => {
+      const live = deps.router().byAccessor(mount.accessor);
+      return grant !== named?.grant && entity && live && grant.alias && aliasOf(entity, live, grant.alias.name);
+    });
+    const grants = named ? [named, ...others] : others;
+    found.set(exactName, { name, namespace: place.namespace, entityId: entity?.id, grants, unknown: all.unknown });
+  }
+  return found;
+}
