@@ -10,6 +10,8 @@ import { isList } from './model/rules.mjs';
  */
 
 const agent = new Agent({ keepAlive: true, timeout: 4000 });
+/** Longer than the server's `max_request_duration`. */
+const RESPONSE_TIMEOUT_MS = 120_000;
 const METHODS = { create: 'POST', update: 'POST', patch: 'PATCH', delete: 'DELETE', head: 'HEAD' };
 
 /** @type {((path: string, data?: object) => Request)[]} */
@@ -42,6 +44,8 @@ export class Client {
         ...request.headers,
       },
     });
+    const timer = setTimeout(() => sent.destroy(new Error(`no response to ${operation} ${path}`)), RESPONSE_TIMEOUT_MS);
+    sent.once('close', () => clearTimeout(timer));
     const [response] = await once(sent.end(isJson ? JSON.stringify(data) : upload), 'response');
     sent.on('error', (error) => response.destroy(error));
     const { statusCode: status, headers } = response;

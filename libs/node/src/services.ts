@@ -84,7 +84,7 @@ const STATE_KEY_BYTES = 32;
 export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId, compatibility } = deps;
   const isLegacy: IsLegacy = () => compatibility().enabled;
-  const transactor = new OptimisticTransactor(barrier, ha);
+  const transactor = new OptimisticTransactor(barrier, ha, deps.clock);
   const sizeLimits = { ...DEFAULT_SIZE_LIMITS, ...deps.sizeLimits };
   transactor.guard(metadataLimit(sizeLimits, barrier));
   transactor.guard(cubbyholeLimit(sizeLimits.cubbyholeBytes, barrier, deps.clock));

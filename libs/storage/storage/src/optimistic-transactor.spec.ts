@@ -299,3 +299,49 @@ describe('a transactor that was closed', () => {
     await expect(transactor.run(() => 1)).rejects.toMatchObject({ code: 'epoch-lost' });
   });
 });
+
+describe('a transaction that runs again', () => {
+  function setUp() {
+    const timers = new Set<{ leftMs: number; run: () => void }>();
+    const after = (leftMs: number, run: () => void) => {
+      const timer = { leftMs, run };
+      timers.add(timer);
+      return () => void timers.delete(timer);
+    };
+    const passSecond = async () => {
+      for (const timer of [...timers]) if ((timer.leftMs -= 1000) === 0) timer.run();
+      await new Promise(setImmediate);
+    };
+    return { transactor: new OptimisticTransactor(new Store(), ACTIVE, { after }), after, passSecond };
+  }
+
+  it('blocks neither a transaction that it waits for, nor other writers that read the contended key', async () => {
+    const { transactor, passSecond } = setUp();
+    const writeAs = (key: string) => transactor.run(async (tx) => tx.put(key, (await tx.get('token'))!));
+    const finished: string[] = [];
+    let attempts = 0;
+    const outer = transactor.run(async (tx) => {
+      await Promise.all([tx.get('token'), tx.get('policy')]);
+      await (++attempts === 1 ? transactor.run((other) => increment(other, 'token')) : writeAs('last-use'));
+    });
+    void outer.then(() => finished.push('outer'));
+    await passSecond();
+    void writeAs('secret').then(() => finished.push('other'));
+    await passSecond();
+    expect(finished.sort()).toEqual(['other', 'outer']);
+  });
+
+  it('commits although it takes seconds, and others keep writing its key', async () => {
+    const { transactor, after, passSecond } = setUp();
+    void transactor.run(async (tx) => {
+      await increment(tx, 'hot');
+      await new Promise<void>((resolve) => after(3000, resolve));
+      tx.put('slow', bytes('done'));
+    });
+    for (let second = 0; second < 14; second++) {
+      void transactor.run((tx) => increment(tx, 'hot'));
+      await passSecond();
+    }
+    expect(text(await transactor.run((tx) => tx.get('slow')))).toBe('done');
+  });
+});

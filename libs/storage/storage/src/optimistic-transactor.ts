@@ -1,5 +1,5 @@
-import { isPromise } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { isPromise, systemClock } from '@coffer/kernel';
+import type { Clock, MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import type { WriteOp } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
@@ -16,6 +16,17 @@ type Body<T> = (tx: Transaction) => MaybePromise<T>;
 /** What a transaction is overtaken on that began longer ago than changes are remembered. */
 const ANYTHING = '';
 
+/** How long a body may keep a queue waiting. Its next turn is twice as long, so that a slow one does not starve. */
+const TURN_MS = 1000;
+const TURN_MAX_MS = 8000;
+
+/** The first place in the queue of a key. */
+interface Turn {
+  readonly limitMs: number;
+  isOver: boolean;
+  readonly end: () => void;
+}
+
 const nothing = (): void => undefined;
 
 const closed = (): StorageError =>
@@ -28,11 +39,13 @@ const closed = (): StorageError =>
  * batches, which is that of the calls of `write`; between nodes the epoch decides.
  *
  * One that was overtaken queues up for the key: from then on, newcomers that read the key and want to write queue up
- * behind it, so that nobody starves. Whoever waits holds nothing that others wait for.
+ * behind it, so that nobody starves. A turn has a time limit, since its body may wait for a transaction that is behind
+ * it. Queues only order the attempts: validation alone keeps them correct.
  */
 export class OptimisticTransactor implements Transactor {
   readonly #backend: ParsingBackend;
   readonly #ha: Pick<HaCoordinator, 'state'>;
+  readonly #clock: Pick<Clock, 'after'>;
   readonly #changes = new ChangeRecord();
   /** Keys that own commits under way change, and the last of these commits. */
   readonly #onTheirWay = new Map<string, Promise<unknown>>();
@@ -42,7 +55,8 @@ export class OptimisticTransactor implements Transactor {
   readonly #unsubscribe: () => void;
   #closed = false;
 
-  constructor(backend: ParsingBackend, ha: Pick<HaCoordinator, 'state'>) {
+  constructor(backend: ParsingBackend, ha: Pick<HaCoordinator, 'state'>, clock: Pick<Clock, 'after'> = systemClock) {
+    this.#clock = clock;
     this.#backend = backend;
     this.#ha = ha;
     this.#unsubscribe = backend.subscribe((batch) => this.#changes.add(batch));
@@ -65,26 +79,27 @@ export class OptimisticTransactor implements Transactor {
   }
 
   async run<T>(body: Body<T>): Promise<T> {
-    let leave: (() => void) | undefined;
+    let turn: Turn | undefined;
     try {
       for (let count = 1; ; count++) {
-        const attempt = await this.#attempt(body, leave !== undefined);
+        const attempt = await this.#attempt(body, turn);
         if ('result' in attempt) return attempt.result;
         if (count >= ATTEMPTS_MAX)
           throw new StorageError('conflict', 'the transaction conflicted with other writes too often');
-        leave ??= await this.#queue(attempt.contended);
+        if (!turn || turn.isOver)
+          turn = await this.#queue(attempt.contended, turn ? Math.min(2 * turn.limitMs, TURN_MAX_MS) : TURN_MS);
         // How the other's commit ends is its own business.
         await this.#onTheirWay.get(attempt.contended)?.then(nothing, nothing);
       }
     } finally {
-      leave?.();
+      turn?.end();
     }
   }
 
   /** Runs the body once and commits; or names the key on which it was overtaken. */
   async #attempt<T>(
     body: Body<T>,
-    isItsTurn: boolean,
+    turn: Turn | undefined,
   ): Promise<{ readonly result: T } | { readonly contended: string }> {
     if (this.#closed) throw closed();
     const state = this.#ha.state();
@@ -94,6 +109,7 @@ export class OptimisticTransactor implements Transactor {
     let ended: { readonly result: T } | { readonly error: unknown };
     const checks: CommitCheck[] = [];
     let ops: readonly WriteOp[] = [];
+    const cancelLimit = turn && this.#clock.after(turn.limitMs, turn.end);
     try {
       ended = { result: await body(tx) };
       if (tx.dirty && tx.epoch !== undefined) {
@@ -109,6 +125,7 @@ export class OptimisticTransactor implements Transactor {
     } catch (error) {
       ended = { error };
     }
+    cancelLimit?.();
     // From here to the store's `write` nothing is awaited: what was validated is what is written.
     const overtaken = this.#overtaken(tx, began);
     this.#changes.end();
@@ -117,7 +134,7 @@ export class OptimisticTransactor implements Transactor {
     // Only now: it may have failed over a state that never was.
     if ('error' in ended) throw ended.error;
     if (!tx.dirty) return ended;
-    const contended = this.#mustWait(tx, isItsTurn);
+    const contended = this.#mustWait(tx, turn !== undefined);
     if (contended !== undefined) return { contended };
     await this.#commit(tx, ops, checks);
     return ended;
@@ -157,17 +174,21 @@ export class OptimisticTransactor implements Transactor {
     }
   }
 
-  /**
-   * First come, first served among those that were overtaken on a key. Resolves to the function that lets the next go.
-   */
-  async #queue(key: string): Promise<() => void> {
+  /** First come, first served among those that were overtaken on a key. */
+  async #queue(key: string, limitMs: number): Promise<Turn> {
     const before = this.#queues.get(key);
     const { promise: over, resolve: leave } = Promise.withResolvers<undefined>();
     this.#queues.set(key, over);
     await before;
-    return () => {
-      leave(undefined);
-      if (this.#queues.get(key) === over) this.#queues.delete(key);
+    const turn: Turn = {
+      limitMs,
+      isOver: false,
+      end: () => {
+        turn.isOver = true;
+        leave(undefined);
+        if (this.#queues.get(key) === over) this.#queues.delete(key);
+      },
     };
+    return turn;
   }
 }
