@@ -41,6 +41,7 @@ export interface UsageClient {
   readonly displayName: string;
   /** '' for none. */
   readonly entityId: string;
+  readonly actorId?: string | undefined;
   readonly address: string;
   /** The token's own, and those of its entity. */
   readonly policies?: readonly string[];

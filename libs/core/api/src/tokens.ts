@@ -87,6 +87,8 @@ export interface TokenEntry {
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
   readonly limits?: readonly TokenLimit[];
+  /** Of an agent's JWT: the agent's entity. `entityId` is its subject: the user, or the agent too. */
+  readonly actorId?: string;
   /** A wrapping token: what it may do is unwrap. */
   readonly wrapping?: boolean;
   /** Set while its tree is revoked; it is good for nothing from then on. */
@@ -213,6 +215,8 @@ export interface BatchTokenFacts extends Pick<TokenEntry, 'namespace' | 'entityI
   readonly keyVersion?: number | undefined;
   readonly generation?: number | undefined;
   readonly issuer?: string | undefined;
+  /** See `TokenEntry.actorId`. A JWT without an `iat` claim has `createdMs` 0, and no revocation covers it. */
+  readonly actorId?: string | undefined;
 }
 
 /** What the creator index knows of a token. */
@@ -236,6 +240,8 @@ export interface TokenLineage {
   formerCreators(): AsyncIterable<TokenSummary>;
   /** Whether a revocation is known to cover a batch token. Ignores its expiry and its parent. */
   isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean>;
+  /** Whether a revocation by entity covers all that it was issued at that time, also under its IDs before a merge. */
+  isEntityRevoked(entityId: string, issuedMs: number): Promise<boolean>;
 }
 
 /** For tokens whose holders cannot renew them. */

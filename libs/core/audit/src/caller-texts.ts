@@ -119,6 +119,7 @@ export class CallerTexts {
         identity_policies: hasMore ? data.knownTexts(identityPolicies) : undefined,
         metadata: token.metadata ? data.knownPairs(token.metadata) : undefined,
         entity_id: token.entityId || undefined,
+        actor_entity_id: token.actorId,
         remaining_uses: token.numUses > 0 ? token.numUses : undefined,
         token_ttl: token.ttlSeconds || undefined,
         token_issue_time: issueTime(token.createdMs),

@@ -8,8 +8,9 @@ export const ENTRY_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
   [
     'auth',
     names(
-      'accessor client_name client_token display_name entity_created entity_id identity_policies metadata ' +
-        'no_default_policy policies policy_results remaining_uses token_issue_time token_policies token_ttl token_type',
+      'accessor actor_entity_id client_name client_token display_name entity_created entity_id identity_policies ' +
+        'metadata no_default_policy policies policy_results remaining_uses token_issue_time token_policies ' +
+        'token_ttl token_type',
     ),
   ],
   [

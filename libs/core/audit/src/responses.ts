@@ -22,6 +22,7 @@ export const entryShape = {
     .object('The caller.', {
       display_name: schema.string('Display name of the token.').optional(),
       entity_id: schema.string('ID of its entity.').optional(),
+      actor_entity_id: schema.string("For an agent's token: ID of the agent's entity.").optional(),
       token_policies: schema.strings('Its policies.').optional(),
       policy_results: schema
         .object('The authorization decision.', {

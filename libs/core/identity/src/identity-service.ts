@@ -16,6 +16,7 @@ import type {
   ShownBy,
   TokenEntry,
   TokenIdentity,
+  TokenLineage,
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
@@ -67,7 +68,7 @@ export interface IdentityServiceDeps {
   readonly secondFactor: () => Pick<SecondFactor, 'authorizeMerge' | 'forget' | 'enrolledMethods'>;
   readonly router: () => Router;
   readonly namespaces: () => ReturnType<AncestorMembersDeps['namespaces']> & ReturnType<ScimTokenDeps['namespaces']>;
-  readonly tokens: ScimTokenDeps['tokens'];
+  readonly tokens: () => ReturnType<ScimTokenDeps['tokens']> & Pick<TokenLineage, 'isEntityRevoked'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -217,6 +218,11 @@ export class IdentityService implements Identity {
 
   agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined> {
     return this.#agentTokens.entryOf(token, saltedId, request);
+  }
+
+  /** See `TokenLineage.isEntityRevoked`. */
+  isRevoked(entityId: string, issuedMs: number): Promise<boolean> {
+    return this.#deps.tokens().isEntityRevoked(entityId, issuedMs);
   }
 
   followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups: readonly string[]): Promise<void> {

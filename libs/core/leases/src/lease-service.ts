@@ -55,8 +55,8 @@ const REVOKED_AT_ONCE = 32;
 /** Undefined before data format 5: an older node would leave the index entries behind. */
 async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<LeaseEntry['batchToken']> {
   if ((await readDataFormat(tx)) < 5) return undefined;
-  const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation } = token;
-  return { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation };
+  const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId } = token;
+  return { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId };
 }
 
 /** Leases of secrets and tokens, found by their due time. See `LeaseManager`. */

@@ -115,6 +115,8 @@ export const BATCH_OWNER_KEYS = 'sys/expire/batch-owner/';
 /** The index entries by which the revocation of a batch token finds a lease. */
 export function batchTokenKeys({ batchToken, namespace, id }: StoredLease): readonly string[] {
   if (!batchToken) return [];
-  const owner = encodeURIComponent(batchToken.entityId || batchToken.namespace.id);
-  return [tokenKey(batchToken.saltedId, namespace.id, id), `${BATCH_OWNER_KEYS}${owner}/${namespace.id}/${id}`];
+  const subject = batchToken.entityId || batchToken.namespace.id;
+  const owners = [...new Set([subject, batchToken.actorId ?? subject])].map(encodeURIComponent);
+  const byOwner = owners.map((owner) => `${BATCH_OWNER_KEYS}${owner}/${namespace.id}/${id}`);
+  return [tokenKey(batchToken.saltedId, namespace.id, id), ...byOwner];
 }

@@ -3,7 +3,7 @@ import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-record
 import type { BatchLeaseScope, BatchTokenFacts } from '@coffer/core-api';
 import { trustedMs, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { currentGeneration, raiseWatermark } from './expiry-watermarks.ts';
@@ -47,7 +47,7 @@ const covers = (outer: IssueRange, { fromMs, toMs, ttlSeconds, generation = 0 }:
   (outer.ttlSeconds ?? ttlSeconds) === ttlSeconds;
 
 function includes(range: IssueRange, { createdMs, ttlSeconds, keyVersion, generation = 0 }: BatchTokenFacts): boolean {
-  // Facts without a key version are from an audit log or an agent's JWT, and have no generation.
+  // Facts without a key version are from an audit log, and have no generation.
   const existed = keyVersion !== undefined && generation < (range.generation ?? 0);
   return covers(range, { fromMs: createdMs, toMs: existed ? range.toMs : createdMs, ttlSeconds });
 }
@@ -67,7 +67,8 @@ export class BatchRevocations {
   }
 
   /** The storage keys that `isRevoked` reads. */
-  keysOf({ namespace, entityId, saltedId = '' }: BatchTokenFacts): readonly string[] {
+  keysOf({ namespace, entityId, actorId, saltedId = '' }: BatchTokenFacts): readonly string[] {
+    if (actorId !== undefined) return [entityKey(namespace, entityId), entityKey(namespace, actorId)];
     return [BATCH_KEYS_RECORD, entityKey(namespace, entityId), idKey(namespace, saltedId)];
   }
 
@@ -84,6 +85,12 @@ export class BatchRevocations {
         },
       ),
     );
+  }
+
+  /** Whether a period that is revoked for every TTL includes the time. */
+  async coversEntity(reader: Pick<Transaction, 'getParsed'>, entityId: string, issuedMs: number): Promise<boolean> {
+    const ranges = (await reader.getParsed(entityKey(ROOT_NAMESPACE, entityId), parseRanges)) ?? [];
+    return ranges.some((range) => covers(range, { fromMs: issuedMs, toMs: issuedMs }));
   }
 
   async revoke(tx: Transaction, namespace: NamespaceRef, saltedId: string, expiresMs: number): Promise<RunTask> {

@@ -77,7 +77,7 @@ export interface TokenServiceDeps extends BatchKeyDeps {
     LeasesByToken;
   readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
-  readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'policiesOf'>;
+  readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'linkedIds' | 'policiesOf'>;
   readonly secondFactor: () => SecondFactor;
   readonly router: () => Router;
   /** See `RevocationDeps.awaken`. */
@@ -227,7 +227,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     if (text === '' || text.length > TOKEN_LENGTH_MAX) return undefined;
     const saltedId = this.#salts.ofToken(text);
     if (text.startsWith(BATCH_PREFIX)) return this.#openBatch(text, saltedId);
-    if (text.startsWith(JWT_PREFIX) && request) return this.#deps.identity().agentToken(text, saltedId, request);
+    if (text.startsWith(JWT_PREFIX) && request) return this.#openJwt(text, saltedId, request);
     return whenReady(this.bySaltedId(saltedId), (entry) => {
       if (!entry || this.#revoked?.refuses(text, saltedId, entry.accessor)) return undefined;
       this.#salts.remember(text, saltedId);
@@ -288,6 +288,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const { type, saltedId, parent } = token;
     if (type === 'batch' && this.#ended(token)) return false;
     if (token.keyVersion !== undefined && (await this.batchRevocations.isRevoked(tx, token))) return false;
+    if (token.actorId !== undefined) return !(await this.#isJwtRevoked(token, tx));
     // A batch token ends with its parent.
     const stored = type === 'batch' ? parent : saltedId;
     if (stored !== '' && !(await this.inTransaction(tx, stored))) return false;
@@ -304,7 +305,27 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean> {
+    if (token.actorId !== undefined) return this.#isJwtRevoked(token);
     return this.batchRevocations.isRevoked(this.#deps.backend, token);
+  }
+
+  async isEntityRevoked(entityId: string, issuedMs: number, tx?: Transaction): Promise<boolean> {
+    for (const id of await this.#deps.identity().linkedIds(entityId))
+      if (await this.batchRevocations.coversEntity(tx ?? this.#deps.backend, id, issuedMs)) return true;
+    return false;
+  }
+
+  async #isJwtRevoked({ entityId, actorId, createdMs }: BatchTokenFacts, tx?: Transaction): Promise<boolean> {
+    // Without an issue time, a revocation would also cover all future tokens, and could not be undone.
+    if (!createdMs) return false;
+    for (const id of new Set([entityId, actorId]))
+      if (id && (await this.isEntityRevoked(id, createdMs, tx))) return true;
+    return false;
+  }
+
+  async #openJwt(text: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined> {
+    const entry = await this.#deps.identity().agentToken(text, saltedId, request);
+    return entry && !(await this.#isJwtRevoked(entry)) ? entry : undefined;
   }
 
   async *descendants(saltedId: string): ReturnType<TokenLineage['descendants']> {

@@ -92,7 +92,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     same(filter.mountPoint, mountPointOf(entry)) &&
     same(filter.requestId, request.id) &&
     same(filter.remoteAddress, request.remote_address) &&
-    same(filter.entityId, auth?.entity_id) &&
+    (same(filter.entityId, auth?.entity_id) || filter.entityId === auth?.actor_entity_id) &&
     isOfEntities(entry, filter) &&
     same(filter.displayName, auth?.display_name) &&
     (filter.clientName === undefined || filter.clientName === callerName(entry)) &&
@@ -104,7 +104,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
 }
 
 export const isOfEntities = ({ auth }: LogEntry, { entityIds }: EntryFilter): boolean =>
-  entityIds?.includes(auth?.entity_id ?? '') ?? true;
+  entityIds?.some((id) => id === auth?.entity_id || id === auth?.actor_entity_id) ?? true;
 
 const isOf = ({ type, error }: LogEntry, wanted: EntryFilter['type']): boolean =>
   type === wanted || (wanted === 'response' && type === 'request' && error !== undefined);

@@ -18,6 +18,7 @@ export interface LogEntry {
     readonly accessor?: string;
     readonly display_name?: string;
     readonly entity_id?: string;
+    readonly actor_entity_id?: string;
   };
   readonly request?: Readonly<Record<string, unknown>> & {
     readonly id?: string;
@@ -74,6 +75,7 @@ const CALLER = [
   'identity_policies',
   'policy_results',
   'entity_id',
+  'actor_entity_id',
   'token_type',
 ];
 const REQUEST = ['id', 'operation', 'mount_point', 'mount_type', 'namespace', 'path', 'remote_address', 'remote_port'];

@@ -26,7 +26,7 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       path: field.string('Request path. A trailing "*" matches a prefix.'),
       operation: field.string('Operation: read, create, update, patch, delete, list or scan.'),
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
-      entity_id: field.string('Entity ID of the caller.'),
+      entity_id: field.string('Entity ID of the caller, or of the agent that acted for it.'),
       display_name: field.string('Display name of the caller, such as "userpass-ann".'),
       client_name: field.string('Name of the caller, such as "worker (AppRole)".', { sinceFormat: 6 }),
       accessor: field.string("Accessor of the caller's token.", { secret: true }),

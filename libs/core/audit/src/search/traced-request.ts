@@ -13,6 +13,8 @@ export interface LoggedToken {
   readonly displayName?: string | undefined;
   readonly clientName?: string | undefined;
   readonly entityId?: string | undefined;
+  /** See `TokenEntry.actorId`. Logged since 0.6.0: older entries have only the display name `agent-NAME`. */
+  readonly actorId?: string | undefined;
   readonly issuedMs?: number | undefined;
   /** To the millisecond, from the entry that created a batch token. Release 0.3 did not log it. */
   readonly exactIssuedMs?: number | undefined;
@@ -112,6 +114,7 @@ function tokenOf(entry: LogEntry, auth: LogEntry['auth']): LoggedToken {
     displayName: textOf(memberOf(auth, 'display_name')),
     clientName: loggedName(entry, auth),
     entityId: textOf(memberOf(auth, 'entity_id')),
+    actorId: textOf(memberOf(auth, 'actor_entity_id')),
     issuedMs,
     exactIssuedMs: issueTime.includes('.') ? issuedMs : undefined,
     ttlSeconds: numberOf(memberOf(auth, 'token_ttl')),

@@ -32,6 +32,7 @@ const clientOf = (entry: LogEntry): UsageClient => ({
   clientName: callerName(entry),
   displayName: entry.auth?.display_name ?? '',
   entityId: entry.auth?.entity_id ?? '',
+  actorId: entry.auth?.actor_entity_id,
   address: entry.request?.remote_address ?? '',
 });
 

@@ -158,6 +158,7 @@ export class AgentTokens {
       entityId,
       noIdentityPolicies: false,
       limits,
+      actorId: agentId,
     };
   }
 

@@ -87,7 +87,7 @@ async function lease(
     data: response.data ?? {},
     tokenExpiresMs: token?.expiresMs ?? 0,
     ...(token ? { tokenType: token.type } : {}),
-    ...(token?.keyVersion === undefined ? {} : { batchToken: token }),
+    ...(token?.keyVersion === undefined && token?.actorId === undefined ? {} : { batchToken: token }),
     ...(run.leaseFromMs === undefined ? {} : { issuedMs: run.leaseFromMs }),
   });
   warnings.push(...registered.warnings);

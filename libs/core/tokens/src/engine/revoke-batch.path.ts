@@ -8,12 +8,19 @@ import type { TokenEngineDeps } from './deps.ts';
 const fields = {
   id: field.string('Salted ID of one token, as incident and lost-writes reports give it.', { default: '' }),
   expire_time: field.time('With "id": when the token expires. Optional for an orphan that a token created.'),
-  entity_id: field.string('Revoke the tokens of this entity. Default: tokens that have no entity.', { default: '' }),
+  entity_id: field.string("Revoke this entity's tokens, also agents' JWTs. Default: tokens without an entity.", {
+    default: '',
+  }),
   issued_after: field.time('Only tokens issued at or after this time. Required without "id" and "entity_id".'),
   issued_before: field.time('Only tokens issued at or before this time. Default and maximum: now.'),
   creation_ttl: field.duration('Only tokens that were issued with this TTL.', { default: 0 }),
 };
 type Sent = FieldValues<typeof fields>;
+
+const JWTS_BY_TTL = "creation_ttl: agents' JWTs for this entity were not revoked: omit it to include them";
+const JWTS_LEFT =
+  "agents' JWTs for this entity stay valid if their iat claim is missing or later, and on nodes before 0.6.0. " +
+  'Their issuer can also issue new ones: disable the entity to reject them all';
 
 async function revokeById(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {
   const tokens = deps.tokens();
@@ -73,7 +80,10 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
         if (['revoke', 'revoke-accessor'].every((path) => context.caller?.isRestricted?.(path, 'update')))
           throw new RequestError('permission-denied');
         const afterCommit = await (sent.id === '' ? revokeByTime : revokeById)(deps, sent, context);
-        if (sent.entity_id === '' || (await deps.identity().entity(sent.entity_id))) return { afterCommit };
+        const entity = sent.entity_id === '' ? undefined : await deps.identity().entity(sent.entity_id);
+        if (entity?.aliases.some(({ mountAccessor }) => mountAccessor.startsWith('oauth-resource-server_')))
+          context.warn(sent.creation_ttl ? JWTS_BY_TTL : JWTS_LEFT);
+        if (sent.entity_id === '' || entity) return { afterCommit };
         rationRevocation(coreContext(context).transaction);
         const warnings = ['entity_id: no entity has this ID: unless it was deleted, no token was revoked'];
         return { afterCommit: () => afterCommit().then(() => ({ warnings })) };

@@ -30,7 +30,10 @@ const batch = field.bool('Revoke the token even if it is a batch token.', { defa
 
 async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<ResponseWith> {
   const { namespace, saltedId, expiresMs, keyVersion, issuer } = entry;
-  if (keyVersion === undefined) throw badRequest("an agent's JWT cannot be revoked: disable its entity instead");
+  if (keyVersion === undefined)
+    throw badRequest(
+      "an agent's JWT cannot be revoked: disable its entity instead, or use auth/token/revoke-batch with entity_id",
+    );
   const revokeLeases = await deps
     .tokens()
     .batchRevocations.revoke(coreContext(context).transaction, namespace, saltedId, expiresMs);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Ending } from '@coffer/browser-login';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { configOf, pageAt } from './config.ts';
 import type { PasskeyMount } from './passkey-mount.ts';
@@ -22,7 +22,10 @@ export const enrolmentPath = definePath('users/:name/enrolment', {
   },
   update: {
     summary: 'Create a single-use registration URL',
-    handler: async (engine: PasskeyMount, { name, ttl }, { view, request, nowMs }): Promise<Response> => {
+    handler: async (engine: PasskeyMount, { name, ttl }, { view, request, nowMs, caller }): Promise<Response> => {
+      // A login with the passkey would not be limited by the agent's ceiling.
+      if (caller?.actsForAnother)
+        throw new RequestError('permission-denied', 'an agent cannot create an invitation while it acts for a user');
       const { origins } = await configOf(view);
       const user = await users.get(view, name);
       if (!user) throw badRequest(`user "${name}" does not exist`);

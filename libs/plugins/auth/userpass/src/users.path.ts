@@ -9,6 +9,7 @@ import {
   describeOlder,
   describeTokenParameters,
   field,
+  foldName,
   listPath,
   olderTokenFields,
   policyNames,
@@ -49,15 +50,20 @@ const describe = ({ parameters, older }: User) => ({
 });
 
 interface SentPassword {
+  readonly username: string;
   readonly password: string | undefined;
   readonly password_hash: string | undefined;
 }
 
 async function newHash(
-  { password, password_hash: hash }: SentPassword,
+  { username, password, password_hash: hash }: SentPassword,
   context: RequestContext,
 ): Promise<string | undefined> {
   if (password && hash) throw badRequest('only one of password or password_hash may be provided');
+  // A login with that password would not be limited by the agent's ceiling.
+  const user = (password || hash) && context.caller?.actsForAnother ? await context.caller.entity() : undefined;
+  if (user && [user, ...user.aliases].some(({ name }) => foldName(name) === foldName(username)))
+    throw new RequestError('permission-denied', 'an agent cannot set the password of the user it acts for');
   if (hash) return checkPasswordHash(hash);
   return password ? passwordHash(password, context) : undefined;
 }

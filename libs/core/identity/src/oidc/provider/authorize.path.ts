@@ -14,7 +14,7 @@ import { OPENID, grants, isAssigned } from './records.ts';
 import type { Grant, OidcClient, Provider } from './records.ts';
 
 /** How long a code waits to be exchanged. */
-const CODE_MS = 5 * 60_000;
+export const CODE_MS: number = 5 * 60_000;
 
 const usedBy = ['read', 'update'] as const;
 const fields = {

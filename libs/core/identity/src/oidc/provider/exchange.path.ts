@@ -9,7 +9,7 @@ import { signClaims } from '@coffer/signed-claims';
 import { namedKeys } from '../records.ts';
 import type { NamedKey } from '../records.ts';
 import { findClient } from './application.path.ts';
-import { activeEntity, grantName } from './authorize.path.ts';
+import { CODE_MS, activeEntity, grantName } from './authorize.path.ts';
 import { ProtocolRefusal, answerProtocol } from './protocol-answer.ts';
 import { providerIssuer } from './provider.path.ts';
 import { accessLogins, allows, findProvider, grants, isAssigned } from './records.ts';
@@ -130,6 +130,8 @@ async function exchange(
   const entity = await activeEntity(context, grant);
   if (!entity || !(await isAssigned(tx, namespace.id, client, entity)))
     throw new ProtocolRefusal('invalid_request', 'identity entity not authorized by client assignment');
+  if (await deps.service().isRevoked(entity.id, grant.expiresMs - CODE_MS))
+    throw new ProtocolRefusal('invalid_grant', 'authorization grant is invalid or expired');
   const said = await scopeClaims(tx, namespace.id, grant.scopes, entity, context.nowMs);
   const iat = Math.floor(context.nowMs / 1000);
   const iss = providerIssuer(deps, namespace, sent.name, provider);

@@ -53,6 +53,7 @@ async function userInfo(
   // As at the exchange: whoever may not log in any more has no claims either.
   if (!client || !allows(provider, client.clientId) || !entity || !(await isAssigned(tx, namespace.id, client, entity)))
     throw new ProtocolRefusal('access_denied', 'the user is no longer authorized to use the client', 403);
+  if (await deps.service().isRevoked(entity.id, (payload.iat ?? 0) * 1000)) throw refuse();
   const asked = String(payload.scope ?? '').split(' ');
   const names = asked.filter((scope) => provider.scopesSupported.includes(scope));
   return { ...(await scopeClaims(tx, namespace.id, names, entity, context.nowMs)), sub: entity.id };
