@@ -35,6 +35,7 @@ export * from './receipts.ts';
 export type * from './replication.ts';
 export * from './tenant-quotas.ts';
 export * from './managed-keys.ts';
+export * from './owners.ts';
 export * from './sync.ts';
 export * from './dependents.ts';
 export type * from './conditions.ts';

@@ -10,6 +10,7 @@ export * from './indirect-access.ts';
 export * from './must-wait.ts';
 export * from './needs-sudo.ts';
 export * from './ordinary-access.ts';
+export * from './owner.ts';
 export * from './permit.ts';
 export * from './policy-summary.ts';
 export * from './token-likeness.ts';

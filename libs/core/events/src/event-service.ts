@@ -1,8 +1,9 @@
 import { isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-records';
-import type { ActiveNode, EventSender, EventOrigin, SecretsSync } from '@coffer/core-api';
-import type { MountEvent } from '@coffer/sdk';
+import type { ActiveNode, EventSender, EventOrigin, OwnedObject, Owners, SecretsSync } from '@coffer/core-api';
+import { isOwnedBy } from '@coffer/core-authorizer';
+import type { MountEvent, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { Audience } from './audience.ts';
 import { EventLog } from './event-log.ts';
@@ -22,6 +23,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly transactor: Transactor;
   readonly activeNode: ActiveNode;
   readonly sync: () => Pick<SecretsSync, 'markChanged'>;
+  readonly owners: () => Owners;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -40,6 +42,7 @@ export interface EventServiceDeps extends SubscribersDeps {
 export class EventService implements EventSender {
   readonly webhooks: WebhookService;
   readonly random: Random;
+  readonly owners: () => Owners;
   readonly #deps: EventServiceDeps;
   readonly #log: EventLog;
   readonly #subscribers: Subscribers;
@@ -49,6 +52,7 @@ export class EventService implements EventSender {
   constructor(deps: EventServiceDeps) {
     this.#deps = deps;
     this.random = deps.random;
+    this.owners = deps.owners;
     this.#subscribers = new Subscribers(deps);
     this.#log = new EventLog({
       ...deps,
@@ -129,6 +133,15 @@ export class EventService implements EventSender {
         await this.webhooks.queue.add(tx, webhook, encodeJson(event));
       }
     });
+  }
+
+  /** See `OwnedObjects.ownedBy`. */
+  async *ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject> {
+    for (const { namespace, name, owner } of await this.webhooks.all()) {
+      const path = `sys/events/webhooks/${name}`;
+      if (owner && namespace.path.startsWith(within.path) && isOwnedBy(owner, entityIds))
+        yield { type: 'webhook', namespace, name, owner, path, removal: { path, operation: 'delete' } };
+    }
   }
 
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void> {

@@ -12,6 +12,7 @@ export * from './trial/policy-trial.part.ts';
 export type { PolicyTrial } from './trial/policy-trial.ts';
 export * from './usage/policy-usage.part.ts';
 export type { PolicyUsageDeps } from './usage/policy-usage.ts';
+export * from './owners/owners.part.ts';
 export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';

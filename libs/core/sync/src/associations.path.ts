@@ -68,9 +68,12 @@ async function propose(
   const naming = namingOf(destination);
   // Setting it again is also the way to retry, which must not rename the copies of a moved secret or mount.
   const keepsNames = before?.template === naming.template && before.granularity === naming.granularity;
+  // Nor must a retry make whoever helps out the owner.
+  const isRetry = keepsNames && !before.isRemoving && !fields.adopt;
   const association: Association = {
     ...(before ?? { ...UNSYNCED, id: deps.random.uuid(), revision: 0, dueKey: '', createdMs: nowMs, updatedMs: nowMs }),
     ...naming,
+    owner: isRetry ? before.owner : await deps.owners().of(context),
     mountUuid,
     mountPath: keepsNames ? before.mountPath : mount.prefix,
     namedAfter: keepsNames ? before.namedAfter : undefined,
@@ -251,6 +254,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
   definePath('sync/destinations/:type/:name/associations/remove', {
     ...traits,
     fields: removeFields,
+    whileLocked: true,
     destructive: { update: ['keep_remote'], rejectsUnknown: true },
     help: {
       synopsis: 'Stops syncing a secret to a destination, and deletes its copies.',

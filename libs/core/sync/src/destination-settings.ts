@@ -1,13 +1,15 @@
 /* Validates and shows the settings of a destination. */
 import { isDeepStrictEqual } from 'node:util';
+import { OWNER } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
-import { requireAccess } from '@coffer/core-authorizer';
+import { requireAccess, shownOwner } from '@coffer/core-authorizer';
 import { badRequest, credentialGuard, field, isZeroValue, parseCidr, refuseUnopened, schema } from '@coffer/sdk';
 import type { Infer, JsonObject } from '@coffer/sdk';
 import { DESTINATION_TYPES } from '@coffer/secret-store';
 import type { DestinationDeclaration } from '@coffer/secret-store';
 import { namerOf } from './naming.ts';
 import { githubApps } from './records.ts';
+import { configuredBy } from './records.ts';
 import type { Destination, Naming, Settings } from './records.ts';
 import { viewOf } from './route-fields.ts';
 
@@ -30,6 +32,7 @@ export const DESTINATION = {
   connection_details: schema.map('The fields of its type that are set. Credentials are masked.'),
   options: schema.map('Its name template, granularity_level, tags and network rules.'),
   purging: schema.bool('Whether it is being deleted together with its copies.'),
+  owner: OWNER,
 };
 
 export function namingOf({ type, settings }: Pick<Destination, 'type' | 'settings'>): Naming {
@@ -53,7 +56,8 @@ export function shownDestination(destination: Destination): Infer<typeof DESTINA
     if (key in optionFields || key === 'custom_tags') options[key] = value;
     else details[key] = DESTINATION_TYPES[type]?.fields[key]?.secret ? MASK : value;
   }
-  return { type, name, connection_details: details, options, purging: purge !== undefined };
+  const owner = shownOwner(configuredBy(destination));
+  return { type, name, connection_details: details, options, purging: purge !== undefined, owner };
 }
 
 /** Omitted fields stay, and empty ones are unset. @throws RequestError `bad-request` */

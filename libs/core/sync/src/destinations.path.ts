@@ -1,3 +1,4 @@
+import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { countKeys } from '@coffer/core-records';
@@ -20,7 +21,7 @@ import {
 } from './destination-settings.ts';
 import { removalWarnings } from './left-copies.ts';
 import { shortHash } from './plan.ts';
-import { destinations, parseSourceId, sources } from './records.ts';
+import { configuredBy, destinations, parseSourceId, sources } from './records.ts';
 import type { Association, Destination, Target } from './records.ts';
 import { changeEach, requestRefresh } from './refresh.ts';
 import { checkName, checkType, destinationFields, viewOf } from './route-fields.ts';
@@ -71,7 +72,7 @@ async function authorizeChange(deps: SyncDeps, context: CoreRequestContext, targ
 async function write(
   { deps, connections }: SyncService,
   [type, declaration]: readonly [string, DestinationDeclaration],
-  { name, sent }: { readonly name: string; readonly sent: JsonObject },
+  { name, sent, takesOver }: { readonly name: string; readonly sent: JsonObject; readonly takesOver: boolean },
   context: CoreRequestContext,
 ): Promise<ResponseOf<typeof response>> {
   const [view, id, { namespace }] = [viewOf(context), `${type}/${name}`, context.request];
@@ -88,9 +89,13 @@ async function write(
   if (fixed) throw badRequest(`${fixed} cannot change while the destination has associations: create another one`);
   const formerTags = new Set([...(before?.removedTags ?? []), ...Object.keys(before?.settings.custom_tags ?? {})]);
   const removedTags = [...formerTags].filter((tag) => !Object.hasOwn(settings.custom_tags ?? {}, tag));
+  const connection = Object.keys(declaration.fields).filter((key) => key !== 'custom_tags');
+  const keepsOwner = before && !takesOver && !changedField(connection, before.settings, settings);
+  const revision = deps.random.uuid();
   const after: Destination = {
     ...(before ?? { type, name, owner: shortHash(deps.clusterId(), namespace.id, id) }),
-    revision: deps.random.uuid(),
+    revision,
+    configured: { by: keepsOwner ? configuredBy(before) : await deps.owners().of(context), revision },
     settings,
     removedTags: removedTags.slice(-REMOVED_TAGS_MAX),
   };
@@ -183,10 +188,15 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
     context: RequestContext,
   ): ReturnType<typeof write> => {
     const sent = Object.fromEntries(Object.keys(settingFields).map((key) => [key, values[key]]));
-    return write(service, entry, { name: values.name, sent }, coreContext(context));
+    return write(
+      service,
+      entry,
+      { name: values.name, sent, takesOver: values.take_over === true },
+      coreContext(context),
+    );
   };
   return definePath(`sync/destinations/${type}/:name`, {
-    fields: { name: destinationFields.name, ...settingFields, ...deleteFields },
+    fields: { name: destinationFields.name, ...settingFields, ...deleteFields, take_over: TAKE_OVER },
     destructive: { delete: [], rejectsUnknown: 'purge' },
     help: {
       synopsis: `Manages a sync destination in ${title}.`,

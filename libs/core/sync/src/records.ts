@@ -1,5 +1,5 @@
 /* What secrets sync stores, since data format 6. No record holds the value of a synced secret. */
-import type { SyncedCopy } from '@coffer/core-api';
+import type { Owner, SyncedCopy } from '@coffer/core-api';
 import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
 import { collection, singleton } from '@coffer/sdk';
@@ -64,6 +64,8 @@ export interface Destination {
   /** Begins the owner tag of its copies. The same again if the destination is deleted and created again. */
   readonly owner: string;
   readonly settings: Settings;
+  /** Who chose the account. Read it with `configuredBy`. */
+  readonly configured?: { readonly by: Owner | undefined; readonly revision: string };
   /** Keys that `custom_tags` had before. */
   readonly removedTags: readonly string[];
   /**
@@ -72,6 +74,10 @@ export interface Destination {
    */
   readonly purge?: 'retry' | 'force' | 'keep' | undefined;
 }
+
+/** Unknown after a write by release 0.5.0, which keeps the field but changes the revision. */
+export const configuredBy = (destination: Destination | undefined): Owner | undefined =>
+  destination?.configured?.revision === destination?.revision ? destination?.configured?.by : undefined;
 
 /** By `<type>/<name>`, the ID of a destination. */
 export const destinations = collection<Destination>('destination/');
@@ -163,6 +169,8 @@ export interface Association extends Naming {
   /** Differs from that of an earlier association of the same secret and destination. */
   readonly id: string;
   readonly createdMs: number;
+  /** Unknown if it was set before 0.6.0. */
+  readonly owner?: Owner | undefined;
   readonly mountUuid: string;
   /** When it was set: moving the mount renames no copy. */
   readonly mountPath: string;

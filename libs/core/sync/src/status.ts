@@ -1,6 +1,7 @@
 /* How responses show an association. */
-import { SYNC_STATUS } from '@coffer/core-api';
+import { OWNER, SYNC_STATUS } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
+import { shownOwner } from '@coffer/core-authorizer';
 import { isoTime, withoutEndSlashes } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
@@ -14,6 +15,7 @@ export const OUTCOME = {
   updated_at: schema.string('When the copy or its status last changed (RFC 3339).'),
   last_error: schema.string('Why the last attempt failed, or what it left at the destination, and what to do.'),
   drift_detected_at: schema.string('When a change at the destination was last overwritten (RFC 3339).').nullable(),
+  owner: OWNER,
 };
 
 const ROW = {
@@ -83,6 +85,7 @@ export function outcomeOf(shown: Shown, key?: SubKey): Infer<typeof OUTCOME> {
     updated_at: isoTime(association.updatedMs),
     last_error: failure?.message ?? leftMessages(copies).join('; '),
     drift_detected_at: driftMs > 0 ? isoTime(driftMs) : null,
+    owner: shownOwner(association.owner),
   };
 }
 

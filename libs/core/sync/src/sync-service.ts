@@ -2,6 +2,7 @@ import type {
   CoreRequestContext,
   EventOrigin,
   LiveMount,
+  OwnedObjects,
   SecretsMove,
   SecretsSync,
   SyncedCopy,
@@ -17,6 +18,7 @@ import { Connections } from './connections.ts';
 import type { SyncDeps } from './deps.ts';
 import { followMove } from './follow-move.ts';
 import { Removals } from './left-copies.ts';
+import { ownedBy } from './owned-objects.ts';
 import { Reconciler } from './reconciler.ts';
 import { SYNC_PREFIX, config, readerIn, viewIn } from './records.ts';
 import type { Config, Source } from './records.ts';
@@ -145,6 +147,8 @@ export class SyncService implements SecretsSync {
       sync_status: outcomeOf(shown).sync_status,
     }));
   }
+
+  ownedBy: OwnedObjects['ownedBy'] = (within, entityIds) => ownedBy(this.deps, within, entityIds);
 
   followMove(context: CoreRequestContext, move: SecretsMove): Promise<void> {
     return followMove(this.deps, context, move);

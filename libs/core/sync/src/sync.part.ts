@@ -14,7 +14,7 @@ import { syncPaused } from './sync-pause.conditions.ts';
 export const sync = definePart({
   name: 'sync',
   needs: NEEDS,
-  uses: ['events'],
+  uses: ['events', 'owners'],
   create: (deps) => new SyncService({ ...deps, log: deps.log.named('core').named('sync') }),
   background: { sync: (service) => service.activate() },
   deactivate: (service) => service.deactivate(),

@@ -1,3 +1,4 @@
+import { OWNER } from '@coffer/core-api';
 import { returns, schema } from '@coffer/sdk';
 
 export const webhookShape = {
@@ -7,6 +8,7 @@ export const webhookShape = {
   namespaces: schema.strings('Patterns of further namespaces.'),
   filter: schema.string('Filter expression.'),
   ca_pem: schema.string('CA certificates of the receiver.'),
+  owner: OWNER,
   waiting: schema.int('Events that await delivery.'),
   missed: schema.int('Events that were dropped.'),
   failed_attempts: schema.int('Consecutive failed deliveries.'),

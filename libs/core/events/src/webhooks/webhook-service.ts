@@ -42,7 +42,10 @@ const TENANT_SLOTS_MAX = 20;
 const SLOT_BYTES = 4096;
 const WEBHOOK_BYTES_MAX = 8 * SLOT_BYTES;
 
-const bytesOf = (webhook: Webhook): number => Buffer.byteLength(JSON.stringify(webhook));
+const jsonBytes = (value: object): number => Buffer.byteLength(JSON.stringify(value));
+/** An owner of ordinary size is free, so that what fitted without one still does. */
+const bytesOf = ({ owner, ...rest }: Webhook): number =>
+  jsonBytes(rest) + Math.max(0, jsonBytes({ owner }) - SLOT_BYTES);
 const slotsOf = (webhooks: readonly Webhook[]): number =>
   webhooks.reduce((sum, webhook) => sum + Math.ceil(bytesOf(webhook) / SLOT_BYTES), 0);
 

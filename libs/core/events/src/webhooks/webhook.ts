@@ -1,3 +1,4 @@
+import type { Owner } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { EventRecord } from '../event-record.ts';
 import type { Wish } from '../selection.ts';
@@ -9,6 +10,8 @@ export interface Webhook {
   readonly name: string;
   readonly namespace: NamespaceRef;
   readonly url: string;
+  /** Unknown if a release before 0.6.0 wrote it. */
+  readonly owner?: Owner | undefined;
   readonly wish: Wish;
   /** `whsec_` and the key in base64 (Standard Webhooks). */
   readonly secret: string;

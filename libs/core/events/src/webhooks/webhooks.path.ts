@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
-import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
+import { TAKE_OVER } from '@coffer/core-api';
+import { coreContext, detailedList, detailedListFields, shownOwner } from '@coffer/core-authorizer';
 import { parseUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
@@ -30,6 +31,7 @@ async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Infer<
     namespaces: wish.namespaces,
     filter: wish.filter,
     ca_pem: caPem,
+    owner: shownOwner(webhook.owner),
     waiting: state?.waiting ?? 0,
     missed: await webhooks.queue.missed(id),
     failed_attempts: state?.attempts ?? 0,
@@ -101,6 +103,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         secret: true,
       }),
       ca_pem: field.string('PEM-encoded CA certificates that verify the receiver.'),
+      take_over: TAKE_OVER,
     },
     help: {
       synopsis: "Reads, writes or deletes a webhook, which delivers the namespace's events to a URL.",
@@ -110,6 +113,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     },
     sudo: true,
     rootNamespaceOnly: false,
+    whileLocked: ({ operation }) => operation === 'delete',
     exists: async ({ webhooks }: EventService, fields, context) =>
       (await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name)) !== undefined,
     read: {
@@ -124,7 +128,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     update: {
       summary: 'Create or update a webhook; omitted fields are unchanged',
       response: secretResponse,
-      handler: async ({ webhooks, random }: EventService, fields, context) => {
+      handler: async ({ webhooks, random, owners }: EventService, fields, context) => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;
         const before = await webhooks.get(transaction, namespace, fields.name);
@@ -145,7 +149,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         const caPem = fields.ca_pem ?? before?.caPem ?? '';
         // What waits for one that rests was sent by the other cluster.
         const id = before && !webhooks.rests(before) ? before.id : random.uuid();
-        await webhooks.write(transaction, { id, name: fields.name, namespace, url, wish, secret, caPem });
+        const owner = before?.url === url && !fields.take_over ? before.owner : await owners().of(coreContext(context));
+        await webhooks.write(transaction, { id, name: fields.name, namespace, url, wish, secret, caPem, owner });
         return secret === before?.secret || fields.secret ? undefined : { data: { secret } };
       },
     },

@@ -1,0 +1,59 @@
+import { field, schema } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { Access } from './authorization.ts';
+import type { CoreRequestContext } from './core-context.ts';
+import type { PolicyHolder, TokenEntry } from './tokens.ts';
+
+/** Who set up something that goes on sending without a token. Responses have only `shownOwner`. */
+export interface Owner extends PolicyHolder {
+  readonly name: string;
+  readonly sinceMs: number;
+  readonly actorId?: string | undefined;
+  /** See `TokenEntry.makerId`. */
+  readonly makerIds: readonly string[];
+  /** The token that a login, a token role or an operator issued: the caller's own, or an ancestor. */
+  readonly origin: Pick<TokenEntry, 'saltedId' | 'type' | 'expiresMs' | 'role' | 'policies'> & {
+    /** Set for a login. */
+    readonly mountAccessor?: string | undefined;
+  };
+}
+
+export const OWNER = schema
+  .object('Who set it up or took it over. Null if unknown: releases before 0.6.0 did not record it.', {
+    client_name: schema.string('Name of the client.'),
+    entity_id: schema.string('Its entity, or empty.'),
+    actor_entity_id: schema.string("For an agent's token: the agent's entity.").optional(),
+    since: schema.string('Since when it is the owner (RFC 3339).'),
+  })
+  .nullable();
+
+export const TAKE_OVER = field.bool('Become the owner.', { default: false, sinceFormat: 7 });
+
+export interface OwnedObject {
+  readonly type: 'sync-association' | 'sync-destination' | 'webhook';
+  readonly namespace: NamespaceRef;
+  /** That of an association contains the path of its secret. */
+  readonly name: string;
+  readonly owner: Owner;
+  /** The API path that writes it, and takes it over with `take_over=true`. */
+  readonly path: string;
+  /** The API path of the secret that it sends. */
+  readonly readPath?: string | undefined;
+  /** The request that removes it. A destination has none, since others' associations may depend on it. */
+  readonly removal?: Pick<Access, 'path' | 'data'> & { readonly operation: 'update' | 'delete' };
+}
+
+export interface OwnedObjects {
+  /**
+   * What these entities own in a namespace and below it: as user, as agent, or through a token that they created.
+   * Authorizes nothing.
+   *
+   * @param entityIds see `Identity.linkedIds`. Left out: all that has a known owner
+   */
+  ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject>;
+}
+
+export interface Owners {
+  /** The caller as an owner. For an approved request, that is the requester. */
+  of(context: CoreRequestContext): Promise<Owner>;
+}

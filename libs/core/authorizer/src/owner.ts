@@ -1,0 +1,13 @@
+import type { OWNER, Owner } from '@coffer/core-api';
+import { isoTime } from '@coffer/kernel';
+import type { Infer } from '@coffer/sdk';
+
+export function shownOwner(owner: Owner | undefined): Infer<typeof OWNER> {
+  if (!owner) return null;
+  const { name, entityId, actorId, sinceMs } = owner;
+  return { client_name: name, entity_id: entityId, actor_entity_id: actorId, since: isoTime(sinceMs) };
+}
+
+/** See `OwnedObjects.ownedBy`. */
+export const isOwnedBy = ({ entityId, actorId, makerIds }: Owner, entityIds?: readonly string[]): boolean =>
+  entityIds?.some((id) => id === entityId || id === actorId || makerIds.includes(id)) ?? true;

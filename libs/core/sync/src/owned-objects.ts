@@ -1,0 +1,53 @@
+import type { OwnedObject } from '@coffer/core-api';
+import { isOwnedBy } from '@coffer/core-authorizer';
+import { loopShare } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { idPages, readAssociation, targetPages } from './association-store.ts';
+import type { SyncDeps } from './deps.ts';
+import { config, configuredBy, destinations, readerIn } from './records.ts';
+import type { Target } from './records.ts';
+import { mountOf } from './source.ts';
+
+type Found = Omit<OwnedObject, 'owner'> & { readonly owner: OwnedObject['owner'] | undefined; readonly target: Target };
+
+/** The associations of a destination, except those that are being removed. */
+export async function* activeAssociations(deps: SyncDeps, namespace: NamespaceRef, id: string): AsyncIterable<Found> {
+  const folder = `sys/sync/destinations/${id}/associations`;
+  const common = { type: 'sync-association', namespace, path: `${folder}/set` } as const;
+  await deps.mounts.awaken(namespace);
+  for await (const targets of targetPages(deps.barrier, namespace.id, id))
+    for (const target of targets) {
+      await loopShare();
+      const association = await readAssociation(deps.barrier, target);
+      if (!association || association.isRemoving) continue;
+      const { accessor, secretName } = target;
+      const mount = mountOf(deps, target, association);
+      const data = { mount: mount?.prefix.slice(0, -1) ?? accessor, secret_name: secretName };
+      const readPath = mount?.type.syncSource && mount.prefix + mount.type.syncSource.readPath(secretName);
+      const removal = { path: `${folder}/remove`, operation: 'update', data } as const;
+      const { owner } = association;
+      yield { ...common, name: `${data.mount}/${secretName} to ${id}`, owner, readPath, removal, target };
+    }
+}
+
+/** See `OwnedObjects.ownedBy`. */
+export async function* ownedBy(
+  deps: SyncDeps,
+  within: NamespaceRef,
+  ids?: readonly string[],
+): AsyncIterable<OwnedObject> {
+  if (!(await config.get(readerIn(deps.barrier, ROOT_NAMESPACE.id))) && !ids) return;
+  for (const namespace of [within, ...(await Array.fromAsync(deps.namespaces.below(within)))]) {
+    const view = readerIn(deps.barrier, namespace.id);
+    for (const name of (await Array.fromAsync(idPages(view, destinations.prefix))).flat()) {
+      const destination = await destinations.get(view, name);
+      if (destination?.purge) continue;
+      const owner = configuredBy(destination);
+      if (owner && isOwnedBy(owner, ids))
+        yield { type: 'sync-destination', namespace, name, owner, path: `sys/sync/destinations/${name}` };
+      for await (const found of activeAssociations(deps, namespace, name))
+        if (found.owner && isOwnedBy(found.owner, ids)) yield { ...found, owner: found.owner };
+    }
+  }
+}
