@@ -31,6 +31,8 @@ export interface LeaseEntry {
     readonly internal: Readonly<Record<string, unknown>>;
     readonly data?: Readonly<Record<string, unknown>>;
   };
+  /** See `SessionTermination`. */
+  readonly terminateSessions?: true;
   /** Last failure to revoke; given up for now after the last attempt. */
   readonly revokeError?: string;
   readonly irrevocable?: boolean;
@@ -66,6 +68,16 @@ export interface BatchTokenLeases {
     scope: BatchLeaseScope,
     isRevoked: (token: BatchTokenFacts) => MaybePromise<boolean>,
   ): Promise<void>;
+}
+
+/**
+ * Marks leases, so that their revocation has `RequestContext.terminateSessions`, also in a retry or on another node.
+ * Call it before revoking their tokens, which starts their revocation in the background.
+ */
+export interface SessionTermination {
+  markLease(namespace: NamespaceRef, id: string): Promise<void>;
+  markLeasesOfToken(token: Pick<TokenEntry, 'saltedId' | 'type'>): Promise<void>;
+  markBatchLeasesOfEntity(entityId: string): Promise<void>;
 }
 
 /** Finds the leases of secrets by the token whose end revokes them. */

@@ -66,6 +66,8 @@ export class LeaseService implements LeaseManager {
   readonly #due: DueQueue;
   readonly #revoker: LeaseRevoker;
   readonly #survey: LeaseSurvey;
+  /** Tokens that are about to be revoked. They can obtain more leases until then. */
+  readonly #markedTokens = new Set<string>();
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: LeaseServiceDeps) {
@@ -347,8 +349,37 @@ export class LeaseService implements LeaseManager {
     }
   }
 
+  /** See `SessionTermination`. */
+  markLease(namespace: NamespaceRef, id: string): Promise<void> {
+    return this.#mark([{ namespaceId: namespace.id, id }]);
+  }
+
+  markLeasesOfToken({ saltedId, type }: Pick<TokenEntry, 'saltedId' | 'type'>): Promise<void> {
+    if (type !== 'batch') this.#markedTokens.add(saltedId);
+    return this.#markBelow(leasesOfToken(saltedId));
+  }
+
+  markBatchLeasesOfEntity(entityId: string): Promise<void> {
+    return this.#markBelow(`${BATCH_OWNER_KEYS}${encodeURIComponent(entityId)}/`);
+  }
+
+  async #markBelow(prefix: string): Promise<void> {
+    for await (const keys of keyPages(this.#deps.backend, prefix, REVOKED_AT_ONCE))
+      await this.#mark(keys.map((key) => leaseNameOf(key, prefix)));
+  }
+
+  #mark(names: readonly LeaseName[]): Promise<void> {
+    return this.#deps.transactor.run(async (tx) => {
+      for (const { namespaceId, id } of names) {
+        const lease = await tx.getParsed(idKey(namespaceId, id), parseLease);
+        if (lease?.secret && !lease.terminateSessions) putLease(tx, { ...lease, terminateSessions: true }, lease);
+      }
+    });
+  }
+
   async revokeByToken(saltedTokenId: string): Promise<void> {
     const prefix = leasesOfToken(saltedTokenId);
+    if (this.#markedTokens.delete(saltedTokenId)) await this.#markBelow(prefix);
     for await (const keys of keyPages(this.#deps.backend, prefix, REVOKED_AT_ONCE))
       await this.#revoker.makeDue(keys.map((key) => leaseNameOf(key, prefix)));
   }

@@ -82,6 +82,7 @@ export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease:
     type.revoke(mount.engine, lease.secret?.internal ?? {}, {
       ...contextOf(deps, tx, lease, found, signal, moment),
       warn,
+      terminateSessions: lease.terminateSessions,
     }),
   );
   return warnings;

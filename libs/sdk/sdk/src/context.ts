@@ -52,6 +52,8 @@ export interface RequestContext {
   readonly caller?: Caller | undefined;
   /** `DelegatedLogin.state`, once that login has succeeded. Undefined if the client sent a token. */
   readonly delegatedState?: unknown;
+  /** In `SecretType.revoke`, after a leak or an offboarding: whoever still uses the secret must lose it. */
+  readonly terminateSessions?: boolean | undefined;
   /** The path below the mount. */
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */

@@ -1,6 +1,7 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
+import type { ExternalSessions } from './external-sessions.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
 import type { LoginGrant } from './login-grant.ts';
 import type { IntentType } from './work/intent.ts';
@@ -211,6 +212,7 @@ export interface EngineType<E = unknown> {
   readonly keyPrefixes?: readonly string[];
   /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
   readonly lostWrites?: LostWritesDeclaration;
+  readonly externalSessions?: ExternalSessions<E>;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */

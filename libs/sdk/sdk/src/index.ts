@@ -11,6 +11,7 @@ export * from './errors.ts';
 export * from './fips.ts';
 export * from './fields/field.ts';
 export * from './fields/header-name.ts';
+export type * from './external-sessions.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
 export * from './login-grant.ts';

@@ -1,6 +1,15 @@
-import type { CoreRequestContext, LeaseManager, SecretsSync, Subrequest, TokenStore } from '@coffer/core-api';
+import type {
+  CoreRequestContext,
+  LeaseManager,
+  Router,
+  SecretsSync,
+  SessionTermination,
+  Subrequest,
+  TokenStore,
+} from '@coffer/core-api';
 import { inParallel, loopShare } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
+import type { SessionFinding } from '@coffer/sdk';
 import { attempt } from './attempt.ts';
 import { rotatePathOf, targetsOf } from './exposed-targets.ts';
 import type { ReadRole, ReadSecret } from './exposed-targets.ts';
@@ -9,6 +18,7 @@ import { timeOf, tokenRow } from './incident-report.ts';
 import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, TokenState } from './incident-report.ts';
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
+import type { OpenSessions } from './open-sessions.ts';
 import { copyFinder } from './synced-copies.ts';
 import type { FindCopies } from './synced-copies.ts';
 import type { FamilyToken } from './token-family.ts';
@@ -16,7 +26,9 @@ import type { TokenRevoker } from './token-revoker.ts';
 
 export interface ResponseDeps {
   readonly tokens: Pick<TokenStore, 'lookup'>;
-  readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'>;
+  readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'> & SessionTermination;
+  readonly router: Router;
+  readonly sessions: OpenSessions;
   readonly marks: ExposureMarks;
   readonly revoker: TokenRevoker;
   readonly sync: () => SecretsSync;
@@ -37,7 +49,7 @@ const ROUND_SEARCH_MS = 10_000;
 const BATCH_TOKEN = /^(hv)?b\./;
 
 /** In a mount's storage, by static role: the leaked read after which a response last rotated it. */
-const rotations = collection<{ readonly readMs: number }>('exposed-role/');
+const rotations = collection<{ readonly readMs: number; readonly sessions?: SessionFinding }>('exposed-role/');
 
 /** Acts on what an investigation found. Without actions it is the preview. One failure does not stop the rest. */
 export class IncidentResponse {
@@ -64,6 +76,7 @@ export class IncidentResponse {
     const secretRows = await rowsOf(secrets, (secret) => this.#secretRow(secret, findCopies));
     const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, findCopies));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
+    await this.#deps.sessions.checkLeases(this.#deps.router);
     const credentialRows = await rowsOf(credentials.values(), (credential) => this.#credentialRow(credential));
     return {
       tokens: await rowsOf(family.tokens, async (token) => tokenRow(token, await this.#stateOf(token))),
@@ -91,6 +104,7 @@ export class IncidentResponse {
       const tokens = await activeOf(family.tokens, (token) => this.#stateOf(token));
       const issued = await activeOf([...credentials.values()], (credential) => this.#credentialRow(credential));
       if (tokens.length + issued.length === 0 && round > 0) return;
+      await inParallel(leases.values(), ({ namespace, id }) => this.#deps.leases.markLease(namespace, id));
       for (const { namespace, id } of leases.values())
         if (await this.#deps.leases.get(namespace, id)) this.#activeLeases.add(id);
       await inParallel(tokens, (token) => this.#deps.revoker.revoke(token, subrequest));
@@ -126,6 +140,8 @@ export class IncidentResponse {
     const { namespace, id, token } = lease;
     const row = { namespace: namespace.path, lease_id: id, token_label: token.label, ...(await this.#endLease(lease)) };
     const remedy = await this.#deps.leases.revocationWarning(namespace, id);
+    if (remedy === undefined && (row.status === 'revoked' || row.status === 'inactive'))
+      this.#deps.sessions.addEndedLease(namespace, id, row.status === 'revoked');
     return remedy === undefined ? row : { ...row, status: 'unknown', remedy };
   }
 
@@ -134,6 +150,7 @@ export class IncidentResponse {
       return { status: this.#activeLeases.has(id) ? 'revoked' : 'inactive' };
     if (!this.#actions?.revoke) return { status: 'active' };
     const { subrequest } = this.#actions;
+    await this.#deps.leases.markLease(namespace, id);
     const revoke = (): Promise<void> =>
       subrequest({ namespace, path: 'sys/leases/revoke' }, { lease_id: id, sync: true });
     return attempt('revoked', revoke);
@@ -145,14 +162,19 @@ export class IncidentResponse {
     if (!mount) return { ...row, status: 'manual' };
     // A rotation would send the new password to that destination.
     if (row.remedy) return { ...row, status: 'pending' };
-    if ((await rotations.get(mount.context.view, name))?.readMs === readMs) return { ...row, status: 'rotated' };
-    if (!this.#actions?.rotate) return { ...row, status: 'pending' };
-    const { subrequest } = this.#actions;
+    const stored = await rotations.get(mount.context.view, name);
+    const isRotated = stored?.readMs === readMs;
+    let found = isRotated ? stored.sessions : undefined;
+    if (!isRotated && !this.#actions?.rotate) return { ...row, status: 'pending' };
     const result = await attempt('rotated', async () => {
-      await subrequest({ namespace, path: mount.prefix + rotatePathOf(name) }, {});
-      await mount.context.transact((view) => rotations.put(view, name, { readMs }));
+      if (!this.#actions?.rotate || (found && !found.remaining)) return;
+      if (!isRotated) await this.#actions.subrequest({ namespace, path: mount.prefix + rotatePathOf(name) }, {});
+      const sessions = await this.#deps.sessions.terminate(mount, name);
+      await mount.context.transact((view) => rotations.put(view, name, { readMs, sessions }));
+      found = sessions;
     });
-    return { ...row, ...result };
+    if (found) this.#deps.sessions.note(namespace.path + path, found);
+    return { ...row, ...result, ...(found?.remaining && { remedy: found.remaining }) };
   }
 
   async #secretRow(secret: ReadSecret, findCopies: FindCopies): Promise<SecretRow> {

@@ -15,6 +15,7 @@ import type { IncidentReport } from './incident-report.ts';
 import { IncidentResponse } from './incident-response.ts';
 import type { Actions } from './incident-response.ts';
 import { Investigation } from './investigation.ts';
+import { OpenSessions } from './open-sessions.ts';
 import { scopeMounts } from './scope-mounts.ts';
 import { storedSubject } from './stored-subject.ts';
 import type { Subject } from './stored-subject.ts';
@@ -91,10 +92,11 @@ export class IncidentService {
       await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
       // The search took time: the caller may have lost its rights.
       await reauthorize(context);
-      const findings = await new IncidentResponse({ ...deps, context }, investigation, actions).run();
+      const sessions = new OpenSessions(signal);
+      const findings = await new IncidentResponse({ ...deps, context, sessions }, investigation, actions).run();
       const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
-      const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings];
-      return reportOf(investigation, findings, deps.clock.nowMs(), notes, this.#doubts());
+      const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings, ...sessions.notes];
+      return reportOf(investigation, findings, deps.clock.nowMs(), notes, [...this.#doubts(), ...sessions.doubts]);
     };
     try {
       return await this.#inTurn(context.request, investigate);

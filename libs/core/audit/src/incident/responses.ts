@@ -22,7 +22,7 @@ const readShape = {
   ...locatedShape,
   read_time,
   synced_copies: schema.array('Its copies at sync destinations, if any.', SYNCED_COPY).optional(),
-  remedy: schema.string('What to do before it is rotated.').optional(),
+  remedy: schema.string('What to do before it is rotated, or about its open sessions.').optional(),
 };
 
 export const reportResponse = returns.data(

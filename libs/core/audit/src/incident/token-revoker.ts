@@ -1,6 +1,13 @@
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
-import type { NamespaceTree, Subrequest, TokenEntry, TokenLineage, TokenStore } from '@coffer/core-api';
+import type {
+  NamespaceTree,
+  SessionTermination,
+  Subrequest,
+  TokenEntry,
+  TokenLineage,
+  TokenStore,
+} from '@coffer/core-api';
 import { inParallel } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
@@ -16,6 +23,7 @@ import type { FamilyToken } from './token-family.ts';
 export interface TokenRevokerDeps {
   readonly tokens: Pick<TokenStore, 'bySaltedId'> & Pick<TokenLineage, 'isBatchRevoked'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
+  readonly leases: SessionTermination;
   readonly clock: Clock;
 }
 
@@ -54,10 +62,12 @@ export class TokenRevoker {
     const [entityId] = subject.entityIds;
     const isOwnEntity = subject.entityIds.some((id) => id === this.#caller?.entityId);
     if (isOwnEntity || subject.tokens.some((token) => this.isCaller(token))) throw badRequest(OWN_TOKEN);
+    await inParallel(subject.tokens, (token) => this.#deps.leases.markLeasesOfToken(token));
     if (subject.own) await this.#revokeStored(subject.own, subrequest);
     await inParallel(subject.tokens, (token) => this.#revokeStored(token, subrequest));
     const namespace = entityId === undefined ? undefined : await this.#deps.namespaces.byId(namespaceIdOf(entityId));
     if (entityId !== undefined && namespace && isWithin(namespace, within)) {
+      for (const id of subject.entityIds) await this.#deps.leases.markBatchLeasesOfEntity(id);
       const revoke = (): Promise<void> => subrequest({ namespace, path: REVOKE_BATCH }, { entity_id: entityId });
       const { error } = await attempt('revoked', revoke);
       if (error !== undefined) this.warnings.add(`failed to revoke the entity's batch tokens: ${error}`);
@@ -123,6 +133,7 @@ export class TokenRevoker {
     const result = await attempt('revoked', async () => {
       if (!(await this.#isValid(token))) return;
       if (this.isCaller(token)) throw badRequest(OWN_TOKEN);
+      await this.#deps.leases.markLeasesOfToken(token);
       if (token.type === 'batch')
         await subrequest({ namespace, path: REVOKE_BATCH }, { id, expire_time: timeOf(token.expiresMs) });
       else await subrequest({ namespace, path: 'auth/token/revoke-accessor' }, { accessor });

@@ -20,6 +20,7 @@ import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/extern
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
 import { activeRotation, rootRotation } from './root-rotation.ts';
+import { canTerminate } from './sessions.ts';
 import { statementsField } from './statements-field.ts';
 import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './stored-password.ts';
 import { tell } from './tell.ts';
@@ -99,6 +100,10 @@ export const connectionFields = {
   ),
   password_policy: field.string('Password policy for generated passwords.', { secret: false }),
   skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
+  terminate_sessions: field.bool(
+    'Terminate sessions when their lease ends. PostgreSQL and MySQL only. On for new PostgreSQL connections.',
+    { sinceFormat: 7 },
+  ),
   rotation_period: field.duration('Interval of automatic root password rotation.'),
   rotation_schedule: field.string('Cron schedule (UTC) of root password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run.'),
@@ -138,6 +143,7 @@ function describe(connection: Connection): DataOf<typeof connectionResponse> {
     root_credentials_rotate_statements: connection.rotationStatements,
     password_policy: connection.passwordPolicy,
     skip_static_role_import_rotation: connection.skipImportRotation,
+    ...(connection.terminatesSessions !== undefined && { terminate_sessions: connection.terminatesSessions }),
     rotation_period: 0,
     rotation_schedule: '',
     rotation_window: 0,
@@ -281,7 +287,12 @@ export async function writeConnection(
   const tried = isOffline ? { ...untried, verifies: false } : untried;
   // A plugin may connect whatever it is told.
   const { details } = isOffline && external ? untried : await database.tryOut(tried, signal);
-  const connection = { ...untried, details };
+  const isNewPostgresql = !before && !isOffline && !external && wanted.pluginName === 'postgresql-database-plugin';
+  const isOnByDefault = isNewPostgresql && (await database.mount.system.dataFormat(view)) >= 7;
+  const terminatesSessions = fields.terminate_sessions ?? (isOnByDefault || before?.terminatesSessions);
+  const connection = { ...untried, details, terminatesSessions };
+  if (terminatesSessions && !canTerminate(connection))
+    context.warn(`terminate_sessions has no effect with ${connection.pluginName}`);
   await refuseStaticUser(view, name, before, connection);
   if (!isOffline) await warnOfUsers(database, context, name, before, connection);
   // An imported password stays unrecorded, like a rotated one.

@@ -50,6 +50,8 @@ export interface Connection {
   readonly rotationStatements: readonly string[];
   readonly passwordPolicy: string;
   readonly skipImportRotation: boolean;
+  /** Whether every revocation terminates the user's sessions. Since data format 7. */
+  readonly terminatesSessions?: boolean | undefined;
   readonly details: ConnectionDetails;
   /** Is being set, or was when a node died: either password may be right. */
   readonly nextPassword?: string | undefined;

@@ -17,6 +17,7 @@ import { syncSource } from './sync-source.ts';
 import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
 import { lostWrites } from './lost-writes.ts';
+import { externalSessions } from './sessions.ts';
 
 /** Makes users in databases, and changes the passwords of those that are there. */
 @SecretsEngine()
@@ -28,6 +29,7 @@ export class DatabaseEngine implements EngineType<Database> {
       'static-roles/<name> rotates the password of an existing user.',
   };
   readonly lostWrites = lostWrites;
+  readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;
   readonly warningsKeepStatus = true;
   readonly paths = [

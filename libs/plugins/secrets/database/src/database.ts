@@ -115,17 +115,17 @@ export class Database {
 
   /** Whether the database lets us in, and make users. @throws RequestError */
   check(connection: Connection, signal: AbortSignal): Promise<void> {
-    return this.#askAnew(connection, signal, async (driver, until) => {
+    return this.askAnew(connection, signal, async (driver, until) => {
       await driver.verify(until);
-      await driver.verifyRights?.(until);
+      await driver.verifyRights(until);
     });
   }
 
   /** By a connection of its own: one that is open was let in once before. @throws RequestError */
-  async #askAnew(
+  async askAnew(
     connection: Connection,
     signal: AbortSignal,
-    work: (driver: DatabaseDriver, signal: AbortSignal) => Promise<void>,
+    work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<void>,
   ): Promise<void> {
     const driver = await this.#make(connection);
     try {
@@ -149,7 +149,7 @@ export class Database {
   /** Logs in on a new connection, with this password only. @throws RequestError */
   logIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<void> {
     const other = { ...connection, details: { ...connection.details, username, password }, nextPassword: undefined };
-    return this.#askAnew(other, signal, (driver, until) => driver.verify(until));
+    return this.askAnew(other, signal, (driver, until) => driver.verify(until));
   }
 
   /** Changes passwords in one session, which outlives a change of its own user's password. @throws RequestError */

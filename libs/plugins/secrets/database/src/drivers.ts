@@ -53,6 +53,8 @@ export interface DriverType {
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
   /** Whether the server must support something that earlier releases did not enforce. */
   readonly needsServerCheck?: (settings: ConnectionSettings) => boolean;
+  /** What it takes to terminate the sessions of other users, if the driver can. */
+  readonly sessionRights?: string;
   /** Connection fields that only other database types read. */
   readonly unusedFields: readonly string[];
   /** The placeholders that the driver fills in, if not all. Without `password`, it sets the password itself. */
@@ -100,6 +102,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return { user, server: JSON.stringify([host, port, socket]) };
   },
   leadsElsewhere: mysql.leadsElsewhere,
+  sessionRights: 'PROCESS, CONNECTION_ADMIN (MariaDB: CONNECTION ADMIN) and SELECT on mysql.user',
   unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, ...DRIVER_FIELDS, 'password_authentication'],
   warningsOf: (settings) => mysql.dataSource(settings).warnings,
   load: async () => {
@@ -157,6 +160,7 @@ export const DRIVERS: readonly DriverType[] = [
       return { user, server: JSON.stringify(hosts.map(({ host, port }) => [host, port])) };
     },
     leadsElsewhere,
+    sessionRights: 'membership in pg_signal_backend',
     unusedFields: [
       ...HOST_FIELDS,
       ...INFLUXDB_FIELDS,

@@ -3,6 +3,7 @@ import type { RequestContext } from '../context.ts';
 import { defineSecretType } from '../define-secret-type.ts';
 import type { DefinedSecretType } from '../define-secret-type.ts';
 import type { MountContext } from '../engine.ts';
+import { badRequest } from '../errors.ts';
 import { field } from './field.ts';
 import { MadeOnce } from '../work/made-once.ts';
 import type { FollowUp, Response } from '../response.ts';
@@ -90,14 +91,15 @@ export function defineSharedSecret<E extends { readonly mount: MountContext }, I
   const own: SecretType<E> = type;
 
   const secretType = defineSecretType(`shared-${type.type}`, {
-    async renew(engine: E, { internal, endMs }: Share, context: RenewalContext) {
+    async renew(engine: E, { id, holder, internal, endMs }: Share, context: RenewalContext) {
+      if (!(await holders.has(context.view, `${id}/${holder}`))) throw badRequest('the shared secret was revoked');
       // The secret itself lives until its end: there is nothing to change outside.
       const leaseTerms = () => ({ ttlSeconds: 0, expiresMs: endMs });
       const terms = (await own.renew?.(engine, internal, { ...context, leaseTerms })) ?? { ttlSeconds: 0 };
       return { ...terms, maxTtlSeconds: Math.floor((endMs - context.issuedMs) / 1000) };
     },
     async revoke(engine: E, share: Share, context: RequestContext): Promise<void> {
-      if (await isLast(engine, share)) await own.revoke(engine, share.internal, context);
+      if (await isLast(engine, share, context.terminateSessions)) await own.revoke(engine, share.internal, context);
     },
   });
 
@@ -172,9 +174,14 @@ async function makeToShare(
  * Whether nobody else holds the secret. Nobody gets it any more then: that is written at once, before it is taken away
  * outside.
  */
-function isLast({ mount }: { readonly mount: MountContext }, { id, key, holder }: Share): Promise<boolean> {
+function isLast(
+  { mount }: { readonly mount: MountContext },
+  { id, key, holder }: Share,
+  isLeaked = false,
+): Promise<boolean> {
   return mount.transact(async (view) => {
-    holders.delete(view, `${id}/${holder}`);
+    // All holders have the same password, so a leak takes it from all.
+    for (const each of isLeaked ? await holders.list(view, `${id}/`) : [holder]) holders.delete(view, `${id}/${each}`);
     if ((await holders.list(view, `${id}/`)).length > 0) return false;
     if ((await shared.get(view, key))?.id === id) shared.delete(view, key);
     return true;

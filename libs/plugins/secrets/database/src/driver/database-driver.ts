@@ -1,4 +1,5 @@
 import type { PluginUser } from '@coffer/sdk';
+import type { ServerSessions } from './server-sessions.ts';
 
 /** What a driver needs to know of a connection. As it is stored; each driver reads what it knows. */
 export interface ConnectionSettings {
@@ -109,6 +110,8 @@ export interface DatabaseDriver {
   changeExpiry(change: ExpiryChange, signal: AbortSignal): Promise<void>;
   /** Tolerates that there is no such user. */
   deleteUser(user: UserToDelete, signal: AbortSignal): Promise<void>;
+  /** Of the types with `DriverType.sessionRights`. */
+  withSessions?<T>(signal: AbortSignal, work: (sessions: ServerSessions) => Promise<T>): Promise<T>;
   /** Ends each connection as soon as nothing is under way on it. */
   close(): void;
 }

@@ -43,6 +43,10 @@ export function timedDriver(
     changePassword: (change, signal) => timed('UpdateUser', () => driver.changePassword(change, signal)),
     changeExpiry: (change, signal) => timed('UpdateUser', () => driver.changeExpiry(change, signal)),
     deleteUser: (user, signal) => timed('DeleteUser', () => driver.deleteUser(user, signal)),
+    withSessions(signal, work) {
+      assert(driver.withSessions !== undefined, 'only types with session rights are asked for sessions');
+      return driver.withSessions(signal, work);
+    },
     close() {
       const begunMs = clock.monotonicMs();
       driver.close();

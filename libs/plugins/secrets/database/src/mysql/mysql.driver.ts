@@ -16,6 +16,8 @@ import type { StatementValues } from './fill-statement.ts';
 import { openSession } from './open-session.ts';
 import type { Session } from './open-session.ts';
 import { CODES, codeOf, failureOf } from './server-failure.ts';
+import { sessionsOf } from './sessions.ts';
+import type { ServerSessions } from '../driver/server-sessions.ts';
 
 const CHANGE_PASSWORD = `ALTER USER '{{username}}'@'%' IDENTIFIED BY '{{password}}'`;
 /** Users without further rights change their own passwords in different ways. */
@@ -121,6 +123,10 @@ export class MysqlDriver implements DatabaseDriver {
         if (!NO_SUCH_USER.includes(codeOf(error)) || (await hasUser(session, name))) throw error;
       }
     });
+  }
+
+  withSessions<T>(signal: AbortSignal, work: (sessions: ServerSessions) => Promise<T>): Promise<T> {
+    return this.#use(signal, [], (session) => work(sessionsOf(session)));
   }
 
   close(): void {

@@ -7,6 +7,7 @@ export const CODES = {
   accessDenied: 1045,
   accessDeniedWithoutPassword: 1698,
   tableAccessDenied: 1142,
+  noSuchThread: 1094,
   noSuchGrant: 1141,
   cannotRevoke: 1269,
   userOperationFailed: 1396,

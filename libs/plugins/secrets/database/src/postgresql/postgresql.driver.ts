@@ -20,6 +20,8 @@ import type { StatementValues } from './fill-statement.ts';
 import { beginWork, closeClient, isOpen, openClient } from './open-client.ts';
 import { scramHash } from './scram-hash.ts';
 import { failureOf, isCollision, isRefusal } from './server-failure.ts';
+import { sessionsOf } from './sessions.ts';
+import type { ServerSessions } from '../driver/server-sessions.ts';
 
 const START_TIME = 'SELECT extract(epoch FROM pg_catalog.pg_postmaster_start_time())::text AS id';
 const CHANGE_PASSWORD = `ALTER ROLE "{{username}}" WITH PASSWORD '{{password}}'`;
@@ -178,6 +180,10 @@ export class PostgresqlDriver implements DatabaseDriver {
     });
   }
 
+  withSessions<T>(signal: AbortSignal, work: (sessions: ServerSessions) => Promise<T>): Promise<T> {
+    return this.#use('failed to list sessions', signal, [], async (client) => work(await sessionsOf(client)));
+  }
+
   close(): void {
     this.#pool.retire();
   }
@@ -245,14 +251,14 @@ export class PostgresqlDriver implements DatabaseDriver {
     }
   }
 
-  async #use(
+  async #use<T>(
     doing: string,
     signal: AbortSignal,
     secrets: readonly string[],
-    work: (client: Client) => Promise<void>,
-  ): Promise<void> {
+    work: (client: Client) => Promise<T>,
+  ): Promise<T> {
     try {
-      await this.#pool.use(signal, (client) => {
+      return await this.#pool.use(signal, (client) => {
         beginWork(client);
         return work(client);
       });

@@ -1,0 +1,251 @@
+/** Whether sessions end with their user, as PostgreSQL and MariaDB judge it. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createConnection } from 'mysql2/promise';
+import pg from 'pg';
+import { runMariadb, runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+
+const RESPONDER = `
+path "sys/incidents/*" { capabilities = ["update", "sudo"] }
+path "auth/token/revoke-accessor" { capabilities = ["update"], allowed_parameters = { accessor = [] } }
+path "auth/token/revoke-batch" { capabilities = ["update", "sudo"] }
+path "sys/leases/revoke" { capabilities = ["update"], allowed_parameters = { lease_id = [], sync = [] } }
+path "db/rotate-role/*" { capabilities = ["update"], denied_parameters = { "*" = [] } }`;
+
+/** Of its two administrators, only `strong` may terminate sessions. */
+const POSTGRESQL = {
+  plugin: 'postgresql-database-plugin',
+  start: runPostgresqlWithPasswords,
+  setUp: [
+    'CREATE DATABASE other',
+    `CREATE ROLE app; CREATE ROLE billing LOGIN IN ROLE app; CREATE ROLE own LOGIN PASSWORD 'pw' IN ROLE app;
+     CREATE ROLE weak CREATEROLE LOGIN PASSWORD 'pw';
+     CREATE ROLE strong CREATEROLE LOGIN PASSWORD 'pw' IN ROLE pg_signal_backend;
+     GRANT app TO weak, strong WITH ADMIN OPTION`,
+  ],
+  url: (port) => `postgresql://{{username}}:{{password}}@127.0.0.1:${port}/postgres?sslmode=disable`,
+  create: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' IN ROLE app`,
+  drop: 'DROP ROLE "{{name}}"',
+  async connect(login) {
+    const client = new pg.Client({ ...login, database: 'other' }).on('error', () => undefined);
+    await client.connect();
+    await client.query('SET ROLE app');
+    return client;
+  },
+};
+const MARIADB = {
+  plugin: 'mysql-database-plugin',
+  start: runMariadb,
+  setUp: [
+    `CREATE USER billing, weak IDENTIFIED BY 'pw', strong IDENTIFIED BY 'pw';
+     GRANT CREATE USER ON *.* TO weak, strong WITH GRANT OPTION;
+     GRANT PROCESS, CONNECTION ADMIN ON *.* TO strong; GRANT SELECT ON mysql.user TO strong`,
+  ],
+  url: (port) => `{{username}}:{{password}}@tcp(127.0.0.1:${port})/`,
+  create: `CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'`,
+  drop: `DROP USER '{{name}}'@'%'`,
+  connect: async (login) => (await createConnection(login)).on('error', () => undefined),
+};
+
+let cluster;
+let responder;
+const request = (method, path, body, token = cluster.token) =>
+  cluster.request(cluster.nodes[0], method, path, { ...(body && { body }), token });
+async function send(...args) {
+  const { status, body } = await request(...args);
+  assert.ok(status < 300, `${args[1]}: ${status} ${JSON.stringify(body)}`);
+  return body;
+}
+const write = (path, body, token) => send('POST', path, body, token);
+const read = (path, token) => send('GET', path, undefined, token);
+const newToken = async (body, path = 'create') =>
+  (await write(`auth/token/${path}`, { policies: ['app'], ...body })).auth.client_token;
+const respond = async (token) => (await write('sys/incidents/respond', { token }, responder)).data;
+const works = ({ client }) => client.query('SELECT 1').then(Boolean, () => false);
+
+/** @returns its warnings */
+async function revoke({ lease_id }) {
+  const { status, headers } = await request('POST', 'sys/leases/revoke', { lease_id, sync: true });
+  assert.equal(status, 204);
+  return new Headers(headers).get('x-coffer-warning');
+}
+
+before(async () => {
+  cluster = await Cluster.start({ nodes: 1 });
+  await write('sys/audit/file', { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } });
+  await write('sys/policies/acl/app', { policy: 'path "db/*" { capabilities = ["read"] }' });
+  await write('sys/policies/acl/responder', { policy: RESPONDER });
+  await write('auth/token/roles/ann', { allowed_entity_aliases: 'ann' });
+  responder = await newToken({ policies: ['responder'] });
+});
+after(() => cluster?.stop());
+
+for (const type of [POSTGRESQL, MARIADB])
+  describe(type.plugin, () => {
+    let server;
+    let bystander;
+    const connection = () => ({ plugin_name: type.plugin, connection_url: type.url(server.port), allowed_roles: '*' });
+    const connect = ({ username: user, password }, more) =>
+      type.connect({ host: '127.0.0.1', port: server.port, user, password, ...more });
+    async function configure(name, settings, role, path = 'config') {
+      await write(`db/${path}/${name}`, { ...connection(), username: 'strong', password: 'pw', ...settings });
+      await write(`db/roles/${name}`, { db_name: name, creation_statements: type.create, ...role });
+    }
+    async function open(path, token) {
+      const secret = await read(`db/${path}`, token);
+      return { ...secret, client: await connect(secret.data) };
+    }
+
+    before(async () => {
+      server = await type.start();
+      for (const statement of type.setUp) server.run(statement);
+      await write('sys/mounts/db', { type: 'database' });
+      await configure('on', { terminate_sessions: true });
+      await configure('off', {}, {}, 'import/config');
+      bystander = await open('creds/on');
+    });
+    after(async () => {
+      await send('DELETE', 'sys/mounts/db').finally(() => server.program.remove());
+    });
+
+    it('is on only for new PostgreSQL connections, and a rewrite keeps the setting', async () => {
+      const settings = [];
+      for (const name of ['new', 'on', 'off']) {
+        await configure(name);
+        settings.push((await read(`db/config/${name}`)).data.terminate_sessions);
+      }
+      assert.deepEqual(settings, [type === POSTGRESQL || undefined, true, undefined]);
+    });
+
+    it('terminates sessions at revocation, with default and custom statements', async () => {
+      const settings = { terminate_sessions: true, username_template: 'fixed' };
+      await configure('custom', settings, { revocation_statements: type.drop });
+      for (const role of ['on', 'custom']) {
+        const session = await open(`creds/${role}`);
+        assert.deepEqual([await revoke(session), await works(session), await works(bystander)], [null, false, true]);
+      }
+    });
+
+    it('terminates sessions at expiry', async () => {
+      await configure('short', { terminate_sessions: true }, { default_ttl: 2 });
+      const session = await open('creds/short');
+      await eventually('the session ends', async () => !(await works(session)));
+    });
+
+    it('leaves no session to a pool that keeps connecting', async () => {
+      const secret = await read('db/creds/on');
+      const sessions = [{ client: await connect(secret.data) }];
+      const pool = Array.from({ length: 3 }, async () => {
+        while (sessions.length < 60) sessions.push({ client: await connect(secret.data) });
+      });
+      const [, warning] = await Promise.all([Promise.allSettled(pool), revoke(secret)]);
+      assert.deepEqual([warning, (await Promise.all(sessions.map(works))).includes(true)], [null, false]);
+    });
+
+    for (const body of [{}, { type: 'batch', no_parent: true }])
+      it(`terminates the sessions of a leaked ${body.type ?? 'service'} token without the setting`, async () => {
+        const token = await newToken(body);
+        const session = await open('creds/off', token);
+        await write('sys/incidents/report', { token });
+        assert.equal(await works(session), true);
+        const { contained, warnings } = await respond(token);
+        assert.deepEqual(
+          [await works(session), await works(bystander), contained],
+          [false, true, true],
+          warnings.join(),
+        );
+        assert.equal((await respond(token)).contained, true);
+      });
+
+    it('takes a leaked shared user from all its holders', async () => {
+      await configure('shared', { terminate_sessions: false }, { share_per_entity: true });
+      const leaked = await newToken({ entity_alias: 'ann' }, 'create/ann');
+      const session = await open('creds/shared', leaked);
+      const other = await newToken({ entity_alias: 'ann' }, 'create/ann');
+      const { lease_id } = await read('db/creds/shared', other);
+      await respond(leaked);
+      assert.equal(await works(session), false);
+      assert.equal((await request('POST', 'sys/leases/renew', { lease_id })).status, 400);
+      assert.equal(await works(await open('creds/shared', other)), true);
+    });
+
+    it('reports the session of a lease that ended earlier, until it is closed', async () => {
+      const token = await newToken();
+      const session = await open('creds/off', token);
+      assert.deepEqual([await revoke(session), await works(session)], [null, true]);
+      const { contained, warnings } = await respond(token);
+      assert.equal(contained, false);
+      assert.match(warnings.join(), /earlier leases of db\/creds\/off may still have sessions: terminate sessions \d/);
+      await session.client.end();
+      await eventually('containment', async () => (await respond(token)).contained);
+    });
+
+    it('warns without the rights, drops the user, and claims no containment', async () => {
+      await configure('weak', { username: 'weak', terminate_sessions: true });
+      const session = await open('creds/weak');
+      assert.match(await revoke(session), /may still be valid.*(pg_signal_backend|PROCESS)/);
+      await assert.rejects(connect(session.data));
+      const token = await newToken();
+      const leaked = await open('creds/weak', token);
+      const { contained, leases } = await respond(token);
+      assert.deepEqual([contained, leases[0].status, await works(leaked)], [false, 'unknown', true]);
+    });
+
+    it('names the sessions of a static role until it has terminated them, and rotates once', async () => {
+      await configure('static', { username: 'weak' });
+      await write('db/static-roles/billing', { db_name: 'static', username: 'billing', rotation_period: '24h' });
+      const token = await newToken();
+      const session = await open('static-creds/billing', token);
+      assert.equal((await respond(token)).contained, false);
+      const { data: report } = await write('sys/incidents/report', { token });
+      assert.match(report.still_exposed[0].remedy, /sessions of "billing" may still be valid/);
+      const rotated = await read('db/static-creds/billing');
+      await configure('static');
+      assert.deepEqual([(await respond(token)).contained, await works(session)], [true, false]);
+      const later = { client: await connect(rotated.data) };
+      await respond(token);
+      assert.deepEqual([await works(later), await works(bystander)], [true, true]);
+    });
+
+    if (type === MARIADB)
+      return void it('spares accounts whose names differ only in case or host', async () => {
+        await configure('twin', { terminate_sessions: true, username_template: 'twin' });
+        server.run(`CREATE USER TWIN IDENTIFIED BY 'pw'`);
+        const upper = { client: await connect({ username: 'TWIN', password: 'pw' }) };
+        assert.deepEqual([await revoke(await open('creds/twin')), await works(upper)], [null, true]);
+        const secret = await read('db/creds/twin');
+        server.run(`CREATE USER twin@'127.0.0.1' IDENTIFIED BY 'pw'`);
+        const local = { client: await connect({ username: 'twin', password: 'pw' }) };
+        assert.match(await revoke(secret), /several accounts/);
+        assert.equal(await works(local), true);
+      });
+
+    it('waits for a slow login, and drops a user with a temporary table and an open transaction', async () => {
+      const session = await open('creds/on');
+      await session.client.query('RESET ROLE; CREATE TEMPORARY TABLE t (); COMMIT; BEGIN; SELECT FROM t');
+      const slow = connect(session.data, { options: '-c post_auth_delay=2' }).catch(() => undefined);
+      await sleep(700);
+      assert.equal(await revoke(session), null);
+      const client = await slow;
+      assert.equal(client !== undefined && (await works({ client })), false);
+    });
+
+    it('terminates the sessions of a self-managed user', async () => {
+      await write('db/config/own', { ...connection(), self_managed: true });
+      await write('db/static-roles/own', { db_name: 'own', username: 'own', password: 'pw', rotation_period: '24h' });
+      const token = await newToken();
+      const session = await open('static-creds/own', token);
+      assert.deepEqual([(await respond(token)).contained, await works(session)], [true, false]);
+    });
+
+    it('warns if the server lacks the function', async () => {
+      server.run('ALTER FUNCTION pg_terminate_backend RENAME TO absent');
+      const session = await open('creds/on');
+      assert.match(await revoke(session), /may still be valid.*does not exist/);
+      await assert.rejects(connect(session.data));
+    });
+  });
