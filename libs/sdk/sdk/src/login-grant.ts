@@ -20,8 +20,12 @@ export interface LoginGrant {
   readonly parameters: TokenParameters;
   /** Set if all its logins have this alias. The name can be a credential, such as a role ID: never show it. */
   readonly alias?: AliasClaim | undefined;
-  /** The alias metadata that its logins record, which tells its tokens from others: `{ role: 'ci' }`. */
+  /** The alias metadata that its logins record: `{ role: 'ci' }`. */
   readonly aliasMetadata?: Readonly<Record<string, string>> | undefined;
+  /** The members of `LoginAuth.internal` that tell its tokens from others: `{ role: 'ci' }`. */
+  readonly internal?: Readonly<Record<string, string>> | undefined;
+  /** Set if all its logins, and no others, use this path within the mount: `login/ann`. */
+  readonly loginPath?: string | undefined;
   /** Coffer stores the credentials, so deleting `path` ends these logins. Otherwise a provider decides. */
   readonly hasCredentials?: boolean | undefined;
   /** What only the provider or a login can tell, as a sentence: `the members of this LDAP group are unknown`. */
@@ -34,14 +38,23 @@ export interface GrantSource<T> {
   readonly records: Pick<Collection<T>, 'prefix' | 'get'>;
   /** The API path before a record's name: `users/`. */
   readonly folder: string;
+  /** Both are needed where a record's key is not its name. */
+  readonly keyOf?: (name: string) => string;
+  readonly nameOf?: (key: string) => string;
 }
 
 /** What a record grants. `policies` defaults to those of `parameters`. */
 export type GrantDetails = Pick<LoginGrant, 'parameters'> & Partial<LoginGrant>;
 
 const PAGE = 500;
+const UNKNOWN = {
+  user: 'the provider decides whether this user can log in, and may add groups',
+  role: 'the provider decides who meets the bindings of this role',
+  group: 'the provider decides who is in this group',
+  config: 'the provider decides who can log in',
+};
 
-async function* recordNames(view: ReadableView, prefix: string): AsyncIterable<string> {
+async function* recordKeys(view: ReadableView, prefix: string): AsyncIterable<string> {
   for (let from = prefix; ;) {
     const keys = await view.keys({ from, to: `${prefix}\u{10ffff}`, limit: PAGE });
     yield* keys.map((key) => key.slice(prefix.length));
@@ -54,15 +67,43 @@ async function* recordNames(view: ReadableView, prefix: string): AsyncIterable<s
 export async function* storedGrants<T>(
   view: ReadableView,
   path: string | undefined,
-  { type, records, folder }: GrantSource<T>,
+  { type, records, folder, keyOf = String, nameOf = String }: GrantSource<T>,
   describe: (record: T, name: string) => GrantDetails | Promise<GrantDetails>,
 ): AsyncIterable<LoginGrant> {
   if (path?.startsWith(folder) === false) return;
-  for await (const name of path === undefined ? recordNames(view, records.prefix) : [path.slice(folder.length)]) {
+  for await (const key of path === undefined ? recordKeys(view, records.prefix) : [keyOf(path.slice(folder.length))]) {
     await loopShare();
-    const record = await records.get(view, name);
+    const record = await records.get(view, key);
     if (record === undefined) continue;
+    const name = nameOf(key);
     const details = await describe(record, name);
-    yield { type, name, path: folder + name, policies: details.parameters.policies, ...details };
+    const unknown = details.hasCredentials ? undefined : UNKNOWN[details.type ?? type];
+    yield { type, name, path: folder + name, policies: details.parameters.policies, unknown, ...details };
   }
 }
+
+/** `storedGrants` for the roles at `role/NAME`, whose logins have their name in `internal.role`. */
+export const roleGrants = <T extends Pick<LoginGrant, 'parameters'>>(
+  view: ReadableView,
+  path: string | undefined,
+  records: Collection<T>,
+  describe?: (role: T, name: string) => Partial<LoginGrant>,
+): AsyncIterable<LoginGrant> =>
+  storedGrants(view, path, { type: 'role', records, folder: 'role/' }, (role, name) => ({
+    parameters: role.parameters,
+    internal: { role: name },
+    ...describe?.(role, name),
+  }));
+
+/** What the configuration gives to every login. Nothing for a `path` that is not its own. */
+export function configGrants(path: string | undefined, details: GrantDetails): readonly LoginGrant[] {
+  const { policies } = details.parameters;
+  const grant: LoginGrant = { type: 'config', name: '', path: 'config', policies, unknown: UNKNOWN.config, ...details };
+  return path === undefined || path === grant.path ? [grant] : [];
+}
+
+/** For a user or group whose policies are added to those of the configuration. */
+export const mappedGrant = (parameters: TokenParameters, policies: readonly string[]): GrantDetails => ({
+  parameters,
+  policies: [...parameters.policies, ...policies],
+});

@@ -23,7 +23,7 @@ interface Match {
   readonly named?: MountGrant;
 }
 
-const DELETED_ROLES_MAX = 100_000;
+const ALIASES_MAX = 100_000;
 
 /** An entity's alias of this name, in any spelling that is the same to the auth method. */
 export function aliasOf(entity: StoredEntity, { entry, type }: LiveMount, name: string): StoredAlias | undefined {
@@ -48,26 +48,30 @@ function hasName({ router }: Deps, mount: LiveMount, grant: LoginGrant, name: st
   return router().route(mount.entry.namespace, path)?.relativePath === grant.path;
 }
 
+/** An AppRole's alias is named by its role ID, and an LDAP user's often by a DN. Their logins record the usual name. */
+async function ownersByMetadata({ barrier }: Deps, { entry }: LiveMount, name: string): Promise<StoredEntity[]> {
+  const key = hasSecretAliasNames(entry.accessor) ? 'role_name' : entry.type === 'ldap' && 'name';
+  if (!key || name === '') return [];
+  const ids = await entityAliases.someOfMount(barrier, entry.namespace.id, entry.accessor, ALIASES_MAX);
+  const isNamed = ({ mountAccessor, metadata }: StoredAlias): boolean =>
+    mountAccessor === entry.accessor && foldName(metadata?.[key] ?? '') === foldName(name);
+  return (await entitiesById(barrier, ids)).filter(({ aliases }) => aliases.some(isNamed));
+}
+
 async function* matchesIn(deps: Deps, mount: LiveMount, name: string, all: NamespaceGrants): AsyncIterable<Match> {
-  const { barrier } = deps;
-  const { accessor, namespace, path } = mount.entry;
+  const { accessor, path } = mount.entry;
   const own = all.grants.filter((each) => each.mount.accessor === accessor && hasName(deps, mount, each.grant, name));
+  const recorded = own[0]?.grant.type === 'role' ? [] : await ownersByMetadata(deps, mount, own[0]?.grant.name ?? name);
   for (const named of own) {
     const { grant } = named;
-    const entity = grant.alias && (await aliasOwner(barrier, mount, grant.alias.name));
-    yield { name: path + (name === grant.path ? name : grant.name), entity, named };
+    const entity = grant.alias && (await aliasOwner(deps.barrier, mount, grant.alias.name));
+    yield { name: path + (name === grant.path ? name : grant.name), entity: entity ?? recorded[0], named };
   }
-  if (!hasSecretAliasNames(accessor)) {
-    const entity = await aliasOwner(barrier, mount, name);
-    const alias = entity && aliasOf(entity, mount, name);
-    if (alias && !isRoleAlias({ ...alias, metadata: alias.metadata ?? {} })) yield { name: path + alias.name, entity };
-  } else if (own.length === 0) {
-    // The alias of a deleted role is named by its role ID, so only its metadata may be matched.
-    const ids = await entityAliases.someOfMount(barrier, namespace.id, accessor, DELETED_ROLES_MAX);
-    for (const entity of await entitiesById(barrier, ids))
-      if (entity.aliases.some((each) => each.mountAccessor === accessor && each.metadata?.role_name === foldName(name)))
-        yield { name: path + name, entity };
-  }
+  const owner = await aliasOwner(deps.barrier, mount, name);
+  const alias = owner && aliasOf(owner, mount, name);
+  if (alias && !isRoleAlias({ ...alias, metadata: alias.metadata ?? {} }))
+    yield { name: path + alias.name, entity: owner };
+  for (const entity of recorded) yield { name: path + name, entity };
 }
 
 async function* matches(deps: Deps, { namespace, path: name }: Located, all: NamespaceGrants): AsyncIterable<Match> {

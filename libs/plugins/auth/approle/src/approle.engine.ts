@@ -55,7 +55,8 @@ export class AppRoleMethod implements EngineType<AppRole> {
     const source = { type: 'role', records: roles, folder: 'role/' } as const;
     return storedGrants(view, path?.split('/', 2).join('/'), source, ({ name, roleId, parameters }) => {
       const metadata = { role_name: name };
-      return { parameters, alias: { name: roleId, metadata }, aliasMetadata: metadata, hasCredentials: true };
+      const alias = { name: roleId, metadata };
+      return { parameters, alias, aliasMetadata: metadata, internal: metadata, hasCredentials: true };
     });
   }
 

@@ -1,5 +1,13 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { accessListPaths } from './access-list.path.ts';
 import { AwsMount } from './aws-mount.ts';
@@ -16,6 +24,7 @@ import { rolePaths } from './roles.path.ts';
 import { makingKey, removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { stsRolePath, stsRolesPath } from './sts-roles.path.ts';
 import { tidyPaths } from './tidy.path.ts';
+import { DEFAULT_IDENTITY, identityConfig } from './identity-config.ts';
 
 /** Logs in users, roles and instances of AWS. */
 @AuthMethod()
@@ -80,5 +89,12 @@ export class AwsMethod implements EngineType<AwsMount> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+
+  async *loginGrants(_: AwsMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    const { iamAlias, ec2Alias } = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
+    yield* roleGrants(view, path, roles, ({ authType, id }) => ({
+      alias: (authType === 'iam' ? iamAlias : ec2Alias) === 'role_id' ? { name: id } : undefined,
+    }));
   }
 }

@@ -1,7 +1,15 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { badRequest, lostAccessRecord, requireSameBounds } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { badRequest, lostAccessRecord, requireSameBounds, roleGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
 import { AzureMount } from './azure-mount.ts';
@@ -61,5 +69,9 @@ export class AzureMethod implements EngineType<AzureMount> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+
+  loginGrants(_: AzureMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return roleGrants(view, path, roles);
   }
 }

@@ -1,5 +1,13 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { lostAccessRecord, storedGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
@@ -61,5 +69,11 @@ export class CertMethod implements EngineType<CertLogins> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return path === 'login' && typeof name === 'string' && (await entries.has(view, name)) ? name : undefined;
+  }
+
+  loginGrants(_: CertLogins, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    const source = { type: 'role', records: entries, folder: 'certs/' } as const;
+    const unknown = 'the holders of the certificates that this role trusts are unknown';
+    return storedGrants(view, path, source, ({ parameters }, name) => ({ parameters, internal: { name }, unknown }));
   }
 }

@@ -1,7 +1,15 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginGrant,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { GcpMount } from './gcp-mount.ts';
@@ -11,6 +19,7 @@ import { renew } from './renewal.ts';
 import { roles } from './role.ts';
 import { rolePaths } from './roles.path.ts';
 import { creatingKey, deletingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
+import { configOf } from './config.ts';
 
 /** Logs in service accounts and Compute Engine instances of Google Cloud. */
 @AuthMethod()
@@ -54,5 +63,12 @@ export class GcpMethod implements EngineType<GcpMount> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+
+  async *loginGrants(_: GcpMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    const { iamAlias, gceAlias } = await configOf(view);
+    yield* roleGrants(view, path, roles, ({ type, id }) => ({
+      alias: (type === 'iam' ? iamAlias === 'unique_id' : gceAlias === 'instance_id') ? undefined : { name: id },
+    }));
   }
 }

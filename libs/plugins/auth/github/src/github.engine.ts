@@ -13,7 +13,7 @@ import { configPath } from './config.path.ts';
 import { configOf } from './config.ts';
 import { Github } from './github.ts';
 import { loginPath } from './login.path.ts';
-import { mapPaths, policiesOf } from './map.path.ts';
+import { loginGrants, mapPaths, policiesOf } from './map.path.ts';
 
 /** Members of an organization log in with tokens of GitHub. */
 @AuthMethod()
@@ -23,6 +23,7 @@ export class GithubMethod implements EngineType<Github> {
     description: 'config names the organization. map/teams and map/users map its teams and members to policies.',
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'team/': lostAccessRecord('group') } };
+  readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, ...mapPaths, loginPath];
 

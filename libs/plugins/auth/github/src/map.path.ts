@@ -1,18 +1,23 @@
 import { groupKey } from '@coffer/outside-login';
 import {
+  NO_TOKEN_PARAMETERS,
   collection,
+  configGrants,
   definePath,
   field,
   foldName,
   listResponse,
+  mappedGrant,
   pageFields,
   pageOf,
   policyNames,
   returns,
   schema,
+  storedGrants,
 } from '@coffer/sdk';
-import type { Collection, ReadableView } from '@coffer/sdk';
+import type { Collection, LoginGrant, ReadableView } from '@coffer/sdk';
 import type { Github } from './github.ts';
+import { configs } from './config.ts';
 
 type Mapping = Collection<readonly string[]>;
 
@@ -112,4 +117,20 @@ export async function policiesOf(
   const byTeam = [...new Set([EVERYBODY, ...keys])].map((name) => teams.get(view, name));
   const byName = [...new Set([EVERYBODY, foldName(login)])].map((name) => users.get(view, name));
   return policyNames((await Promise.all([...byTeam, ...byName])).flatMap((found) => found ?? []));
+}
+
+/** See `EngineType.loginGrants`. */
+export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  const config = await configs.get(view);
+  const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;
+  const common = await policiesOf(view, EVERYBODY, []);
+  if (config) yield* configGrants(path, mappedGrant(parameters, common));
+  yield* storedGrants(view, path, { type: 'group', records: teams, folder: 'map/teams/', keyOf: foldName }, (own) =>
+    mappedGrant(parameters, [...common, ...own]),
+  );
+  const source = { type: 'user', records: users, folder: 'map/users/', keyOf: foldName } as const;
+  yield* storedGrants(view, path, source, (own, name) => ({
+    ...mappedGrant(parameters, [...common, ...own]),
+    ...(name === EVERYBODY ? { type: 'group' } : { alias: { name } }),
+  }));
 }

@@ -1,7 +1,8 @@
-import { RequestError, lostAccessRecord, requireSameBounds } from '@coffer/sdk';
+import { RequestError, lostAccessRecord, requireSameBounds, roleGrants } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
+  LoginGrant,
   LoginRenewal,
   LoginToRenew,
   MountContext,
@@ -78,5 +79,14 @@ export class JwtMethod implements EngineType<JwtMount> {
     if (path !== 'login') return undefined;
     const name = typeof role === 'string' && role !== '' ? role : (await configs.get(view))?.defaultRole;
     return name && (await roles.has(view, name)) ? name : undefined;
+  }
+
+  loginGrants(_: JwtMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return roleGrants(view, path, roles, ({ templatesPolicies }, role) => ({
+      aliasMetadata: { role },
+      ...(templatesPolicies && {
+        unknown: 'claims decide who can log in with this role, and fill in its policy names',
+      }),
+    }));
   }
 }

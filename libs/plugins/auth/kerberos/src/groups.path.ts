@@ -1,6 +1,18 @@
-import { collection, definePath, field, listPath, policyNames, returns } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import {
+  NO_TOKEN_PARAMETERS,
+  collection,
+  configGrants,
+  definePath,
+  field,
+  listPath,
+  mappedGrant,
+  policyNames,
+  returns,
+  storedGrants,
+} from '@coffer/sdk';
+import type { LoginGrant, ReadableView } from '@coffer/sdk';
 import type { Kerberos } from './kerberos.ts';
+import { peopleConfig } from './config.ts';
 
 /** What the members of a group of the directory get here, by the name that it has there. */
 const groups = collection<{ readonly policies: readonly string[] }>('group/');
@@ -50,3 +62,13 @@ export const groupPath = definePath('groups/:name+', {
     },
   },
 });
+
+/** See `EngineType.loginGrants`. */
+export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  const config = await peopleConfig.get(view);
+  const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;
+  if (config) yield* configGrants(path, { parameters, path: 'config/ldap' });
+  yield* storedGrants(view, path, { type: 'group', records: groups, folder: 'groups/' }, ({ policies }) =>
+    mappedGrant(parameters, policies),
+  );
+}

@@ -3,7 +3,7 @@ import type { EngineType, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { directoryConfigPath } from './directory-config.path.ts';
-import { groupPath, groupsPath } from './groups.path.ts';
+import { groupPath, groupsPath, loginGrants } from './groups.path.ts';
 import { Kerberos } from './kerberos.ts';
 import { loginPath } from './login.path.ts';
 
@@ -16,6 +16,7 @@ export class KerberosMethod implements EngineType<Kerberos> {
       'config holds the keytab of the service, and config/ldap the LDAP server that supplies groups. groups/ maps those groups to policies. Clients authenticate at login.',
   };
   readonly lostWrites = { records: { 'group/': lostAccessRecord('group') } };
+  readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];
 

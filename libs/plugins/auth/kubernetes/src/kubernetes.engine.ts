@@ -1,5 +1,13 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginAuth,
+  LoginGrant,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
 import type { Environment } from '@coffer/kubernetes-api';
@@ -45,5 +53,9 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+
+  loginGrants(_: Kubernetes, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return roleGrants(view, path, roles);
   }
 }

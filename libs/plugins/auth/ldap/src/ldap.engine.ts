@@ -17,7 +17,7 @@ import { CONFIG, configOf, configs } from './config.ts';
 import { groupPath, groupsPath } from './groups.path.ts';
 import { Ldap } from './ldap.ts';
 import { loginPath } from './login.path.ts';
-import { mappedTo } from './mappings.ts';
+import { loginGrants, mappedTo } from './mappings.ts';
 import { rootRotation, rotateRootPath, servicePassword } from './rotate-root.path.ts';
 import { userPath, usersPath } from './users.path.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -31,6 +31,7 @@ export class LdapMethod implements EngineType<Ldap> {
       'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
   readonly lostWrites = lostWrites;
+  readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];

@@ -1,6 +1,7 @@
+import { predictAliasName } from '@coffer/ldap-client';
 import type { SearchSettings } from '@coffer/ldap-client';
-import { collection, foldName, policyNames } from '@coffer/sdk';
-import type { Collection, ReadableView, RequestContext } from '@coffer/sdk';
+import { collection, configGrants, foldName, mappedGrant, policyNames, storedGrants } from '@coffer/sdk';
+import type { Collection, LoginGrant, ReadableView, RequestContext } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 
@@ -85,4 +86,24 @@ export async function mappedTo(
     policies: policyNames([...known.flatMap((group) => group?.policies ?? []), ...(user?.policies ?? [])]),
     groups: all,
   };
+}
+
+/** See `EngineType.loginGrants`. */
+export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  const config = await configOf(view);
+  const { parameters, search } = config;
+  const keys = { keyOf: (name: string): string => keyOf(name, search), nameOf };
+  yield* configGrants(path, { parameters });
+  yield* storedGrants(view, path, { type: 'group', records: groups, folder: 'groups/', ...keys }, ({ policies }) =>
+    mappedGrant(parameters, policies),
+  );
+  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (_user, name) => {
+    const aliasName = predictAliasName(config, name);
+    return {
+      ...mappedGrant(parameters, (await mappedTo(view, config, name, [])).policies),
+      alias: aliasName === undefined ? undefined : { name: aliasName, metadata: { name } },
+      aliasMetadata: { name },
+      internal: { username: name },
+    };
+  });
 }

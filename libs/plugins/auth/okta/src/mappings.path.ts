@@ -1,17 +1,22 @@
 import { groupKey } from '@coffer/outside-login';
 import {
+  NO_TOKEN_PARAMETERS,
   collection,
+  configGrants,
   definePath,
   field,
   foldName,
   listResponse,
+  mappedGrant,
   pageFields,
   pageOf,
   policyNames,
   returns,
+  storedGrants,
 } from '@coffer/sdk';
-import type { Collection, ReadableView } from '@coffer/sdk';
+import type { Collection, LoginGrant, ReadableView } from '@coffer/sdk';
 import type { Okta } from './okta.ts';
+import { configs } from './config.ts';
 
 interface User {
   /** Beside those of Okta. */
@@ -120,4 +125,19 @@ export async function mappedTo(view: ReadableView, name: string, found: readonly
   const known = await Promise.all([...new Set(keys)].map((key) => groups.get(view, keyOf(key))));
   const policies = known.flatMap((group) => group?.policies ?? []);
   return { groups: all, policies: policyNames([...policies, ...(user?.policies ?? [])]) };
+}
+
+/** See `EngineType.loginGrants`. */
+export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  const config = await configs.get(view);
+  const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;
+  const keys = { keyOf, nameOf: (key: string): string => key.replaceAll('%2F', '/') };
+  if (config) yield* configGrants(path, { parameters });
+  yield* storedGrants(view, path, { type: 'group', records: groups, folder: 'groups/', ...keys }, ({ policies }) =>
+    mappedGrant(parameters, policies),
+  );
+  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (_user, name) => ({
+    ...mappedGrant(parameters, (await mappedTo(view, name, [])).policies),
+    alias: { name },
+  }));
 }

@@ -13,7 +13,7 @@ import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configOf, serverOf } from './config.ts';
 import { loginPath } from './login.path.ts';
-import { mappedTo, mappingPaths } from './mappings.path.ts';
+import { loginGrants, mappedTo, mappingPaths } from './mappings.path.ts';
 import { Okta } from './okta.ts';
 import { verifyPath } from './verify.path.ts';
 
@@ -26,6 +26,7 @@ export class OktaMethod implements EngineType<Okta> {
       'config names the organization. groups/ maps Okta groups to policies, and users/ maps individual users.',
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'group/': lostAccessRecord('group') } };
+  readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, ...mappingPaths, loginPath, verifyPath];
   /** In place of Okta's address, in tests. */

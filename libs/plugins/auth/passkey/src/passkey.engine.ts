@@ -1,5 +1,13 @@
-import { badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import { badRequest, foldName, lostAccessRecord, storedGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginAuth,
+  LoginGrant,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { enrolmentPath } from './enrolment.path.ts';
@@ -56,5 +64,13 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
 
   aliasName(name: string): string {
     return foldName(name);
+  }
+
+  loginGrants(_: PasskeyMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return storedGrants(view, path, { type: 'user', records: users, folder: 'users/' }, ({ parameters }, name) => ({
+      parameters,
+      alias: { name },
+      hasCredentials: true,
+    }));
   }
 }

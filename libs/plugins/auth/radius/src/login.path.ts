@@ -1,6 +1,18 @@
 import { isNoPassword, userName } from '@coffer/outside-login';
-import { RequestError, badRequest, definePath, field, foldName, isAllowedFrom, returns } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import {
+  NO_TOKEN_PARAMETERS,
+  RequestError,
+  badRequest,
+  configGrants,
+  definePath,
+  field,
+  foldName,
+  isAllowedFrom,
+  mappedGrant,
+  returns,
+  storedGrants,
+} from '@coffer/sdk';
+import type { LoginGrant, ReadableView } from '@coffer/sdk';
 import { configs, serverOf } from './config.ts';
 import type { Config } from './config.ts';
 import { refusal } from './radius.ts';
@@ -53,3 +65,14 @@ export const loginPath = definePath('login/:urlusername*', {
     },
   },
 });
+
+/** See `EngineType.loginGrants`. */
+export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  const config = await configs.get(view);
+  const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;
+  if (config) yield* configGrants(path, mappedGrant(parameters, config.unregisteredUserPolicies));
+  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/' }, ({ policies }, name) => ({
+    ...mappedGrant(parameters, policies),
+    alias: { name },
+  }));
+}

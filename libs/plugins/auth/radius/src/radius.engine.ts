@@ -12,7 +12,7 @@ import type {
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configs, serverOf } from './config.ts';
-import { loginPath, policiesOf } from './login.path.ts';
+import { loginGrants, loginPath, policiesOf } from './login.path.ts';
 import { Radius } from './radius.ts';
 import { userPath, usersPath } from './users.path.ts';
 
@@ -25,6 +25,7 @@ export class RadiusMethod implements EngineType<Radius> {
       'config names the RADIUS server. users/ maps users to policies, and all other users get unregistered_user_policies. Clients authenticate at login/<name>.',
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user') } };
+  readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, usersPath, userPath, loginPath];
 

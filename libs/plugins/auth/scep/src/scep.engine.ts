@@ -1,5 +1,5 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, JsonObject, MountContext } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import type { EngineType, JsonObject, LoginGrant, MountContext, ReadableView } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
@@ -21,5 +21,14 @@ export class ScepMethod implements EngineType<MountContext> {
 
   async loginRole({ view }: MountContext, { name }: JsonObject): Promise<string | undefined> {
     return typeof name === 'string' && name !== '' && (await roles.has(view, name)) ? name : undefined;
+  }
+
+  loginGrants(_: MountContext, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return roleGrants(view, path, roles, ({ parameters }, name) => ({
+      parameters: { ...parameters, type: 'batch' },
+      alias: { name },
+      internal: undefined,
+      hasCredentials: true,
+    }));
   }
 }

@@ -1,6 +1,14 @@
 import type { SpiffeId } from '@coffer/jwt-keys';
-import { badRequest, lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { badRequest, lostAccessRecord, roleGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginAuth,
+  LoginGrant,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configOf } from './config.ts';
@@ -56,5 +64,9 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     view: ReadableView,
   ): Promise<string | undefined> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+
+  loginGrants(_: SpiffeMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    return roleGrants(view, path, roles, (role, name) => ({ aliasMetadata: { ...role.aliasMetadata, role: name } }));
   }
 }

@@ -55,6 +55,7 @@ export class UserpassMethod implements EngineType<null> {
     return storedGrants(view, path?.split('/', 2).join('/'), source, ({ parameters }, name) => ({
       parameters,
       alias: { name },
+      loginPath: `login/${name}`,
       hasCredentials: true,
     }));
   }

@@ -88,3 +88,11 @@ export async function dnByPrincipalName({ config, directory, name }: Inquiry): P
   if (found.length > 1) throw badRequest('LDAP search for user not unique');
   return found[0]?.dn;
 }
+
+/** The alias name of a user's logins. Undefined if the user is searched by another attribute than the alias has. */
+export function predictAliasName(config: PeopleConfig, name: string): string | undefined {
+  const { search } = config;
+  if (search.username_as_alias) return name;
+  if (!isSearched(config)) return composedName(search, name);
+  return search.upndomain === '' && (search.userfilter || USER_FILTER) === USER_FILTER ? name : undefined;
+}

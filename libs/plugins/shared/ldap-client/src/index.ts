@@ -27,6 +27,7 @@ export {
   findUser,
   hasServiceUser,
   isSearched,
+  predictAliasName,
   refusesUser,
 } from './find-user.ts';
 export { groupsOf } from './directory-groups.ts';

@@ -25,6 +25,7 @@ import type { ManualClock } from '../../store/manual-clock.ts';
 import { EngineNode, TEST_EVENTS, copiedHome, engineHome, servingType } from './engine-node.ts';
 import type { EngineOptions } from './engine-node.ts';
 import { served } from './served-request.ts';
+import { requireListedGrant } from './listed-grant.ts';
 
 export type { EngineOptions } from './engine-node.ts';
 
@@ -183,6 +184,7 @@ export class OpenEngine {
       if (operation === 'update' && match.path.exists) await match.path.exists(this.#engine, typed.values, context);
       return declared.handler(this.#engine, typed.values, context);
     });
+    if (answer?.login) await requireListedGrant(this.type, this.#engine, this.mount.view, answer.login);
     return withAllowedHeaders(this.#live, answer, match.path);
   }
 
