@@ -298,6 +298,7 @@ tasks:
       - libs/integrations
       - libs/plugins/auth/github
       - libs/plugins/auth/kubernetes
+  specs/access-review: { tier: core, seconds: 15, specs: [apps/server/src/access/access-review.spec.ts] }
   specs/corrupt-records: { tier: rotating, seconds: 12, specs: [apps/server/src/corrupt-records.spec.ts] }
   specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
   specs/services:

@@ -40,3 +40,4 @@ export * from './sync.ts';
 export * from './dependents.ts';
 export type * from './conditions.ts';
 export type * from './clients.ts';
+export type * from './access-review.ts';

@@ -1,3 +1,4 @@
+import type { SimulatedIdentity, TokenRoles } from './access-review.ts';
 import type { AuditUsage } from './audit-usage.ts';
 import type { AuditBroker, AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorization.ts';
@@ -29,7 +30,7 @@ export interface KnownParts {
   readonly router: RoutingTable;
   readonly events: EventSender & OwnedObjects;
   readonly externalPlugins: ExternalPlugins;
-  readonly identity: Identity;
+  readonly identity: { simulated(): SimulatedIdentity } & Identity;
   readonly managedKeys: ManagedKeyRegistry;
   readonly mfa: SecondFactor & StepUpMfa;
   readonly namespaces: NamespaceTree;
@@ -41,6 +42,6 @@ export interface KnownParts {
   readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases & SessionTermination;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
-  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer;
+  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer & TokenRoles;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

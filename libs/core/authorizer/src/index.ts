@@ -17,3 +17,4 @@ export * from './token-likeness.ts';
 export * from './unknown-policies.ts';
 export * from './writer.ts';
 export { isRoleAlias, publicAliasNames } from './alias-names.ts';
+export * from './token-type.ts';

@@ -14,6 +14,7 @@ import type {
   Router,
   SecondFactor,
   ShownBy,
+  SimulatedIdentity,
   TokenEntry,
   TokenIdentity,
   TokenLineage,
@@ -53,6 +54,7 @@ import type { IndexReader, ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { formerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
+import { simulatedIdentity } from './simulated-identity.ts';
 import { Sweeper } from './sweeper.ts';
 import { upgradeEntities } from './upgrade-entities.ts';
 import type { Membership } from './group/membership.ts';
@@ -186,7 +188,7 @@ export class IdentityService implements Identity {
       // A new entity for a user's former name would escape that user's MFA enforcements and deactivation.
       const former = await formerOwner(tx, namespace.id, login);
       if (former) return { id: former.id, disabled: true };
-      const user = await this.#userWithoutAlias(tx, mountAccessor, claim.name, namespace);
+      const user = await this.userWithoutAlias(tx, mountAccessor, claim.name, namespace);
       if (user?.disabled) return { id: user.id, disabled: true };
       const entity = user ?? this.newEntity(namespace);
       const more = { metadata, ...(customMetadata && { customMetadata }) };
@@ -201,8 +203,8 @@ export class IdentityService implements Identity {
   }
 
   /** A user of a directory whose auth method was named, or replaced, after the directory brought the user. */
-  async #userWithoutAlias(
-    tx: Transaction,
+  async userWithoutAlias(
+    tx: IndexReader,
     mountAccessor: string,
     name: string,
     { id: namespaceId }: NamespaceRef,
@@ -357,14 +359,14 @@ export class IdentityService implements Identity {
     return whenReady(this.#entity(entityId), (entity) => {
       if (entity && !noIdentityPolicies && entity.namespaceId === namespace.id) {
         const [known, membership] = [this.#resolved.get(entity), this.#memberships.of(entity)];
-        return known?.membership === membership ? known.entity : this.#resolveAnew(entity, membership);
+        return known?.membership === membership ? known.entity : this.resolveAnew(entity, membership);
       }
       const isDisabled = entity?.disabled ?? entityId !== '';
       return { id: entity?.id ?? entityId, isDisabled, policies: [], descendantPolicies: [] };
     });
   }
 
-  async #resolveAnew(stored: StoredEntity, pending: MaybePromise<Membership>): Promise<ResolvedEntity> {
+  async resolveAnew(stored: StoredEntity, pending: MaybePromise<Membership>): Promise<ResolvedEntity> {
     const membership = await pending;
     const below =
       stored.groupIds.length === 0 ? [] : await descendantMemberships(this.#deps.namespaces, membership, stored);
@@ -377,6 +379,10 @@ export class IdentityService implements Identity {
     };
     this.#resolved.set(stored, { membership, entity });
     return entity;
+  }
+
+  simulated(): SimulatedIdentity {
+    return simulatedIdentity(this);
   }
 
   async isAgentCeiling({ id }: NamespaceRef, policy: string): Promise<boolean> {

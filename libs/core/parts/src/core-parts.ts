@@ -12,6 +12,7 @@ import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
 import { externalPlugins } from '@coffer/core-plugins';
 import {
+  accessReview,
   authorizer,
   capabilities,
   evaluations,
@@ -34,6 +35,7 @@ import { controlGroups, wrapping } from '@coffer/core-wrapping';
  * those that it needs.
  */
 export const CORE_PARTS = [
+  accessReview,
   activity,
   audit,
   auditSearch,

@@ -59,8 +59,12 @@ export class JointAcl implements Acl {
     return usable(this, namespace, path, common);
   }
 
+  get parts(): readonly Acl[] {
+    return [this.own, ...this.#limits, ...this.#creators.map(({ acl }) => acl)];
+  }
+
   conditions(): ReturnType<Acl['conditions']> {
-    return [this.own, ...this.#limits, ...this.#creators.map(({ acl }) => acl)].flatMap((acl) => acl.conditions());
+    return this.parts.flatMap((acl) => acl.conditions());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {

@@ -5,6 +5,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decidedIn, denyApproval, restrictedBy, usable } from './combine.ts';
 import { CompiledAcl } from './compiled-acl.ts';
+import type { AppliedPolicy } from './compiled-acl.ts';
 import { JointAcl } from './joint-acl.ts';
 import { isFinal } from './rule-decision.ts';
 
@@ -97,8 +98,12 @@ export class LayeredAcl implements Acl {
     return usable(this, namespace, asked, granted);
   }
 
+  get parts(): readonly Acl[] {
+    return [this.#home, ...this.#below.values()].map(({ acl }) => acl);
+  }
+
   conditions(): ReturnType<Acl['conditions']> {
-    return [this.#home, ...this.#below.values()].flatMap(({ acl }) => acl.conditions());
+    return this.parts.flatMap((acl) => acl.conditions());
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
@@ -132,6 +137,12 @@ export class LayeredAcl implements Acl {
 
 const decideBy = ({ acl, source }: Layer, access: Access): Decision =>
   source ? decidedIn(acl.decide(access), source.namespace) : acl.decide(access);
+
+/** All policies that bear on a token's decisions, its own first. */
+export function policiesIn(acl: Acl): readonly AppliedPolicy[] {
+  if (acl instanceof JointAcl || acl instanceof LayeredAcl) return acl.parts.flatMap(policiesIn);
+  return acl instanceof CompiledAcl ? acl.policies : [];
+}
 
 /** The token's own rules that explain a decision; undefined for a root token and for a disabled entity. */
 export function decidingLayer(whole: Acl, access: Access): Layer | undefined {

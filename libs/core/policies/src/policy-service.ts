@@ -106,7 +106,7 @@ export interface PolicyWrite {
 export class PolicyService implements PolicyStore {
   readonly #deps: PolicyServiceDeps;
   /** By the whole list of what went in, which a change of any of it makes another. */
-  readonly #sets = new BoundedCache<string, PolicySet>(COMPILED_BYTES_MAX, (set) => set.bytes);
+  readonly #sets: BoundedCache<string, PolicySet>;
   /**
    * By a token's list of policies, so that a request need not load each of them. Such lists are immutable, and so are
    * those of entities: a change of the token, the entity or a group makes another list. Any change of a policy empties
@@ -120,7 +120,8 @@ export class PolicyService implements PolicyStore {
   readonly #tokenRules = new TokenRules();
   readonly #unsubscribe: () => void;
 
-  constructor(deps: PolicyServiceDeps) {
+  constructor(deps: PolicyServiceDeps, compiledBytesMax = COMPILED_BYTES_MAX) {
+    this.#sets = new BoundedCache(compiledBytesMax, (set) => set.bytes);
     this.#deps = deps;
     this.#unsubscribe = deps.backend.subscribe((batch) => this.#applied(batch));
   }
@@ -442,6 +443,11 @@ export class PolicyService implements PolicyStore {
         const acl = (await this.#compile(namespace, loaded, holder)).at(address);
         return now instanceof LayeredAcl ? now.replacing(namespace, acl) : acl;
       });
+  }
+
+  /** As they are written. None for a policy that is missing or has expired. */
+  async rulesOf(namespace: NamespaceRef, name: string): Promise<LoadedPolicy['parsed']['rules']> {
+    return (await this.#load(namespace.id, name))?.parsed.rules ?? [];
   }
 
   async silentRules(entry: TokenEntry, namespace = entry.namespace): Promise<readonly SilentRule[]> {

@@ -16,7 +16,11 @@ export function canonical<A extends Access>(access: A, router: Pick<Router, 'rou
 }
 
 /** The access decision. A condition that the token cannot meet denies. */
-export async function predict(principal: Principal, access: Access, mfa: () => StepUpMfa): Promise<Decision> {
+export async function predict(
+  principal: Principal,
+  access: Access,
+  mfa: () => Pick<StepUpMfa, 'obstacleTo'>,
+): Promise<Decision> {
   const decision = decide(principal, { ...access, wrapTtlSeconds: access.wrapTtlSeconds || undefined });
   if (decision.effect !== 'conditional') return decision;
   const { entityId, namespace, type } = principal.token;

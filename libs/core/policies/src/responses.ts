@@ -71,6 +71,12 @@ export const trialResponse = returns.data({
     tokens: schema.int('Number of its tokens.'),
     changes: schema.array('Its changes.', changeShape),
   }),
+  idle: schema
+    .array('Users and roles without a service token whose next login changes. Absent before 0.6.0.', {
+      name: schema.string('MOUNT/NAME.'),
+      changes: schema.array('Its changes.', changeShape),
+    })
+    .optional(),
   tokens: schema.int('Number of tokens with the policy.'),
   complete: schema.bool('Whether all tokens were examined.'),
   unknown: schema.strings('Effects that could not be evaluated. Absent before 0.5.0.').optional(),

@@ -1,6 +1,7 @@
 import { loginName } from '@coffer/kernel';
 import { RequestError, badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, TokenAuth } from '@coffer/sdk';
+import { loginTokenType } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type {
   Identity,
@@ -19,7 +20,6 @@ import type { Clock } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { authOf, issuanceWarning } from './token-auth.ts';
 import { loginMetadata } from './login-metadata.ts';
-import { loginTokenType } from './token-type.ts';
 
 interface LoginDeps {
   readonly clock: Clock;

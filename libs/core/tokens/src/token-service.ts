@@ -1,6 +1,6 @@
 import { Secret, assert, confirmedMs, trustedMs, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { changedBelow, idIn, mayWriteRows } from '@coffer/core-records';
+import { changedBelow, idIn, mayWriteRows, ReadOnlyMountView } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import { timed } from '@coffer/metrics';
 import type {
@@ -25,6 +25,7 @@ import type {
   TokenLease,
   TokenLineage,
   TokenRenewer,
+  TokenRoleGrant,
   TokenStore,
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
@@ -39,6 +40,7 @@ import { BatchRevocations } from './batch-revocations.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
 import type { BatchRecord } from './batch-tokens.ts';
 import { countCreation } from './count-creation.ts';
+import { roleGrants } from './engine/role-grants.ts';
 import { findCreators } from './creators.ts';
 import { periodicTtlOf } from './engine/renewal-terms.ts';
 import { Lineage } from './lineage.ts';
@@ -539,6 +541,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
       const entry = await this.bySaltedId(saltedId);
       if (entry) yield entry;
     }
+  }
+
+  async *roleGrants(namespace: NamespaceRef): AsyncIterable<TokenRoleGrant> {
+    const mount = this.#deps.router().mount(namespace, 'auth/token/');
+    if (mount) yield* roleGrants(new ReadOnlyMountView(this.#deps.backend, mount.storagePrefix));
   }
 
   /** The valid root tokens. There is no index of them. @throws if there are too many tokens to read in time */

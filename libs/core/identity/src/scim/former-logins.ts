@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Transaction } from '@coffer/storage';
 import { entityOfToken } from '../entities.ts';
 import { NamedRecords } from '../named-records.ts';
+import type { ParsedReader } from '../reader.ts';
 import type { StoredAlias, StoredEntity } from '../records.ts';
 
 /** `name` is in the auth method's spelling. */
@@ -45,4 +46,10 @@ export async function formerOwner(
   if (entity) return entity;
   formerLogins.delete(tx, namespaceId, recordName(login));
   return undefined;
+}
+
+/** Whether `formerOwner` would find one. */
+export async function isFormerLogin(reader: ParsedReader, namespaceId: string, login: Login): Promise<boolean> {
+  const id = await formerLogins.get(reader, namespaceId, recordName(login));
+  return id !== undefined && (await entityOfToken(reader, id)) !== undefined;
 }

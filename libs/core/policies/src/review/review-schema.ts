@@ -29,7 +29,7 @@ const CLIENT = {
   login: schema.string('How it authenticates, or for whom an agent acts; empty if the name says it.'),
   token_policies: schema.strings('Policies of its tokens, without those of the entity and its groups.'),
   tokens: schema.int('Number of its valid service tokens.'),
-  last_used: schema.string('When one of these tokens was last used, on any path (RFC 3339).').optional(),
+  last_used: schema.string('Last use of one of these tokens on any path (RFC 3339). It can lag by minutes.').optional(),
 };
 
 const CONDITION = {

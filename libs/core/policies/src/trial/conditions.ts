@@ -43,11 +43,11 @@ function input<T>(read: (rule: Permission) => T | undefined, capabilities?: read
   };
 }
 
-const granting = ({ sources = [] }: Permission, capability: Capability): readonly PathRule[] =>
+export const granting = ({ sources = [] }: Permission, capability: Capability): readonly PathRule[] =>
   sources.filter((rule) => (rule.elsewhere ?? rule.capabilities).has(capability));
 
 /** Nothing if one of them never expires. */
-function lastExpiration(rules: readonly PathRule[]): readonly number[] {
+export function lastExpiration(rules: readonly PathRule[]): readonly number[] {
   const ms = rules.reduce((last, { expiresMs = Infinity }) => Math.max(last, expiresMs), -Infinity);
   return Number.isFinite(ms) ? [ms] : [];
 }
@@ -67,7 +67,7 @@ const isWithin = (a: Parameters, b: Parameters): boolean =>
     return !inner || (outer && (outer.length === 0 || (inner.length > 0 && isSubset(inner, outer))));
   });
 
-const WITH_PARAMETERS: readonly Capability[] = ['read', 'create', 'update', 'patch'];
+export const WITH_PARAMETERS: readonly Capability[] = ['read', 'create', 'update', 'patch'];
 /** Longer lists of blocks or event types are compared as text: comparing each pair would block the event loop. */
 const PAIRS_MAX = 2500;
 

@@ -9,7 +9,11 @@ import type { Place } from './compare.ts';
 const ANY = '~any~';
 /** For a trailing `*`: so many segments that no rule with `+` takes its place. */
 const ANY_BELOW = Array<string>(8).fill(ANY).join('/');
-const ROLE_ID = '~role-id~';
+export const ROLE_ID = '~role-id~';
+
+/** A path that a pattern matches, and no narrower rule. */
+export const samplePath = (pattern: string): string =>
+  pattern.replace(/(?<=^|\/)\+(?=\/|\*?$)/g, ANY).replace(/\*$/, ANY_BELOW);
 
 const keyOf = (rule: PathRule): string =>
   JSON.stringify({ ...rule, line: 0 }, (_, value: unknown) =>
@@ -64,7 +68,7 @@ export class PolicyEdit {
         const [filled = rule] = fillTemplates([rule], values, allowed);
         if (filled.path.includes(ROLE_ID))
           this.unknown.add('A template uses a role ID. Its effect on that role was not evaluated.');
-        const path = filled.path.replace(/(?<=^|\/)\+(?=\/|\*?$)/g, ANY).replace(/\*$/, ANY_BELOW);
+        const path = samplePath(filled.path);
         places.set(`${rule.path}\n${path}`, { name: rule.path, path, isEdited: this.editedPaths.has(rule.path) });
       }
     return [...places.values()];

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { idleLogins } from './idle-logins.ts';
 import { policyTrialPaths } from './policy-trial.path.ts';
 import { PolicyTrial } from './policy-trial.ts';
 
@@ -6,6 +7,7 @@ import { PolicyTrial } from './policy-trial.ts';
 export const policyTrials = definePart({
   name: 'policyTrials',
   needs: ['tokens', 'policies', 'identity', 'router', 'namespaces'],
-  create: (deps) => new PolicyTrial(deps),
+  uses: ['clients'],
+  create: (deps) => new PolicyTrial({ ...deps, idleLogins: (search) => idleLogins(deps, search) }),
   paths: policyTrialPaths,
 });

@@ -71,6 +71,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
       policyTrialPaths,
       () =>
         new PolicyTrial({
+          idleLogins: () => Promise.resolve([]),
           policies,
           tokens: { all, creatorsOf: () => [] },
           identity,

@@ -18,6 +18,7 @@ import { newPolicy } from '../loaded-policy.ts';
 import type { PathRule } from '../rule.ts';
 import { compare } from './compare.ts';
 import type { Change, Place } from './compare.ts';
+import type { IdleLogin, IdleSearch } from './idle-logins.ts';
 import { lintPolicy } from './lint-rules.ts';
 import type { Finding } from './lint-rules.ts';
 import { PolicyEdit } from './policy-edit.ts';
@@ -27,6 +28,7 @@ export interface PolicyTrialDeps {
   readonly tokens: Pick<TokenStore, 'all' | 'creatorsOf'>;
   readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'isAgentCeiling' | 'memberNamespaces'>;
   readonly namespaces: Pick<NamespaceTree, 'below'>;
+  readonly idleLogins: (search: IdleSearch) => Promise<readonly IdleLogin[]>;
   readonly router: NameRouter;
   readonly clock: Clock;
 }
@@ -57,6 +59,7 @@ export interface TrialResult {
   readonly changes: readonly Change[];
   /** Those for whom something changes. */
   readonly holders: readonly Holder[];
+  readonly idle: readonly IdleLogin[];
   /** How many tokens have the policy. */
   readonly tokens: number;
   /** Whether all tokens were looked at. */
@@ -145,7 +148,12 @@ export class PolicyTrial {
         address,
       );
     const { changes } = await compareFor(alone(edit.before), alone(edit.after), [undefined]);
-    return { findings, changes, ...(await this.#holders(proposal, edit, changesFor)), unknown: [...edit.unknown] };
+    const live = await this.#holders(proposal, edit, changesFor);
+    const compareIdle: IdleSearch['compare'] = async (now, then, entity) =>
+      looked > PLACES_MAX ? undefined : (await compareFor(now, then, [entity])).changes;
+    const search = { ...proposal, author, unknown: edit.unknown, compare: compareIdle };
+    const idle = live.complete ? await this.#deps.idleLogins(search) : [];
+    return { findings, changes, ...live, idle, unknown: [...edit.unknown] };
   }
 
   /** Their IDs. A token's view of its entity has the metadata of its own login only, so this reads the stored one. */

@@ -1,0 +1,119 @@
+import { assert, loopShare } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { ANY_TEXT } from '../reach.ts';
+import { ROLE_ID } from '../trial/policy-edit.ts';
+import type { ClientAccess } from './client-access.ts';
+import type { Client } from './client.ts';
+import { Escalations } from './escalations.ts';
+import { delegated, grantPath } from './inventory.ts';
+import type { Inventory } from './inventory.ts';
+import { PolicyFilter } from './policy-filter.ts';
+import type { ReportBuilder } from './report-builder.ts';
+import { addEscalations, addRows } from './review-client.ts';
+import type { OfReport } from './review-schema.ts';
+import { askedTargets, mayReview, requireReview } from './review-scope.ts';
+import { targetAt } from './targets.ts';
+import type { Target } from './targets.ts';
+
+interface Found {
+  readonly name: string;
+  readonly entityId: string;
+  readonly inventory: Inventory;
+  readonly clients: readonly Client[];
+}
+
+function clientsOfEntity({ clients, delegations }: Inventory, entityId: string): readonly Client[] {
+  const pairs = [...delegations.values()].flatMap(({ agents, subjects }) =>
+    agents.flatMap((agent) =>
+      subjects
+        .filter((subject) => (agent.entityId === entityId) !== (subject.entityId === entityId))
+        .map((subject) => delegated(agent, subject)),
+    ),
+  );
+  return [...clients.filter((client) => client.entityId === entityId), ...pairs];
+}
+
+/** Groups, agents, tokens and token roles are no people or logins, so `Clients.find` does not know their names. */
+async function find(report: ReportBuilder, sent: string): Promise<Found> {
+  const { principal, request } = report.caller;
+  assert(principal !== undefined, 'a path that needs sudo has a caller');
+  const own = await report.inventory(request.namespace);
+  const others = own.clients.filter(
+    ({ type, name, objects }) =>
+      name === sent && (['group', 'token', 'agent'].includes(type) || objects.includes(`auth/${name}`)),
+  );
+  const agentId = others.find(({ type }) => type === 'agent')?.entityId;
+  if (others.length > 0)
+    return {
+      name: sent,
+      entityId: agentId ?? '',
+      inventory: own,
+      clients: agentId ? clientsOfEntity(own, agentId) : others,
+    };
+  const { name, namespace, entityId, grants } = await report.deps.clients().find(principal, request.namespace, sent);
+  requireReview(report, namespace);
+  const inventory = namespace.id === request.namespace.id ? own : await report.inventory(namespace);
+  if (entityId) {
+    const hasRoleId = (await report.simulation.identity.entityOf({ entityId }, namespace))?.name === ROLE_ID;
+    const shown = hasRoleId ? name.replace(/(?<=(^|\/)entity\/).*/s, entityId) : name;
+    return { name: shown, entityId, inventory, clients: clientsOfEntity(inventory, entityId) };
+  }
+  const paths = grants.map(grantPath);
+  const logins = inventory.clients.filter(({ objects: [path = ''] }) => paths.includes(path));
+  const tokens = inventory.clients.filter(({ origin }) => logins.some((login) => login.name === origin));
+  return { name, entityId: '', inventory, clients: [...logins, ...tokens] };
+}
+
+/** The path of each rule in force. Between two of them, the one with priority applies, as in a policy. */
+async function patternsOf(report: ReportBuilder, access: ClientAccess): Promise<readonly Target[]> {
+  const { namespaces, mounts, router } = report.deps;
+  const patterns = new Set(access.isRoot ? ['*'] : []);
+  for (const { rules, namespacePath } of access.policies.filter((policy) => report.showsPolicy(policy)))
+    for (const { path, reach, expiresMs = Infinity } of rules)
+      if (expiresMs > report.caller.nowMs) patterns.add(namespacePath + (reach?.replaceAll(ANY_TEXT, '+') ?? path));
+  if (access.client.token.limits?.length || access.principal.entity.descendantPolicies.length > 0)
+    report.unknown.add('Where patterns of a ceiling or of several namespaces overlap, ask for the exact path.');
+  const targets: Target[] = [];
+  for (const pattern of [...patterns].sort()) {
+    await loopShare();
+    if (pattern.includes(ROLE_ID))
+      report.unknown.add(`${ROLE_ID} stands for a role ID, which other rules can name too.`);
+    const located = await namespaces.resolve('', pattern);
+    await mounts().awaken(located.namespace);
+    targets.push(targetAt(router, located));
+  }
+  return targets;
+}
+
+/** What a client can reach, by each of its ways to authenticate. */
+export async function accessOf(report: ReportBuilder, sent: string, path: string | undefined): Promise<OfReport> {
+  const asked = path ? await askedTargets(report, path) : undefined;
+  const { name, entityId, inventory, clients } = await find(report, sent);
+  const shown = clients.filter((client) => report.showsClient(client));
+  if (shown.length === 0 && clients.length > 0) throw new RequestError('permission-denied');
+  const reached = new Map<string, NamespaceRef>([[inventory.namespace.id, inventory.namespace]]);
+  const targetsFor = async (access: ClientAccess): Promise<readonly Target[]> => {
+    const targets = asked ?? (await patternsOf(report, access));
+    for (const { namespace } of targets) reached.set(namespace.id, namespace);
+    return targets;
+  };
+  for (const client of shown) await addRows(report, client, targetsFor, true);
+  const homes = [...reached.values()].filter((namespace) => mayReview(report, namespace));
+  const escalations = new Escalations(report.deps.router, homes, report.unknown);
+  const own = new Set(clients);
+  for (const other of inventory.clients) {
+    await loopShare();
+    if (!own.has(other) && report.showsClient(other)) escalations.add(other);
+  }
+  const filter = new PolicyFilter(report, escalations, asked);
+  const logins: OfReport['logins'][number][] = [];
+  for (const client of shown) {
+    const access = await report.accessOf(client);
+    logins.push({ ...(await report.fieldsOf(client)), identity_policies: access.principal.entity.policies });
+    if ((await filter.of(client)).mayEscalate)
+      await addEscalations(report, escalations, access, await targetsFor(access));
+  }
+  const disabled = entityId !== '' && (await report.deps.identity.isBarred(entityId));
+  return { name, entity_id: entityId, disabled, logins, ...report.finish() };
+}

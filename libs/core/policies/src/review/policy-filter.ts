@@ -1,0 +1,65 @@
+import { loopShare } from '@coffer/kernel';
+import { foldName } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { isTemplated } from '../templates.ts';
+import type { Client } from './client.ts';
+import type { Escalations } from './escalations.ts';
+import type { ReportBuilder } from './report-builder.ts';
+import { literalStart } from './targets.ts';
+import type { Target } from './targets.ts';
+
+interface Relevance {
+  /** A rule may match one of the report's paths. */
+  readonly mayMatch: boolean;
+  readonly mayEscalate: boolean;
+}
+
+/** Spares the decision for clients whose policies cannot matter, and notes templates that only a login fills. */
+export class PolicyFilter {
+  readonly #report: ReportBuilder;
+  readonly #escalations: Escalations;
+  readonly #paths: readonly string[] | undefined;
+  readonly #known = new Map<string, Relevance & { readonly templates: string }>();
+
+  /** @param targets undefined for all paths */
+  constructor(report: ReportBuilder, escalations: Escalations, targets: readonly Target[] | undefined) {
+    this.#report = report;
+    this.#escalations = escalations;
+    this.#paths = targets?.map(({ namespace, path }) => foldName(`${namespace.path}${path}/`));
+  }
+
+  async of({ type, token, entityId, alternatives = [] }: Client): Promise<Relevance> {
+    await loopShare();
+    const entity = await this.#report.simulation.identity.resolve(token);
+    const home = { ...token, policies: [...token.policies, ...entity.policies, ...alternatives.flat()] };
+    const found = { mayMatch: home.policies.includes('root'), mayEscalate: false };
+    const open = type === 'user' || entityId ? /\.aliases\.[^.]+\.metadata\./ : /\.aliases\./;
+    for (const { namespace, policies } of [home, ...entity.descendantPolicies])
+      for (const name of policies) {
+        const key = `${namespace.id}/${name}`;
+        const policy = this.#known.get(key) ?? (await this.#read(namespace, name));
+        this.#known.set(key, policy);
+        found.mayMatch ||= policy.mayMatch;
+        found.mayEscalate ||= policy.mayEscalate;
+        if (type !== 'token' && open.test(policy.templates))
+          this.#report.unknown.add(
+            `The policy "${namespace.path}${name}" has a template that each login fills: new logins can differ.`,
+          );
+      }
+    return found;
+  }
+
+  async #read(namespace: NamespaceRef, name: string): Promise<Relevance & { readonly templates: string }> {
+    await loopShare();
+    const rules = await this.#report.simulation.policies.rulesOf(namespace, name);
+    const matching = rules.filter(({ path }) => {
+      const start = literalStart(namespace.path + path);
+      return this.#paths?.some((one) => one.startsWith(start)) ?? true;
+    });
+    const mayEscalate = rules.some(
+      (rule) => this.#escalations.candidates(rule, namespace.path + rule.path.replace(/\{\{.*/s, '*')).length > 0,
+    );
+    const templates = matching.filter(isTemplated).map(({ path }) => path);
+    return { mayMatch: matching.length > 0, mayEscalate, templates: templates.join() };
+  }
+}

@@ -1,0 +1,83 @@
+/* What both reports ask about each client. */
+import { loopShare } from '@coffer/kernel';
+import type { ClientAccess, Granted } from './client-access.ts';
+import type { Client } from './client.ts';
+import type { Escalations } from './escalations.ts';
+import type { ReportBuilder } from './report-builder.ts';
+import { targetAt } from './targets.ts';
+import type { Target } from './targets.ts';
+
+/** Whether a second token has a capability that the first lacks, or has it under fewer conditions. */
+const adds = (first: readonly Granted[], second: readonly Granted[]): boolean =>
+  second.some((b) => !first.some((a) => a.capability === b.capability && a.conditions.length <= b.conditions.length));
+
+/**
+ * @param showsDenials whether a path without any capability gets a row
+ * @returns whether the client has access
+ */
+export async function addRows(
+  report: ReportBuilder,
+  client: Client,
+  targetsFor: (access: ClientAccess) => readonly Target[] | Promise<readonly Target[]>,
+  showsDenials: boolean,
+): Promise<boolean> {
+  const access = await report.accessOf(client);
+  let hasAccess = false;
+  for (const target of await targetsFor(access)) {
+    await loopShare();
+    const granted = await access.at(target);
+    if (granted.length > 0 ? !report.isWanted(granted) : !showsDenials) continue;
+    hasAccess ||= granted.length > 0;
+    await report.addRow(access, target, granted);
+  }
+  for (const policies of client.alternatives ?? []) {
+    const precondition = `only with other token policies: ${policies.join(', ')}`;
+    const other = await report.accessOf({ ...client, token: { ...client.token, policies }, precondition });
+    for (const target of await targetsFor(other)) {
+      await loopShare();
+      const granted = await other.at(target);
+      if (granted.length === 0 || !report.isWanted(granted) || !adds(await access.at(target), granted)) continue;
+      hasAccess = true;
+      await report.addRow(other, target, granted);
+    }
+  }
+  return hasAccess;
+}
+
+/** A created token keeps its creator's conditions, but not a `deny` or a narrower rule of a policy that it omits. */
+async function addTokenEscalation(
+  report: ReportBuilder,
+  access: ClientAccess,
+  targets: readonly Target[],
+): Promise<void> {
+  const { client } = access;
+  const { token } = client;
+  for (const route of token.type === 'batch' ? [] : ['create', 'create-orphan']) {
+    const target = targetAt(report.deps.router, { namespace: token.namespace, path: `auth/token/${route}` });
+    const granted = await access.at({ ...target, capabilities: ['update'] });
+    const entityId = route === 'create' ? token.entityId : '';
+    for (const name of granted.length > 0 ? token.policies : []) {
+      const creators = [...(token.creators ?? []), token];
+      const child = await report.accessOf({ ...client, token: { ...token, policies: [name], entityId, creators } });
+      for (const one of targets) {
+        await loopShare();
+        const gained = await child.at(one);
+        if (report.isWanted(gained) && adds(await access.at(one), gained))
+          return report.addEscalation(access, { target, granted, how: `create a token with only "${name}"` });
+      }
+    }
+  }
+}
+
+export async function addEscalations(
+  report: ReportBuilder,
+  escalations: Escalations,
+  access: ClientAccess,
+  targets: readonly Target[],
+): Promise<void> {
+  const { token } = access.client;
+  const entity = await report.simulation.identity.entityOf(token, token.namespace);
+  for (const found of await escalations.of(access, entity ? [entity.id, entity.name] : []))
+    await report.addEscalation(access, found);
+  await addTokenEscalation(report, access, targets);
+}

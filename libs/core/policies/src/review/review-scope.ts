@@ -1,0 +1,33 @@
+/* Which namespaces a caller may review. */
+import { permits } from '@coffer/core-authorizer';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { askedPaths } from '../asked-paths.ts';
+import type { ReportBuilder } from './report-builder.ts';
+import { targetsOf } from './targets.ts';
+import type { Target } from './targets.ts';
+
+/** Whether the same request would be served in another namespace. */
+export function mayReview({ caller }: ReportBuilder, namespace: NamespaceRef): boolean {
+  const { request, verifiedMfa } = caller;
+  return namespace.id === request.namespace.id || permits(caller, { ...request, namespace, verifiedMfa });
+}
+
+/** @throws RequestError `permission-denied` */
+export function requireReview(report: ReportBuilder, namespace: NamespaceRef): void {
+  if (mayReview(report, namespace)) return;
+  const path = namespace.path + report.caller.request.path;
+  throw new RequestError('permission-denied', `permission denied: the request also needs read and sudo on "${path}"`);
+}
+
+/** Reads the field `path`, which may begin with namespaces. @throws RequestError `bad-request`, `permission-denied` */
+export async function askedTargets(report: ReportBuilder, sent: string): Promise<readonly [Target, ...Target[]]> {
+  const { namespaces, mounts, router } = report.deps;
+  const [path = ''] = askedPaths('path', [sent.replace(/^\/+(v1\/+)?/, '')]);
+  const located = await namespaces.resolve(report.caller.request.namespace.path, path);
+  if (located.path === '' || /\p{Cc}|\/\/|(^|\/)\.\.?(\/|$)/u.test(path))
+    throw badRequest('path: expected a secret or an API path, such as secret/shop/prod');
+  requireReview(report, located.namespace);
+  await mounts().awaken(located.namespace);
+  return targetsOf(router, located, report.unknown);
+}

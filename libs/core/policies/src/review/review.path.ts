@@ -1,0 +1,63 @@
+import { coreContext, reauthorize } from '@coffer/core-authorizer';
+import type { Semaphore } from '@coffer/kernel';
+import { definePath, returns } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RawResponse, RequestContext } from '@coffer/sdk';
+import { accessOf } from './of.ts';
+import { ReportBuilder } from './report-builder.ts';
+import type { ReviewDeps } from './report-builder.ts';
+import { reviewCsv } from './review-csv.ts';
+import { OF_FIELDS, OF_REPORT, WHO_FIELDS, WHO_REPORT } from './review-schema.ts';
+import type { OfReport, WhoReport } from './review-schema.ts';
+import { simulate } from './simulation.ts';
+import { who } from './who.ts';
+
+export interface AccessReview {
+  readonly deps: ReviewDeps;
+  /** Each tenant has one report at a time. */
+  readonly reports: Semaphore;
+}
+
+async function respond<T extends WhoReport | OfReport>(
+  { deps, reports }: AccessReview,
+  { path = '', capability, format }: Omit<FieldValues<typeof OF_FIELDS>, 'name'>,
+  context: RequestContext,
+  make: (report: ReportBuilder) => Promise<T>,
+): Promise<{ readonly data: T } | { readonly raw: RawResponse }> {
+  const [tenant = ''] = context.request.namespace.path.split('/');
+  const work = (): Promise<T> =>
+    simulate(deps, path, (simulation) => make(new ReportBuilder(deps, simulation, coreContext(context), capability)));
+  const data = await reports.run(context.request, work, { key: tenant, group: tenant });
+  const body = format === 'csv' ? await reviewCsv(data) : undefined;
+  // That took time: the caller may have lost its rights.
+  await reauthorize(context);
+  return body === undefined ? { data } : { raw: { status: 200, contentType: 'text/csv; charset=utf-8', body } };
+}
+
+const TRAITS = { sudo: true, whileLocked: true, rootNamespaceOnly: false, checksOtherPaths: true } as const;
+
+export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
+  definePath('access/who', {
+    ...TRAITS,
+    fields: WHO_FIELDS,
+    auditPublicFields: ['path', 'capability', 'format'],
+    help: { synopsis: 'Reports who can use a secret or path, and who could grant themselves access.' },
+    read: {
+      summary: 'Report who can access a path',
+      response: returns.data(WHO_REPORT, { contentTypes: ['text/csv'] }),
+      handler: (review: AccessReview, fields, context) =>
+        respond(review, fields, context, (report) => who(report, fields.path ?? '')),
+    },
+  }),
+  definePath('access/of', {
+    ...TRAITS,
+    fields: OF_FIELDS,
+    auditPublicFields: ['path', 'capability', 'format'],
+    help: { synopsis: 'Reports what a user, role, entity or group can reach.' },
+    read: {
+      summary: 'Report the access of a client',
+      response: returns.data(OF_REPORT, { contentTypes: ['text/csv'] }),
+      handler: (review: AccessReview, fields, context) =>
+        respond(review, fields, context, (report) => accessOf(report, fields.name ?? '', fields.path)),
+    },
+  }),
+];

@@ -1,0 +1,66 @@
+import type { SyncedCopy } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
+import { mapInSlices } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { Client } from './client.ts';
+import { Escalations } from './escalations.ts';
+import { delegated } from './inventory.ts';
+import type { Inventory } from './inventory.ts';
+import { PolicyFilter } from './policy-filter.ts';
+import type { ReportBuilder } from './report-builder.ts';
+import { addEscalations, addRows } from './review-client.ts';
+import type { WhoReport } from './review-schema.ts';
+import { askedTargets, mayReview } from './review-scope.ts';
+import { secretName } from './targets.ts';
+import type { Target } from './targets.ts';
+
+async function copiesOf(report: ReportBuilder, { namespace, path }: Target): Promise<readonly SyncedCopy[]> {
+  const mount = report.deps.router.mount(namespace, path);
+  const name = mount?.type.syncSource && secretName(mount, path);
+  const copies = mount && name ? await report.deps.sync().copiesOf(mount, name) : [];
+  if (copies.length > 0) report.unknown.add('The external stores decide who can read the synced copies.');
+  // External names can contain the keys of the secret.
+  const mayRead = permits(report.caller, { namespace, path, operation: 'read' });
+  return copies
+    .filter(({ destination }) => report.shows(namespace, `sys/sync/destinations/${destination}/associations`))
+    .map((copy) => (mayRead ? copy : { ...copy, external_names: [] }));
+}
+
+/** Pairs an agent with an entity only if both its ceiling and the entity's policies matter. */
+async function* clientsOf({ clients, delegations }: Inventory, filter: PolicyFilter): AsyncIterable<Client> {
+  yield* clients;
+  const relevant = async (all: readonly Client[]): Promise<readonly Client[]> => {
+    const found = await mapInSlices(all, (client) => filter.of(client));
+    return all.filter((_, at) => found[at]?.mayMatch === true || found[at]?.mayEscalate);
+  };
+  for (const { agents, subjects } of delegations.values()) {
+    const people = await relevant(subjects);
+    for (const agent of await relevant(agents))
+      for (const subject of people) if (subject.entityId !== agent.entityId) yield delegated(agent, subject);
+  }
+}
+
+/** Who can use a path: the clients of its namespace and of the ancestors that the caller may review. */
+export async function who(report: ReportBuilder, path: string): Promise<WhoReport> {
+  const { namespaces, barrier, mounts, router } = report.deps;
+  const targets = await askedTargets(report, path);
+  const lineage = [ROOT_NAMESPACE, ...(await namespaces.lineage(barrier, targets[0].namespace.id))];
+  const homes = lineage.filter((namespace) => mayReview(report, namespace));
+  if (homes.length < lineage.length)
+    report.unknown.add('Clients of ancestor namespaces can have access too, and are not shown. Ask their operators.');
+  for (const home of homes) await mounts().awaken(home);
+  const escalations = new Escalations(router, homes, report.unknown);
+  const filter = new PolicyFilter(report, escalations, targets);
+  const writers: Client[] = [];
+  for (const home of homes)
+    for await (const client of clientsOf(await report.inventory(home), filter)) {
+      const { mayMatch, mayEscalate } = await filter.of(client);
+      if (mayMatch && (await addRows(report, client, () => targets, false)) && report.showsClient(client))
+        escalations.add(client);
+      if (mayEscalate) writers.push(client);
+    }
+  for (const client of writers) await addEscalations(report, escalations, await report.accessOf(client), targets);
+  const copies = await copiesOf(report, targets[0]);
+  const paths = targets.map((target) => report.relative(target));
+  return { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
+}
