@@ -23,6 +23,7 @@ const SELF_REPORTING: readonly string[] = [
     'proxy',
     'mcp',
     'run',
+    'access remove',
     'incident report',
     'incident respond',
     'incident dismiss',

@@ -23,6 +23,29 @@ function responseProbe(target) {
   };
 }
 
+function removalProbe(target) {
+  const request = update(`${target}sys/access/remove`, { name: 'entity/leaver', dry_run: false });
+  const entity = `${target}identity/entity/name/leaver`;
+  return {
+    route: 'sys/access/remove update',
+    request,
+    ordinary: [update(`${target}auth/token/revoke-accessor`, { accessor: 'ACCESSOR' })],
+    async reaches({ root, client }) {
+      await root.write(`${target}auth/token/roles/leaver`, { allowed_entity_aliases: 'leaver' });
+      const { auth } = await root.write(`${target}auth/token/create/leaver`, {
+        entity_alias: 'leaver',
+        policies: ['default'],
+      });
+      await root.write(`${target}identity/entity/id/${auth.entity_id}`, { name: 'leaver' });
+      await client.send(request);
+      const { status } = await root.send(update('auth/token/lookup-accessor', { accessor: auth.accessor }));
+      await root.write('auth/token/revoke-accessor', { accessor: auth.accessor });
+      await root.must({ ...read(entity), operation: 'delete' });
+      return status !== 200;
+    },
+  };
+}
+
 function usageProbes(target) {
   const report = (name, data) => update(`${target}sys/internal/audit/${name}`, data);
   const search = report('search');
@@ -69,4 +92,8 @@ function usageProbes(target) {
 
 /** @returns {import('./index.mjs').Probe[]} */
 export const reportProbes = ({ target, isAudited }) =>
-  [...usageProbes(target), responseProbe(target)].map((probe) => ({ ...probe, applies: isAudited, mayFail: true }));
+  [...usageProbes(target), responseProbe(target), removalProbe(target)].map((probe) => ({
+    ...probe,
+    applies: isAudited,
+    mayFail: true,
+  }));

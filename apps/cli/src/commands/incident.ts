@@ -12,13 +12,15 @@ import { confirm } from './operator/import-confirm.ts';
 import type { KeyInfo } from '@coffer/api-types';
 
 /** The server searches for most of its `max_request_duration`, 90 s by default, and then acts. */
-const TIMEOUT_MS_MIN = 300_000;
+export const TIMEOUT_MS_MIN = 300_000;
 const PAGE = 1000;
 const CSV_NEEDS_REVIEW = /^(needs_review,|report,.*,incomplete,)/m;
 
+export const isAboutOtherSite = (warning: string): boolean => warning.includes('may honor withdrawn access');
+
 const SUBJECT_FLAGS: readonly FlagSpec[] = [
   { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },
-  { name: 'entity', kind: 'bool', help: 'The argument is an entity ID.' },
+  { name: 'entity', kind: 'bool', help: 'The argument is an entity ID, or a name such as userpass/ann.' },
   {
     name: 'since',
     kind: 'text',
@@ -74,9 +76,7 @@ async function send(
   // A failure has them among its errors and data.
   if (report.unconfirmed) print.warn(report.warnings);
   // The server adds these after the report is made, when it has waited for the other sites.
-  const elsewhere = (response.warnings ?? report.warnings).filter((text) =>
-    text.includes('may honor withdrawn access'),
-  );
+  const elsewhere = (response.warnings ?? report.warnings).filter(isAboutOtherSite);
   return elsewhere.length > 0 ? { ...report, complete: false, contained: false, other_sites: elsewhere } : report;
 }
 

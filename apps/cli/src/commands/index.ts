@@ -3,6 +3,7 @@ import { agentCommands } from './agent.ts';
 import { approvalCommands } from './approval.ts';
 import { debugCommands } from './debug.ts';
 import { eventsCommands } from './events.ts';
+import { accessRemove } from './access-remove.ts';
 import { incidentCommands } from './incident.ts';
 import { mcpCommands } from './mcp.ts';
 import { monitorCommands } from './monitor.ts';
@@ -84,6 +85,7 @@ export const COMMANDS: readonly Command[] = [
   ...leaseCommands,
   ...auditCommands,
   ...incidentCommands,
+  accessRemove,
   ...pathHelpCommands,
   ...namespaceCommands,
   ...completionCommands,

@@ -390,6 +390,7 @@ export interface Requests {
     filter?: string;
     secret?: string;
     ca_pem?: string;
+    take_over?: boolean;
   };
   'POST sys/events/webhooks/{name}/test': { name: string };
   'POST sys/import-cut-over': { source?: string; force?: boolean };

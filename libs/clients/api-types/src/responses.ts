@@ -158,6 +158,7 @@ export interface Responses {
   'POST identity/mfa/method/totp/admin-generate': IdentityWriteMfaMethodTotpGenerateResult | undefined;
   'POST identity/mfa/method/totp/generate': IdentityWriteMfaMethodTotpGenerateResult | undefined;
   'POST identity/persona/id/{id}': IdentityWriteEntityResult | undefined;
+  'POST sys/access/remove': SysWriteAccessRemoveResult;
   'POST sys/audit/{path}': EmptyResult | undefined;
   'POST sys/auth/{path}': EmptyResult | undefined;
   'POST sys/capabilities-self': SysWriteCapabilitiesSelfResult;
@@ -406,6 +407,7 @@ type DatabaseReadConfigByNameResult = Envelope & {
     readonly root_credentials_rotate_statements: readonly string[];
     readonly password_policy: string;
     readonly skip_static_role_import_rotation: boolean;
+    readonly terminate_sessions?: boolean;
     readonly rotation_period?: number;
     readonly rotation_schedule?: string;
     readonly rotation_window?: number;
@@ -1139,6 +1141,12 @@ type SysListEventsWebhooksResult = Envelope & {
           readonly namespaces: readonly string[];
           readonly filter: string;
           readonly ca_pem: string;
+          readonly owner: {
+            readonly client_name: string;
+            readonly entity_id: string;
+            readonly actor_entity_id?: string;
+            readonly since: string;
+          } | null;
           readonly waiting: number;
           readonly missed: number;
           readonly failed_attempts: number;
@@ -1392,6 +1400,12 @@ type SysReadEventsWebhooksByNameResult = Envelope & {
     readonly namespaces: readonly string[];
     readonly filter: string;
     readonly ca_pem: string;
+    readonly owner: {
+      readonly client_name: string;
+      readonly entity_id: string;
+      readonly actor_entity_id?: string;
+      readonly since: string;
+    } | null;
     readonly waiting: number;
     readonly missed: number;
     readonly failed_attempts: number;
@@ -2299,6 +2313,12 @@ type SysReadSyncAssociationsDestinationsResult = Envelope & {
           readonly updated_at: string;
           readonly last_error: string;
           readonly drift_detected_at: string | null;
+          readonly owner: {
+            readonly client_name: string;
+            readonly entity_id: string;
+            readonly actor_entity_id?: string;
+            readonly since: string;
+          } | null;
         }
       >
     >;
@@ -2314,6 +2334,12 @@ type SysReadSyncDestinationsAwsSmByNameResult = Envelope & {
     readonly connection_details: Readonly<Record<string, unknown>>;
     readonly options: Readonly<Record<string, unknown>>;
     readonly purging: boolean;
+    readonly owner: {
+      readonly client_name: string;
+      readonly entity_id: string;
+      readonly actor_entity_id?: string;
+      readonly since: string;
+    } | null;
   };
   readonly auth: null;
 };
@@ -2342,6 +2368,12 @@ type SysReadSyncDestinationsByTypeByNameAssociationsResult = Envelope & {
           readonly updated_at: string;
           readonly last_error: string;
           readonly drift_detected_at: string | null;
+          readonly owner: {
+            readonly client_name: string;
+            readonly entity_id: string;
+            readonly actor_entity_id?: string;
+            readonly since: string;
+          } | null;
         }
       >
     >;
@@ -2353,6 +2385,47 @@ type SysReadSyncDestinationsByTypeByNameAssociationsResult = Envelope & {
 
 type SysReadWrappingLookupResult = Envelope & {
   readonly data: { readonly creation_path: string; readonly creation_time: string; readonly creation_ttl: number };
+  readonly auth: null;
+};
+
+type SysWriteAccessRemoveResult = Envelope & {
+  readonly data: {
+    readonly name: string;
+    readonly entity_id: string;
+    readonly fingerprint: string;
+    readonly dry_run: boolean;
+    readonly self: boolean;
+    readonly removed: boolean;
+    readonly access: readonly {
+      readonly type: string;
+      readonly namespace: string;
+      readonly name: string;
+      readonly status: 'pending' | 'removed' | 'failed' | 'remaining';
+      readonly detail: string;
+    }[];
+    readonly services: readonly {
+      readonly type: string;
+      readonly namespace: string;
+      readonly name: string;
+      readonly status: 'pending' | 'removed' | 'failed' | 'remaining';
+      readonly detail: string;
+    }[];
+    readonly secrets: readonly {
+      readonly type: string;
+      readonly namespace: string;
+      readonly name: string;
+      readonly status: 'pending' | 'removed' | 'failed' | 'remaining';
+      readonly detail: string;
+    }[];
+    readonly remaining: readonly {
+      readonly type: string;
+      readonly namespace: string;
+      readonly name: string;
+      readonly status: 'pending' | 'removed' | 'failed' | 'remaining';
+      readonly detail: string;
+    }[];
+    readonly unknown: readonly string[];
+  };
   readonly auth: null;
 };
 
@@ -2609,6 +2682,7 @@ type SysWriteInternalAuditPolicyReplayByNameResult = Envelope & {
       readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
+      readonly actor_entity_id?: string;
       readonly remote_address: string;
       readonly requests: number;
       readonly last_time: string;
@@ -2637,6 +2711,7 @@ type SysWriteInternalAuditPolicyUsageByNameResult = Envelope & {
       readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
+      readonly actor_entity_id?: string;
       readonly remote_address: string;
       readonly requests: number;
       readonly last_time: string;
@@ -2673,6 +2748,7 @@ type SysWriteInternalAuditSearchResult = Envelope & {
         readonly auth?: {
           readonly display_name?: string;
           readonly entity_id?: string;
+          readonly actor_entity_id?: string;
           readonly token_policies?: readonly string[];
           readonly policy_results?: {
             readonly allowed: boolean;
@@ -2715,6 +2791,7 @@ type SysWriteInternalAuditSecretReadersResult = Envelope & {
       readonly client_name?: string;
       readonly display_name: string;
       readonly entity_id: string;
+      readonly actor_entity_id?: string;
       readonly remote_address: string;
       readonly reads: number;
       readonly last_read_time: string;
@@ -2860,6 +2937,27 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
       readonly name: string;
       readonly client_name?: string;
       readonly tokens: number;
+      readonly changes: readonly {
+        readonly path: string;
+        readonly gained: readonly string[];
+        readonly lost: readonly string[];
+        readonly restrictions?: boolean;
+        readonly loosened?: readonly {
+          readonly condition: string;
+          readonly operations: readonly string[];
+          readonly indirect: boolean;
+          readonly description: string;
+        }[];
+        readonly tightened?: readonly {
+          readonly condition: string;
+          readonly operations: readonly string[];
+          readonly indirect: boolean;
+          readonly description: string;
+        }[];
+      }[];
+    }[];
+    readonly idle?: readonly {
+      readonly name: string;
       readonly changes: readonly {
         readonly path: string;
         readonly gained: readonly string[];

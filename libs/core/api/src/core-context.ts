@@ -24,7 +24,17 @@ export interface IndirectAccess {
  *
  * @throws RequestError as that request would fail
  */
-export type Subrequest = (target: Located, data: JsonObject) => Promise<void>;
+export type Subrequest = (target: SubrequestTarget, data: JsonObject) => Promise<void>;
+
+export interface SubrequestTarget extends Located {
+  /** Default: `update`. */
+  readonly operation?: 'update' | 'delete';
+  /**
+   * Only for a request that ends its own caller's access, and must finish all the same. The token is not checked
+   * again, and the policies count that it had when that request began.
+   */
+  readonly outlivesToken?: boolean;
+}
 
 /**
  * What handlers of the core's own engines (`sys/`, `auth/token/`, `identity/`) get: the pipeline makes every context of

@@ -83,6 +83,8 @@ export interface SessionTermination {
 /** Finds the leases of secrets by the token whose end revokes them. */
 export interface LeasesByToken {
   ofToken(saltedTokenId: string): AsyncIterable<LeaseEntry>;
+  /** Those of an entity's batch tokens, also as an agent or its user. */
+  ofBatchTokens(entityId: string): AsyncIterable<LeaseEntry>;
 }
 
 /**

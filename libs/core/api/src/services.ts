@@ -102,6 +102,7 @@ export interface Identity {
   entityCreatedMs(entityId: string): MaybePromise<number | undefined>;
   /** Whether tokens of the entity are good for nothing: it is disabled, or gone. */
   isBarred(entityId: string): MaybePromise<boolean>;
+  stateOf(entityId: string): Promise<EntityState | undefined>;
   /**
    * Names of the policies that come from the entity and its groups in its own namespace.
    *
@@ -180,10 +181,31 @@ export interface Wrapping {
    * @returns undefined for a token that stands for a request
    */
   responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined>;
+  /** Who obtained a wrapping token. */
+  originOf(reader: Pick<Transaction, 'getParsed'>, saltedId: string): Promise<WrappingOrigin | undefined>;
   /** Keeps a request until others have approved it. Who unwraps the token then has it done. */
   hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo>;
   /** Records that a released request has run, or why it failed. @param error must not contain any of its data */
   finish(accessor: string, error: string | undefined): Promise<void>;
+}
+
+export interface WrappingOrigin {
+  readonly path: string;
+  /** Of the requester. Both are undefined for a login, and the entity for a response from before 0.6.0. */
+  readonly saltedTokenId: string | undefined;
+  readonly entityId: string | undefined;
+  readonly held: Pick<HeldRequest, 'namespace' | 'path' | 'authorizations'> | undefined;
+}
+
+/** What offboarding needs besides an `EntityView`. */
+export interface EntityState {
+  /** Otherwise it is enabled, or its SCIM client can enable it. */
+  readonly isDisabledByOperator: boolean;
+  readonly updatedMs: number;
+  /** Of its registration as an agent. */
+  readonly agentId: string | undefined;
+  /** In all namespaces. An identity provider sets the members of a managed one. */
+  readonly directGroups: readonly Readonly<{ id: string; name: string; namespaceId: string; isManaged: boolean }>[];
 }
 
 /** Knows who uses the cluster. */

@@ -9,6 +9,7 @@ import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
 import { storedPolicies } from './policy-spellings.ts';
 import type { StoredEntity } from './records.ts';
+import { remainingAccess } from './remaining-access.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
 import { searchFields, searchList } from './search.ts';
 import { searchableEntities } from './searchable.ts';
@@ -61,6 +62,8 @@ async function save(
   const scim = sent.disabled && entity.scim ? { scim: { ...entity.scim, isInactive: false } } : {};
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
+  if (entity.disabled && !before.disabled)
+    context.warn(remainingAccess('disabling', context.request.namespace, entity.id));
   if (context.isLegacy?.('write-statuses')) return undefined;
   // hvac reads the id from a 200. After a write by name Terraform would take it for that of a new entity.
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };
@@ -93,6 +96,15 @@ export async function removeUnlessOwned(
   if (!entity) return;
   refuseOwned(entity, 'the entity');
   await service().remove(transactionOf(context), entity);
+}
+
+async function removeAndWarn(
+  deps: IdentityPathDeps,
+  entity: StoredEntity | undefined,
+  context: RequestContext,
+): Promise<undefined> {
+  await removeUnlessOwned(deps, entity, context);
+  if (entity) context.warn(remainingAccess('deleting', context.request.namespace, entity.id));
 }
 
 const byId = async (id: string, context: RequestContext) =>
@@ -161,7 +173,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { id }, context) => removeUnlessOwned(deps, await byId(id, context), context),
+        handler: async (_: null, { id }, context) => removeAndWarn(deps, await byId(id, context), context),
       },
     }),
     definePath('entity/name/:name+', {
@@ -185,7 +197,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { name }, context) => removeUnlessOwned(deps, await byName(name, context), context),
+        handler: async (_: null, { name }, context) => removeAndWarn(deps, await byName(name, context), context),
       },
     }),
     definePath('entity/batch-delete', {
@@ -197,6 +209,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         handler: async (_: null, { entity_ids: ids }, context): Promise<undefined> => {
           if (!ids || ids.length === 0) throw badRequest('missing entity ids to delete');
           for (const id of ids) await removeUnlessOwned(deps, await byId(id, context), context);
+          context.warn(remainingAccess('deleting', context.request.namespace, 'ENTITY_ID'));
         },
       },
     }),

@@ -6,6 +6,7 @@ import { badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import type {
   EntityIds,
+  EntityState,
   Identity,
   LoginEntity,
   Meter,
@@ -21,7 +22,7 @@ import type {
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
-import { agents, ceilingOf, issuerProfiles } from './agents/records.ts';
+import { agentEntities, agents, ceilingOf, issuerProfiles } from './agents/records.ts';
 import type { IssuerProfile } from './agents/records.ts';
 import {
   deleteEntity,
@@ -52,6 +53,7 @@ import { oidcRoles } from './oidc/records.ts';
 import type { OidcRole } from './oidc/records.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
+import { remainingAccess } from './remaining-access.ts';
 import { formerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
 import { simulatedIdentity } from './simulated-identity.ts';
@@ -256,6 +258,7 @@ export class IdentityService implements Identity {
    */
   async removeUser(tx: Transaction, entity: StoredEntity): Promise<void> {
     await this.remove(tx, entity);
+    if (!isDisabledByOperator(entity)) await this.logDeprovisioning('deleting', entity);
     const { scim, ...rest } = entity;
     if (scim && isDisabledByOperator(entity))
       await putEntity(tx, { ...rest, groupIds: [], mergedIds: [], formerScimClientId: scim.clientId });
@@ -341,6 +344,22 @@ export class IdentityService implements Identity {
   async isBarred(entityId: string): Promise<boolean> {
     const entity = await this.#entity(entityId);
     return entity === undefined || entity.disabled;
+  }
+
+  async stateOf(entityId: string): Promise<EntityState | undefined> {
+    const entity = await this.#entity(entityId);
+    if (!entity) return undefined;
+    const { direct } = await this.#memberships.of(entity);
+    const directGroups = direct.map((group) => ({ ...group, isManaged: group.type === 'external' || !!group.scim }));
+    const agentId = await agentEntities.get(this.#deps.backend, entity.namespaceId, entity.id);
+    return { agentId, isDisabledByOperator: isDisabledByOperator(entity), updatedMs: entity.updatedMs, directGroups };
+  }
+
+  /** A SCIM client reads no warnings, so operators are told in the log. */
+  async logDeprovisioning(change: 'disabling' | 'deleting', { id, name, namespaceId }: StoredEntity): Promise<void> {
+    const namespace = await this.#deps.namespaces().byId(namespaceId);
+    const remaining = namespace && remainingAccess(change, namespace, id);
+    if (remaining) this.#deps.log.warn('SCIM deprovisioning leaves access behind', { user: name, remaining });
   }
 
   async policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): Promise<readonly string[]> {

@@ -400,9 +400,16 @@ export class LeaseService implements LeaseManager {
   };
 
   /** See `LeasesByToken`. */
-  async *ofToken(saltedTokenId: string): AsyncGenerator<LeaseEntry> {
+  ofToken(saltedTokenId: string): AsyncGenerator<LeaseEntry> {
+    return this.#indexedBelow(leasesOfToken(saltedTokenId));
+  }
+
+  ofBatchTokens(entityId: string): AsyncGenerator<LeaseEntry> {
+    return this.#indexedBelow(`${BATCH_OWNER_KEYS}${encodeURIComponent(entityId)}/`);
+  }
+
+  async *#indexedBelow(prefix: string): AsyncGenerator<LeaseEntry> {
     const { backend } = this.#deps;
-    const prefix = leasesOfToken(saltedTokenId);
     for await (const keys of keyPages(backend, prefix, REVOKED_AT_ONCE))
       for (const { namespaceId, id } of keys.map((key) => leaseNameOf(key, prefix))) {
         const lease = await backend.getParsed(idKey(namespaceId, id), parseLease);

@@ -212,11 +212,17 @@ async function serveReleased(unwrapping: Run, held: HeldRequest, context: StageC
 }
 
 /** See `Subrequest`. The request that makes it was rate limited and brought to this node. */
-function subrequestOf({ request, verifiedMfa }: CallerRun, context: StageContext): Subrequest {
-  return async ({ namespace, path }, data) => {
-    const own = { namespace, path, data, operation: 'update', wrapTtlSeconds: undefined, slot: undefined } as const;
+function subrequestOf({ request, verifiedMfa, token, principal }: CallerRun, context: StageContext): Subrequest {
+  const keepCaller: Identify = (run) => {
+    run.token = token;
+    run.principal = principal;
+    run.outlivesToken = true;
+    return Promise.resolve(undefined);
+  };
+  return async ({ namespace, path, operation = 'update', outlivesToken }, data) => {
+    const own = { namespace, path, data, operation, wrapTtlSeconds: undefined, slot: undefined } as const;
     const run = newRun({ ...request, ...own, ignored: undefined }, context.clock.nowMs(), { verifiedMfa });
-    const passage = await settle(run, serveAdmitted(run, context, identifyCaller));
+    const passage = await settle(run, serveAdmitted(run, context, outlivesToken ? keepCaller : identifyCaller));
     if (passage.kind === 'failure' || passage.kind === 'failed')
       throw passage.error instanceof AssertionFailure ? passage.error : classify(passage.error);
     if (passage.kind !== 'answered') throw new RequestError('standby');

@@ -112,6 +112,8 @@ export interface CallerRun extends UnsealedRun {
   delegatedState?: unknown;
   /** See `CoreRequestContext.subrequest`. */
   subrequest?: Subrequest;
+  /** See `SubrequestTarget.outlivesToken`. */
+  outlivesToken?: true;
   /** Set while the cluster is replicated. */
   declareEffect?: RequestContext['declareEffect'];
 }

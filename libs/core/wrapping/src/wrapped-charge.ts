@@ -9,6 +9,8 @@ const OVERHEAD_BYTES = 1024;
 /** What a wrapped response counts for, and against which token's `max_wrapped_size`. */
 export interface WrappedCharge {
   readonly owner: string;
+  /** Of that token, which may end before the response is unwrapped. */
+  readonly entityId?: string;
   readonly bytes: number;
 }
 
@@ -28,7 +30,11 @@ export async function chargeWrapped(
 ): Promise<WrappedCharge | undefined> {
   const writer = writerOf(tx);
   if (!writer?.token || (await readDataFormat(tx)) < 5) return undefined;
-  const charge = { owner: writer.token.saltedId, bytes: responseBytes + OVERHEAD_BYTES };
+  const charge = {
+    owner: writer.token.saltedId,
+    entityId: writer.token.entityId,
+    bytes: responseBytes + OVERHEAD_BYTES,
+  };
   tx.put(chargeKey(saltedId, charge), EMPTY);
   return charge;
 }

@@ -21,6 +21,7 @@ import type {
   TokenTaker,
   Wrapping,
   WrappingImport,
+  WrappingOrigin,
 } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
@@ -220,6 +221,13 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   async responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined> {
     const wrapped = await tx.getParsed(wrappedKey(spent.saltedId), parseWrapped);
     return wrapped?.held ? undefined : wrapped?.response;
+  }
+
+  async originOf(reader: Pick<Transaction, 'getParsed'>, saltedId: string): Promise<WrappingOrigin | undefined> {
+    const wrapped = await reader.getParsed(wrappedKey(saltedId), parseWrapped);
+    if (!wrapped) return undefined;
+    const { creationPath: path, held, charge } = wrapped;
+    return { path, held, saltedTokenId: held?.saltedTokenId ?? charge?.owner, entityId: (held ?? charge)?.entityId };
   }
 
   async hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo> {

@@ -5,6 +5,7 @@ import type {
   SecretsSync,
   SessionTermination,
   Subrequest,
+  TokenLineage,
   TokenStore,
 } from '@coffer/core-api';
 import { inParallel, loopShare } from '@coffer/kernel';
@@ -25,7 +26,7 @@ import type { FamilyToken } from './token-family.ts';
 import type { TokenRevoker } from './token-revoker.ts';
 
 export interface ResponseDeps {
-  readonly tokens: Pick<TokenStore, 'lookup'>;
+  readonly tokens: Pick<TokenStore, 'lookup'> & Pick<TokenLineage, 'isEntityRevoked'>;
   readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'> & SessionTermination;
   readonly router: Router;
   readonly sessions: OpenSessions;
@@ -94,6 +95,13 @@ export class IncidentResponse {
     // The text of a batch token says more than the log does.
     if (isSubject && !subject.own && BATCH_TOKEN.test(subject.value.reveal()))
       return { status: (await this.#deps.tokens.lookup(subject.value)) ? 'unknown' : 'inactive' };
+    const party = subject.entityIds.find((id) => id === token.entityId || id === token.actorId);
+    // An agent's JWT is revoked with either entity, if it tells when it was issued.
+    if (token.agentId && party && token.issuedMs) {
+      if ((await this.#deps.revoker.stateOf(token)).status === 'inactive') return { status: 'inactive' };
+      if (!(await this.#deps.tokens.isEntityRevoked(party, token.issuedMs))) return { status: 'active' };
+      return { status: this.#actions?.revoke ? 'revoked' : 'inactive' };
+    }
     const dependsOn = token.type === 'batch' && token.hasParent ? token.parent : undefined;
     return outsiders.has(dependsOn ?? token) ? { status: 'unknown' } : this.#deps.revoker.stateOf(token);
   }
@@ -109,9 +117,7 @@ export class IncidentResponse {
         if (await this.#deps.leases.get(namespace, id)) this.#activeLeases.add(id);
       await inParallel(tokens, (token) => this.#deps.revoker.revoke(token, subrequest));
       await inParallel(issued, async (credential) => {
-        const { kind, route, id = '' } = credential;
-        const { path, data } = kind.revocation(credentials.sourceOf(route), id);
-        const target = { namespace: route.mount.entry.namespace, path: route.mount.prefix + path };
+        const { data, ...target } = credentials.revocationOf(credential);
         this.#revocations.set(credential, await attempt('revoked', () => subrequest(target, data)));
       });
       await this.#investigation.run(ROUND_SEARCH_MS);

@@ -1,9 +1,9 @@
 import { pauseOf } from '@coffer/core-records';
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import { reauthorize } from '@coffer/core-authorizer';
+import { reauthorize, requireAccess } from '@coffer/core-authorizer';
 import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
-import { KeyedHash, Semaphore, usingThenWipe } from '@coffer/kernel';
-import { RequestError, overloaded } from '@coffer/sdk';
+import { KeyedHash, Secret, Semaphore, usingThenWipe } from '@coffer/kernel';
+import { RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { NodeScans } from '../search/node-scans.ts';
 import { NodeStreams } from '../search/node-streams.ts';
@@ -11,10 +11,12 @@ import type { NodeStreamsDeps } from '../search/node-streams.ts';
 import { searchableDevice } from '../search/searchable-device.ts';
 import { ExposureMarks } from './exposure-marks.ts';
 import { reportOf } from './incident-report.ts';
-import type { IncidentReport } from './incident-report.ts';
+import type { Findings, IncidentReport } from './incident-report.ts';
 import { IncidentResponse } from './incident-response.ts';
 import type { Actions } from './incident-response.ts';
 import { Investigation } from './investigation.ts';
+import type { InvestigationDeps } from './investigation.ts';
+import type { Scope } from './log-trail.ts';
 import { OpenSessions } from './open-sessions.ts';
 import { scopeMounts } from './scope-mounts.ts';
 import { storedSubject } from './stored-subject.ts';
@@ -23,8 +25,9 @@ import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'plugins' | 'sites'> &
-  Pick<KnownParts, 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router'> & {
+  Pick<KnownParts, 'clients' | 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router' | 'wrapping'> & {
     readonly sync: () => KnownParts['sync'];
+    readonly events: () => KnownParts['events'];
   };
 
 /** What a client asks about. Times in milliseconds since 1970. */
@@ -34,6 +37,11 @@ export interface IncidentQuery {
   readonly untilMs: number | undefined;
   /** Name of the audit device; undefined: one that keeps files. */
   readonly device: string | undefined;
+}
+
+export interface Trace {
+  readonly investigation: Investigation;
+  readonly findings: Findings;
 }
 
 /** Of the time that `max_request_duration` leaves. The rest is for the actions. */
@@ -47,14 +55,14 @@ const BUSY = 'another incident report is in progress; try again';
 export class IncidentService {
   readonly router: Router;
   readonly marks: ExposureMarks;
-  readonly #deps: IncidentDeps;
+  readonly deps: IncidentDeps;
   readonly #scans: NodeScans;
   readonly #streams: NodeStreams;
   /** Keyed by top-level namespace. */
   readonly #semaphore: Semaphore;
 
   constructor(deps: IncidentDeps) {
-    this.#deps = deps;
+    this.deps = deps;
     this.#semaphore = new Semaphore({ ...EXPENSIVE_WAITING, clock: deps.clock, error: overloaded(BUSY) });
     this.router = deps.router;
     this.#scans = new NodeScans(deps, 'audit-trace');
@@ -77,11 +85,12 @@ export class IncidentService {
   async handle(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
     const { sinceMs, untilMs } = query;
     const { namespace, signal, deadlineMs } = context.request;
-    const revoker = new TokenRevoker(this.#deps, context.token);
-    const deps = { ...this.#deps, scans: this.#scans, streams: this.#streams, marks: this.marks, revoker };
+    const subject = await this.#resolved(query.subject, context);
+    const revoker = new TokenRevoker(this.deps, context.token);
+    const deps = { ...this.deps, scans: this.#scans, streams: this.#streams, marks: this.marks, revoker };
     const readSubject = async (): Promise<Investigation['subject']> => ({
-      ...query.subject,
-      ...(await storedSubject(deps, query.subject, namespace)),
+      ...subject,
+      ...(await storedSubject(deps, subject, namespace)),
     });
     const early = actions?.revoke ? await readSubject() : undefined;
     const revoked = early && actions ? await revoker.revokeSubject(early, namespace, actions.subrequest) : 0;
@@ -96,7 +105,7 @@ export class IncidentService {
       const findings = await new IncidentResponse({ ...deps, context, sessions }, investigation, actions).run();
       const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
       const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings, ...sessions.notes];
-      return reportOf(investigation, findings, deps.clock.nowMs(), notes, [...this.#doubts(), ...sessions.doubts]);
+      return reportOf(investigation, findings, deps.clock.nowMs(), notes, [...this.doubts(), ...sessions.doubts]);
     };
     try {
       return await this.#inTurn(context.request, investigate);
@@ -107,8 +116,38 @@ export class IncidentService {
     }
   }
 
-  #doubts(): readonly string[] {
-    const { clock, sites } = this.#deps;
+  /** Searches the audit logs, and changes nothing. @throws RequestError `bad-request` without a searchable device */
+  async trace(
+    subject: Investigation['subject'],
+    within: Pick<Scope, 'namespace' | 'sinceMs'> & Required<Pick<InvestigationDeps, 'ignores'>>,
+    context: CoreRequestContext,
+  ): Promise<Trace> {
+    const { signal, deadlineMs } = context.request;
+    const deps = { ...this.deps, scans: this.#scans, streams: this.#streams, marks: this.marks, context };
+    const scope = { ...within, device: await searchableDevice(deps.audit, undefined), untilMs: undefined, signal };
+    return this.#inTurn(context.request, async () => {
+      const mounts = await scopeMounts(deps, within.namespace);
+      const investigation = new Investigation({ ...deps, mounts, ignores: within.ignores }, subject, scope);
+      await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
+      const helpers = { revoker: new TokenRevoker(deps, undefined), sessions: new OpenSessions(signal) };
+      return { investigation, findings: await new IncidentResponse({ ...deps, ...helpers }, investigation).run() };
+    });
+  }
+
+  /** No entity ID has a slash, so such a text is a name. */
+  async #resolved(subject: Subject, context: CoreRequestContext): Promise<Subject> {
+    const { principal, request, verifiedMfa, authorizations } = context;
+    if (subject.type !== 'entity' || !subject.value.reveal().includes('/') || !principal) return subject;
+    const { entityId } = await this.deps.clients.find(principal, request.namespace, subject.value.reveal());
+    if (entityId === undefined) throw badRequest('entity_id: this user or role has no entity');
+    // A policy may exclude an entity by its ID.
+    requireAccess(context, { ...request, data: { ...request.data, entity_id: entityId }, verifiedMfa, authorizations });
+    return { type: 'entity', value: new Secret(entityId) };
+  }
+
+  /** Why revoked access may remain. */
+  doubts(): readonly string[] {
+    const { clock, sites } = this.deps;
     const unfenced = sites.others().filter(({ isUnfenced }) => isUnfenced);
     return [
       ...(pauseOf({ clock }, 'expiry') ? [CLOCK_HOLD] : []),

@@ -20,7 +20,7 @@ const reportFields = {
   token: field.string('The leaked token. It may have expired or been revoked.', { secret: true }),
   accessor: field.string('Accessor of the leaked token.', { secret: true }),
   // Surrounding whitespace is ignored, as in a policy's name, so `denied_parameters` must ignore it too.
-  entity_id: field.string('ID of a compromised entity: all its tokens count as leaked.', {
+  entity_id: field.string('ID of a compromised entity, or a name such as userpass/ann. All its tokens count.', {
     spelling: 'policy-name',
     asWritten: true,
   }),

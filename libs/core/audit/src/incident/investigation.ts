@@ -20,9 +20,11 @@ import { WrappedResponses } from './wrapped-responses.ts';
 export type InvestigationDeps = LogTrailDeps &
   StoredTokensDeps & {
     readonly audit: AuditLogs;
-    readonly leases: LeasesByToken;
+    readonly leases: Pick<LeasesByToken, 'ofToken'>;
     readonly namespaces: Pick<NamespaceTree, 'byId'>;
     readonly mounts: ScopeMounts;
+    /** Tokens that are listed with their leases, but whose reads and writes do not count. */
+    readonly ignores?: (token: FamilyToken) => boolean;
   };
 
 export interface FoundLease {
@@ -104,6 +106,8 @@ export class Investigation {
     // A pass for each ID: nodes of older releases take only one.
     for (const entityId of entityIds.slice(previousMs === undefined ? 1 : 0))
       await this.#search({ keys: [], entityId }, previousMs ?? 0);
+    if (previousMs === undefined && this.subject.agentId)
+      await this.#search({ keys: [], entityId: this.subject.agentId }, 0);
     for (;;) {
       if (family.size > sizeBefore) {
         await this.#addLineage(previousMs ?? 0);
@@ -164,9 +168,13 @@ export class Investigation {
     const issuer = family.holderOf(presentedSecrets);
     // The caller of a completed login is the token that it returns.
     const isLogin = issuer !== undefined && request.caller.type !== undefined;
-    const isOfEntity = this.subject.entityIds.some((id) => id === request.caller.entityId);
+    const { entityIds, agentId } = this.subject;
+    const actorId = agentId && agentId === request.caller.agentId ? entityIds[0] : request.caller.actorId;
+    const isOfEntity = entityIds.some((id) => id === request.caller.entityId || id === actorId);
     const caller =
-      isLogin || isOfEntity || family.find(request.caller) ? family.add(request.caller, issuer) : undefined;
+      isLogin || isOfEntity || family.find(request.caller)
+        ? family.add({ ...request.caller, actorId }, issuer)
+        : undefined;
     if (!caller) this.#ofOthers.add(request);
     else {
       this.#ofOthers.delete(request);
@@ -182,7 +190,7 @@ export class Investigation {
     // A renewal names a lease, too, which may be somebody else's.
     if (request.outcome === 'fine' && leaseId !== undefined && (leaseId.startsWith(path) || request.unwrapped))
       this.#loggedLeases.push({ namespace, id: leaseId, token });
-    if (!request.unwrapped && !request.isHeld) this.accesses.add(request, token);
+    if (!request.unwrapped && !request.isHeld && !this.#deps.ignores?.(token)) this.accesses.add(request, token);
   };
 
   /** A response can be unwrapped through any namespace: the ID of a lease tells which one has it. */

@@ -1,7 +1,7 @@
-import type { Route } from '@coffer/core-api';
+import type { Located, Route } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import type { CredentialSource, CredentialState, IssuedCredential } from '@coffer/sdk';
+import type { CredentialSource, CredentialState, IssuedCredential, JsonObject } from '@coffer/sdk';
 import type { Investigation } from './investigation.ts';
 import type { Issuance, PathAccess } from './path-accesses.ts';
 
@@ -67,6 +67,11 @@ export class IssuedCredentials {
 
   async stateOf({ kind, route, issuance, id }: FoundCredential): Promise<CredentialState> {
     return id === undefined ? kind.unlisted : kind.state(this.sourceOf(route), id, issuance.wrapped?.expiresMs);
+  }
+
+  revocationOf({ kind, route, id = '' }: FoundCredential): Located & { readonly data: JsonObject } {
+    const { path, data } = kind.revocation(this.sourceOf(route), id);
+    return { namespace: route.mount.entry.namespace, path: route.mount.prefix + path, data };
   }
 
   sourceOf({ mount, captures }: Route): CredentialSource {

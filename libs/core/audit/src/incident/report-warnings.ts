@@ -95,7 +95,7 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
   ).length;
   return present([
     isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
-    subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
+    subject.enabledEntity !== undefined && 'the entity can log in again until you disable it or change its credentials',
     foreign.length > 0 &&
       `responses that other clients wrapped have leaked, from ${shortList(foreign, NAMES_MAX)}: ` +
         'change any credentials in them that this report does not list',

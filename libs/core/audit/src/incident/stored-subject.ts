@@ -9,7 +9,7 @@ import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 export type StoredSubjectDeps = StoredTokensDeps & {
   readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
   readonly leases: LeasesByToken;
-  readonly identity: Pick<Identity, 'entityCreatedMs' | 'linkedIds' | 'isBarred'>;
+  readonly identity: Pick<Identity, 'entityCreatedMs' | 'linkedIds' | 'isBarred' | 'stateOf'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
 };
 
@@ -27,6 +27,8 @@ export interface StoredSubject {
   readonly entityIds: readonly string[];
   /** Of an entity that exists within the scope. */
   readonly createdMs?: number | undefined;
+  /** Its registration as an agent, by which audit entries from before 0.6.0 name it. */
+  readonly agentId?: string | undefined;
   /** Set if that entity can still log in. */
   readonly enabledEntity?: { readonly namespace: NamespaceRef; readonly id: string } | undefined;
   /** With their descendants, creators first. */
@@ -41,12 +43,13 @@ async function storedEntity(
   deps: StoredSubjectDeps,
   id: string,
   within: NamespaceRef,
-): Promise<Pick<StoredSubject, 'createdMs' | 'enabledEntity'>> {
+): Promise<Pick<StoredSubject, 'agentId' | 'createdMs' | 'enabledEntity'>> {
   const namespace = await deps.namespaces.byId(namespaceIdOf(id));
   if (!namespace || !isWithin(namespace, within)) return {};
   const createdMs = await deps.identity.entityCreatedMs(id);
   const isEnabled = !(await deps.identity.isBarred(id));
-  return { createdMs, enabledEntity: isEnabled ? { namespace, id } : undefined };
+  const agentId = (await deps.identity.stateOf(id))?.agentId;
+  return { agentId, createdMs, enabledEntity: isEnabled ? { namespace, id } : undefined };
 }
 
 /** Reads no audit log. */

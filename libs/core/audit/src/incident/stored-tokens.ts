@@ -12,6 +12,8 @@ export interface StoredToken extends Pick<
   readonly clientName?: string;
   /** A salted ID, or ''. */
   readonly creator: string;
+  /** Of an orphan: the last entity in its chain of creators. It also finds those from before the creator index. */
+  readonly makerId?: string | undefined;
   /** When it was read. */
   readonly isValid: boolean;
   /** Of the credential that it logged in with. */
@@ -48,6 +50,7 @@ export function storedOf(token: TokenEntry, idFields: readonly string[] = []): S
     expiresMs,
     type: token.wrapping ? 'wrapping' : token.type,
     clientName: clientName(token),
+    makerId: creator === '' ? (token.laterMakerIds?.at(-1) ?? token.makerId) : undefined,
     isValid: true,
     credentialId: idFields.map((name) => token.internal?.[name]).find((id) => typeof id === 'string'),
   };

@@ -1,6 +1,7 @@
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type {
+  Located,
   NamespaceTree,
   SessionTermination,
   Subrequest,
@@ -11,7 +12,7 @@ import type {
 import { inParallel } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { JsonObject, NamespaceRef } from '@coffer/sdk';
 import { attempt } from './attempt.ts';
 import { timeOf } from './incident-report.ts';
 import type { Result, TokenState } from './incident-report.ts';
@@ -33,6 +34,12 @@ const REVOKE_BATCH = 'auth/token/revoke-batch';
 const BY_LIKENESS =
   'batch tokens that only the log shows were revoked by entity, TTL and issue time: others of that entity and ' +
   'TTL that were issued up to 100 seconds earlier may have been revoked, too';
+
+export function revocationOf(token: StoredToken): Located & { readonly data: JsonObject } {
+  const { saltedId: id, namespace, accessor, type, expiresMs } = token;
+  if (type === 'batch') return { namespace, path: REVOKE_BATCH, data: { id, expire_time: timeOf(expiresMs) } };
+  return { namespace, path: 'auth/token/revoke-accessor', data: { accessor } };
+}
 
 /** Revokes the tokens of one incident, and knows the state of each. */
 export class TokenRevoker {
@@ -81,7 +88,7 @@ export class TokenRevoker {
     if (stored) return this.#revokeStored(stored, subrequest);
     const namespace = await this.#deps.namespaces.byId(entityId ? namespaceIdOf(entityId) : (token.namespaceId ?? ''));
     const period = issuePeriodOf(token);
-    if (!namespace || !period || token.hasParent) return;
+    if (!namespace || !period || token.hasParent || token.agentId) return;
     const data = {
       ...(entityId && { entity_id: entityId }),
       issued_after: timeOf(period[0]),
@@ -128,15 +135,14 @@ export class TokenRevoker {
   }
 
   async #revokeStored(token: StoredToken, subrequest: Subrequest): Promise<void> {
-    const { saltedId: id, namespace, accessor } = token;
+    const { saltedId: id } = token;
     if (!token.isValid || this.#results.has(id)) return;
     const result = await attempt('revoked', async () => {
       if (!(await this.#isValid(token))) return;
       if (this.isCaller(token)) throw badRequest(OWN_TOKEN);
       await this.#deps.leases.markLeasesOfToken(token);
-      if (token.type === 'batch')
-        await subrequest({ namespace, path: REVOKE_BATCH }, { id, expire_time: timeOf(token.expiresMs) });
-      else await subrequest({ namespace, path: 'auth/token/revoke-accessor' }, { accessor });
+      const { data, ...target } = revocationOf(token);
+      await subrequest(target, data);
     });
     this.#results.set(id, result);
   }

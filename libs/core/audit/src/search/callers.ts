@@ -19,14 +19,16 @@ export function involves(entry: LogEntry, callers: Callers): boolean {
   const { caller, obtained, wrapped, unwrapped, issuedSecrets, presentedSecrets = [] } = tracedOf(entry, callers);
   const others = [...obtained, wrapped?.token, unwrapped?.token].flatMap((token) => token?.keys ?? []);
   if (callers.lineage) return others.length > 0 || issuedSecrets !== undefined;
-  if (callers.entityId !== undefined && [caller.entityId, caller.actorId].includes(callers.entityId)) return true;
+  if (callers.entityId !== undefined && [caller.entityId, caller.actorId, caller.agentId].includes(callers.entityId))
+    return true;
   return [...caller.keys, ...others, ...presentedSecrets].some((key) => keysOf(callers).has(key));
 }
 
 const MAY_BE_LINEAGE = /"path":"(?:auth\/|sys\/wrapping\/|sys\/mfa\/|cubbyhole\/response)|"wrap_info":/;
 
 const membersOf = onceForEach(({ loginFields = [] }: Callers): RegExp => {
-  const names = ['client_token', 'token', 'accessor', 'entity_id', 'actor_entity_id', 'serial_number', ...loginFields];
+  const entities = ['entity_id', 'actor_entity_id', 'agent_id'];
+  const names = ['client_token', 'token', 'accessor', ...entities, 'serial_number', ...loginFields];
   return new RegExp(`"(?:${names.join('|')})":"([^"]+)"`, 'g');
 });
 

@@ -13,8 +13,10 @@ export interface LoggedToken {
   readonly displayName?: string | undefined;
   readonly clientName?: string | undefined;
   readonly entityId?: string | undefined;
-  /** See `TokenEntry.actorId`. Logged since 0.6.0: older entries have only the display name `agent-NAME`. */
+  /** See `TokenEntry.actorId`. Logged since 0.6.0: older entries have only `agentId`. */
   readonly actorId?: string | undefined;
+  /** The registration of that agent. */
+  readonly agentId?: string | undefined;
   readonly issuedMs?: number | undefined;
   /** To the millisecond, from the entry that created a batch token. Release 0.3 did not log it. */
   readonly exactIssuedMs?: number | undefined;
@@ -108,6 +110,11 @@ function tokenOf(entry: LogEntry, auth: LogEntry['auth']): LoggedToken {
   const type = textOf(memberOf(auth, 'token_type'));
   const issueTime = textOf(memberOf(auth, 'token_issue_time')) ?? '';
   const issuedMs = numberOf(Date.parse(issueTime));
+  const isAgent = type === 'batch' && textOf(memberOf(auth, 'display_name'))?.startsWith('agent-');
+  const agentId = isAgent ? textOf(memberOf(auth, 'metadata', 'agent_id')) : undefined;
+  // The logged TTL of an agent's JWT is what was left of it.
+  const ageSeconds = agentId && issuedMs ? Math.ceil((Date.parse(entry.time ?? '') - issuedMs) / 1000) : 0;
+  const ttlSeconds = numberOf(memberOf(auth, 'token_ttl'));
   return {
     keys: textsOf(auth, 'client_token', 'accessor'),
     type: type === 'default' ? undefined : type,
@@ -117,7 +124,8 @@ function tokenOf(entry: LogEntry, auth: LogEntry['auth']): LoggedToken {
     actorId: textOf(memberOf(auth, 'actor_entity_id')),
     issuedMs,
     exactIssuedMs: issueTime.includes('.') ? issuedMs : undefined,
-    ttlSeconds: numberOf(memberOf(auth, 'token_ttl')),
+    ttlSeconds: ttlSeconds && ttlSeconds + ageSeconds,
+    agentId,
   };
 }
 

@@ -1,11 +1,12 @@
-import { definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
-import { ofNamespace } from '../identity-paths.ts';
+import { entityById, putGroupIds } from '../entities.ts';
+import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { searchFields, searchList } from '../search.ts';
 import { searchableEntities, searchableGroups } from '../searchable.ts';
 import { groupById } from './groups.ts';
-import { memberIds, subgroupIds } from './members.ts';
+import { dropMember, memberIds, subgroupIds } from './members.ts';
 import type { Registered } from '../register.ts';
 import type { Searchable } from '../search.ts';
 import { entitiesResponse, groupsResponse } from '../responses.ts';
@@ -27,9 +28,35 @@ function qualified<T extends Registered, I>(
   return { ...source, byId };
 }
 
+/** Only for a disabled entity: it overrides identity providers, and leaving a group can lift a restriction. */
+const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:entity_id', {
+  fields: { id: fields.id, entity_id: field.name('ID of the entity.') },
+  destructive: { delete: [] },
+  help: { synopsis: 'Removes a disabled entity from a group of any type, and keeps the other members.' },
+  sudo: true,
+  effect: 'revocation',
+  sinceFormat: 7,
+  delete: {
+    summary: 'Remove a disabled member',
+    response: returns.empty,
+    handler: async (_: null, { id, entity_id: entityId }, context): Promise<undefined> => {
+      // A policy that protects one group could not name this path.
+      if (context.caller?.isRestricted?.(`group/id/${id}`, 'update')) throw new RequestError('permission-denied');
+      const tx = transactionOf(context);
+      if (!ofNamespace(await groupById(tx, id), context)) throw badRequest('id: no group has this ID');
+      const entity = await entityById(tx, entityId);
+      if (!entity?.groupIds.includes(id)) return;
+      if (!entity.disabled) throw badRequest('entity_id: disable the entity first');
+      await dropMember(tx, id, entity.id);
+      putGroupIds(tx, entity, entity.groupIds.toSpliced(entity.groupIds.indexOf(id), 1));
+    },
+  },
+});
+
 /** The direct members of a group, in pages. */
 export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
+    memberPath,
     definePath('group/id/:id/members', {
       fields,
       help: { synopsis: 'Lists or searches the entities that are direct members of a group.' },

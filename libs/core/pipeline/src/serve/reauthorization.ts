@@ -38,6 +38,7 @@ export class Reauthorization {
         await fenceImportRun(request, tx);
         await run.conditionalWrite?.check(tx);
         await run.heldWrite?.beforeWrite(tx);
+        if (run.outlivesToken) return true;
         return run.decision ? isStillAllowed(run, run.decision, tx) : services.tokens.stillGood(tx, token);
       },
       async (tx) => {
@@ -76,8 +77,8 @@ export class Reauthorization {
 
   /** Whether the token has expired or was revoked since the request was authorized. */
   async isTokenInvalid(transaction: Transaction): Promise<boolean> {
-    const { token, services } = this.#run;
-    return token !== undefined && !(await services.tokens.stillGood(transaction, token));
+    const { token, services, outlivesToken } = this.#run;
+    return token !== undefined && !outlivesToken && !(await services.tokens.stillGood(transaction, token));
   }
 }
 

@@ -1,0 +1,106 @@
+import { askedNode } from './asked-node.fixture.ts';
+import type { Data } from './whole-node.fixture.ts';
+
+// Without an audit device. e2e/audit/offboarding.test.mjs has one, and real consumers.
+const { ask, done, tokenWith, close } = await askedNode();
+afterAll(close);
+
+const REMOVE = 'sys/access/remove';
+const MAY_REMOVE = `path "${REMOVE}" { capabilities = ["update", "sudo"] }`;
+const ALL = 'path "*" { capabilities = ["create", "read", "update", "delete", "sudo"] }';
+await done('sys/policies/acl/all', { policy: ALL });
+await done('auth/token/roles/as', { allowed_entity_aliases: '*', orphan: true });
+await done('auth/token/roles/child', { allowed_entity_aliases: '*' });
+
+const create = async (token: string, path: string, data: Data = {}): Promise<string> =>
+  String((await ask('update', `auth/token/${path}`, data, token)).data.client_token);
+const validity = (...tokens: string[]): Promise<boolean[]> =>
+  Promise.all(tokens.map(async (token) => (await ask('read', 'auth/token/lookup-self', {}, token)).status === 200));
+const remove = (name: string, data: Data = {}, token?: string): ReturnType<typeof ask> =>
+  ask('update', REMOVE, { name, dry_run: false, ...data }, token);
+
+async function person(alias: string, policies = ['all']): Promise<{ id: string; token: string }> {
+  const auth = await done('auth/token/create/as', { entity_alias: alias, policies });
+  return { id: String(auth.entity_id), token: String(auth.client_token) };
+}
+
+it('previews by default, ends tokens for good, and then has nothing to do', async () => {
+  const { id, token } = await person('ann');
+  const batch = await done('auth/token/create/as', { entity_alias: 'ann', policies: ['all'], type: 'batch' });
+  const tokens = [token, await create(token, 'create-orphan'), String(batch.client_token)];
+  const { fingerprint, removed } = await done(REMOVE, { name: id });
+  expect([removed, await validity(...tokens)]).toEqual([false, [true, true, true]]);
+  const { data } = await remove(id, { fingerprint });
+  expect([data.removed, String(data.unknown)]).toEqual([true, expect.stringContaining('without the audit logs')]);
+  expect((await remove(id, { fingerprint })).data).toMatchObject({ removed: true, access: [] });
+  await done(`identity/entity/id/${id}`, { disabled: false });
+  expect(await validity(...tokens)).toEqual([false, false, false]);
+});
+
+it("keeps a service's tokens until asked, and shows a child that cannot be kept", async () => {
+  const { id, token } = await person('bob');
+  const service = await create(token, 'create/as', { entity_alias: 'ci' });
+  const tokens = [
+    service,
+    await create(service, 'create-orphan'),
+    await create(token, 'create/child', { entity_alias: 'ci' }),
+  ];
+  const { data } = await remove(id);
+  expect(data.services).toMatchObject([{ status: 'remaining' }, { status: 'remaining' }]);
+  expect(await validity(...tokens)).toEqual([true, true, false]);
+  // Its secret IDs are unknown without a log.
+  expect((await remove(id, { include_services: true })).data.removed).toBe(false);
+  expect(await validity(...tokens)).toEqual([false, false, false]);
+});
+
+it.each<Data>([{ fingerprint: 'other' }, { fingerprint: '' }, { dry_run: '' }, { fingerprnt: 'x' }, { name: '' }])(
+  'removes nobody with %j',
+  async (data) => {
+    const { id, token } = await person('cleo');
+    expect([(await remove(id, data)).status, await validity(token)]).toEqual([400, [true]]);
+  },
+);
+
+it('needs sudo, and the right to each action', async () => {
+  const { id, token } = await person('dora');
+  expect((await remove(id, {}, await tokenWith(MAY_REMOVE.replace(', "sudo"', '')))).status).toBe(403);
+  const { data } = await remove(id, { confirm_self: true }, await tokenWith(MAY_REMOVE));
+  const failed = { status: 'failed', detail: expect.stringContaining('your policies do not allow') };
+  expect([data, await validity(token)]).toMatchObject([{ removed: false, access: [failed, failed, failed] }, [true]]);
+});
+
+it('removes its caller only if that is confirmed and can finish', async () => {
+  await done('sys/policies/acl/remove', { policy: MAY_REMOVE });
+  const { id, token } = await person('emma', ['remove']);
+  expect((await remove(id, { confirm_self: true }, token)).status).toBe(403);
+  const other = await person('other');
+  await done('identity/group', { name: 'admins', policies: 'all', member_entity_ids: [id, other.id] });
+  const orphan = await create(token, 'create-orphan', { policies: ['all'] });
+  for (const own of [token, orphan]) expect((await remove(id, {}, own)).errors).toContain('confirm_self');
+  expect((await remove(id, { confirm_self: true }, token)).data).toMatchObject({ self: true, removed: true });
+  expect(await validity(token, orphan)).toEqual([false, false]);
+  const group = await done('identity/group/name/admins', {}, 'read');
+  expect(group.member_entity_ids).toEqual([other.id]);
+  expect((await ask('delete', `identity/group/id/${String(group.id)}/members/${other.id}`)).status).toBe(400);
+});
+
+it('finds what a deleted entity left, by the command that its deletion names', async () => {
+  const { id, token } = await person('finn');
+  const orphan = await create(token, 'create-orphan');
+  const { status, warning } = await ask('delete', `identity/entity/id/${id}`);
+  expect([status, decodeURIComponent(warning ?? '')]).toEqual([204, expect.stringContaining(`access remove ${id}`)]);
+  expect([(await remove(id)).data.removed, await validity(orphan)]).toEqual([true, [false]]);
+  expect((await remove('00000000-0000-0000-0000-000000000000')).status).toBe(400);
+});
+
+it("blocks a provider's user who never logged in, and rejects roles and ambiguous names", async () => {
+  for (const type of ['ldap', 'approle']) await done(`sys/auth/${type}`, { type });
+  await done('auth/ldap/config', { username_as_alias: true });
+  await done('auth/ldap/users/gus', { policies: 'all' });
+  await done('auth/approle/role/gus');
+  expect((await remove('gus')).errors).toContain('approle/gus, ldap/gus');
+  expect((await remove('approle/gus')).errors).toContain('this is a role');
+  const { data } = await remove('ldap/gus');
+  const entity = await done(`identity/entity/id/${String(data.entity_id)}`, {}, 'read');
+  expect(entity).toMatchObject({ disabled: true, aliases: [{ name: 'gus' }] });
+});

@@ -1,0 +1,69 @@
+import type { KnownParts } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
+import { loopShare } from '@coffer/kernel';
+import type { Unhandled } from '../incident/exposed-targets.ts';
+import { timeOf } from '../incident/incident-report.ts';
+import type { Findings } from '../incident/incident-report.ts';
+import type { Investigation } from '../incident/investigation.ts';
+import { isChange } from '../incident/path-accesses.ts';
+import { redacted } from '../incident/redaction.ts';
+import type { Step } from './removal.ts';
+
+type Deps = Pick<KnownParts, 'clients'>;
+
+async function* credentialSteps({ credentials }: Investigation): AsyncGenerator<Step> {
+  for (const credential of credentials.values()) {
+    const { kind, route, issuance, id = '' } = credential;
+    const { status, remedy } = await credentials.stateOf(credential);
+    const row = { type: kind.type, namespace: route.mount.entry.namespace, name: `${route.spelledPath} ${id}`.trim() };
+    if (remedy !== undefined || status === 'unknown')
+      yield { ...row, list: 'remaining', detail: remedy ?? 'it may still be valid: find and revoke it' };
+    if (status !== 'active') continue;
+    const hasEnded = async (): Promise<boolean> => (await credentials.stateOf(credential)).status === 'inactive';
+    const request = credentials.revocationOf(credential);
+    yield { ...row, list: 'services', detail: `issued ${timeOf(issuance.timeMs)}`, request, hasEnded };
+  }
+}
+
+function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Step> {
+  for (const [type, rows] of Object.entries({ secret: secrets, 'static-role': roles }))
+    for (const { namespace, path, status, read_time: time, remedy, synced_copies: copies = [] } of rows) {
+      if (['replaced', 'dismissed', 'rotated'].includes(status)) continue;
+      const notes = [`last read ${time}`, ...copies.map(({ destination }) => `synced to ${destination}`)];
+      if (remedy) notes.push('they set up a destination that receives its new values');
+      yield { list: 'secrets', type, namespace: { path: namespace }, name: path, detail: notes.join('; ') };
+    }
+}
+
+/** Users that they created and that still exist count as services. Any other request is left to review. */
+async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[]): AsyncGenerator<Step> {
+  const users = new Map<string, ReadonlySet<string>>();
+  for (const { namespace, path, access, remedy } of unhandled) {
+    const isCreation = access.operation === 'create' && !access.isInDoubt && path.startsWith('auth/');
+    if (isCreation && !users.has(namespace.id)) {
+      const { grants } = await clients.grants(namespace);
+      const stored = grants.filter(({ grant }) => grant.type === 'user' && grant.hasCredentials);
+      users.set(namespace.id, new Set(stored.map(({ mount, grant }) => mount.accessor + prefixOf(mount) + grant.path)));
+    }
+    if (isCreation && users.get(namespace.id)?.has(access.mountAccessor + path)) {
+      const detail = "they created it, but it may be a colleague's: deleting it leaves its tokens valid";
+      const request = { namespace, path, operation: 'delete' } as const;
+      yield { list: 'services', type: 'user', namespace, name: path, detail, request };
+      continue;
+    }
+    const advice = isChange(access) ? 'what it changed or issued stays in effect' : remedy;
+    const detail = `${access.operation}, last at ${timeOf(access.lastMs)}: ${advice}`;
+    yield { list: 'remaining', type: 'request', namespace, name: path, id: access.operation + path, detail };
+  }
+}
+
+/** What only the audit logs show. */
+export async function loggedSteps(deps: Deps, investigation: Investigation, findings: Findings): Promise<Step[]> {
+  const steps: Step[] = [];
+  for (const source of [credentialSteps(investigation), secretSteps(findings), requestSteps(deps, findings.unhandled)])
+    for await (const step of source) {
+      await loopShare();
+      steps.push({ id: step.name, ...step, name: redacted(step.name, investigation) });
+    }
+  return steps;
+}

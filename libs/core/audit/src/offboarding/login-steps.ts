@@ -1,0 +1,65 @@
+import type { KnownParts } from '@coffer/core-api';
+import { isRoleAlias } from '@coffer/core-authorizer';
+import { prefixOf } from '@coffer/core-router';
+import { badRequest } from '@coffer/sdk';
+import type { Person } from './person.ts';
+import type { Step } from './removal.ts';
+
+type Deps = Pick<KnownParts, 'namespaces' | 'router' | 'tokens'>;
+
+/** Only a disabled entity stops a provider's user, so one who never logged in is given an entity first. */
+export function aliasSteps({ entityId, namespace, name, grants }: Person): readonly Step[] {
+  if (entityId !== undefined) return [];
+  return grants.map(({ mount, grant }) => {
+    if (!grant.alias) throw badRequest("name: only the provider knows this user's alias: name or create that alias");
+    const data = { name: grant.alias.name, mount_accessor: mount.accessor };
+    const request = { namespace, path: 'identity/entity-alias', data };
+    return { list: 'access', type: 'login', namespace, name, request, detail: 'blocked by a new, disabled entity' };
+  });
+}
+
+export function entitySteps({ entity, namespace }: Person, isCaller: boolean): readonly Step[] {
+  if (!entity || entity.isDisabledByOperator) return [];
+  // The default policy's exact rule makes the path of one's own entity read-only.
+  const request = isCaller
+    ? { namespace, path: 'identity/entity', data: { id: entity.id, disabled: true } }
+    : { namespace, path: `identity/entity/id/${entity.id}`, data: { disabled: true } };
+  const detail = "disabling it ends all its logins, pending MFA logins and agents' tokens";
+  return [{ list: 'access', type: 'entity', namespace, name: entity.name, request, detail }];
+}
+
+function userSteps({ router }: Deps, { entity, namespace, grants }: Person): readonly Step[] {
+  const stored = grants.filter(({ grant }) => grant.type === 'user' && grant.hasCredentials);
+  const steps = stored.map(({ mount, grant }): Step => {
+    const path = prefixOf(mount) + grant.path;
+    return { list: 'access', type: 'user', namespace, name: path, request: { namespace, path, operation: 'delete' } };
+  });
+  for (const alias of entity?.aliases ?? []) {
+    const mount = router.byAccessor(alias.mountAccessor);
+    if (!mount || stored.some((user) => user.mount.accessor === alias.mountAccessor)) continue;
+    const name = mount.entry.path + (isRoleAlias(alias) ? (alias.metadata.role_name ?? '') : alias.name);
+    const detail = 'blocked for all who use it while the entity is disabled: close any account at its provider';
+    steps.push({ list: 'remaining', type: 'login', namespace, name, id: alias.id, detail });
+  }
+  return steps;
+}
+
+/** What would work again if the entity were enabled: its users, memberships and batch tokens. */
+export async function loginSteps(deps: Deps, person: Person): Promise<readonly Step[]> {
+  const { entity, namespace } = person;
+  const steps = [...userSteps(deps, person)];
+  if (!entity) return steps;
+  for (const { id, name, namespaceId, isManaged } of entity.directGroups) {
+    const home = await deps.namespaces.byId(namespaceId);
+    if (!home) continue;
+    const path = `identity/group/id/${id}/members/${entity.id}`;
+    const request = { namespace: home, path, operation: 'delete' } as const;
+    const detail = isManaged ? 'also end it at the identity provider, which manages this group' : '';
+    steps.push({ list: 'access', type: 'membership', namespace: home, name, request, detail });
+  }
+  const isRevoked = (issuedMs: number): Promise<boolean> => deps.tokens.isEntityRevoked(entity.id, issuedMs);
+  // A disabled entity has obtained no token since its last change.
+  if (entity.isDisabledByOperator && (await isRevoked(1)) && (await isRevoked(entity.updatedMs))) return steps;
+  const request = { namespace, path: 'auth/token/revoke-batch', data: { entity_id: entity.id } };
+  return [...steps, { list: 'access', type: 'token', namespace, name: 'all batch tokens of the entity', request }];
+}

@@ -1,0 +1,168 @@
+import type { CoreRequestContext, Subrequest } from '@coffer/core-api';
+import { permits, reauthorize } from '@coffer/core-authorizer';
+import { Secret, assert } from '@coffer/kernel';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
+import type { IncidentDeps, IncidentService, Trace } from '../incident/incident-service.ts';
+import { OpenSessions } from '../incident/open-sessions.ts';
+import { gapsOf } from '../incident/report-warnings.ts';
+import type { FamilyToken } from '../incident/token-family.ts';
+import { loggedSteps } from './logged-steps.ts';
+import { aliasSteps, entitySteps, loginSteps } from './login-steps.ts';
+import { ownedSteps } from './owned-steps.ts';
+import { PersonLeases } from './person-leases.ts';
+import { PersonTokens, endsToken } from './person-tokens.ts';
+import { findPerson } from './person.ts';
+import type { Person } from './person.ts';
+import type { REMOVAL_FIELDS, RemovalReport } from './removal-schema.ts';
+import { Removal } from './removal.ts';
+import type { Step } from './removal.ts';
+
+interface Holdings {
+  readonly person: Person;
+  readonly tokens: PersonTokens;
+  readonly leases: PersonLeases;
+}
+
+/** An orphan may create tokens while it is being revoked, so the store is read again until it shows no new one. */
+const ROUNDS_MAX = 5;
+const WITHOUT_LOG =
+  'unknown without the audit logs: the secrets that they read, the secret IDs, certificates and users that they ' +
+  'created, and their identity tokens, signed SSH keys and cloud credentials, which stay valid until they expire';
+
+/** One request of `sys/access/remove`. All that storage shows is ended before the audit logs are searched. */
+export class Offboarding {
+  readonly #incidents: IncidentService;
+  readonly #deps: IncidentDeps;
+  readonly #sent: FieldValues<typeof REMOVAL_FIELDS>;
+  readonly #context: CoreRequestContext;
+  readonly #removal: Removal;
+  readonly #unknown: string[] = [];
+  /** Unlike what is merely unknown, these rule out success. */
+  readonly #doubts: string[] = [];
+  #isSelf = false;
+
+  constructor(incidents: IncidentService, sent: FieldValues<typeof REMOVAL_FIELDS>, context: CoreRequestContext) {
+    const { subrequest } = context;
+    assert(subrequest !== undefined, 'a path of sys/ that needs sudo may make subrequests');
+    const send: Subrequest = (target, data) => subrequest({ ...target, outlivesToken: this.#isSelf }, data);
+    this.#incidents = incidents;
+    this.#deps = incidents.deps;
+    this.#sent = sent;
+    this.#context = context;
+    this.#removal = new Removal(context, sent.include_services, sent.dry_run ? undefined : send);
+  }
+
+  /** @throws RequestError `bad-request`, and as `findPerson` */
+  async run(): Promise<RemovalReport> {
+    const removal = this.#removal;
+    const { name = '', fingerprint } = this.#sent;
+    let person = await findPerson(this.#deps, this.#context, name);
+    if (fingerprint !== undefined && fingerprint !== person.fingerprint)
+      throw badRequest('fingerprint: the name now stands for another entity or other logins: preview it again');
+    if ((await removal.run(aliasSteps(person))) > 0) person = await findPerson(this.#deps, this.#context, name);
+    const tokens = new PersonTokens(this.#deps, person);
+    const holdings = { person, tokens, leases: new PersonLeases(this.#deps, person) };
+    await this.#endStored(holdings);
+    if (person.entityId !== undefined) await this.#endLogged(holdings);
+    const sessions = new OpenSessions(this.#context.request.signal);
+    const unconfirmed = await holdings.leases.finish(removal, sessions);
+    await removal.run(unconfirmed);
+    const rows = Object.values(removal.lists).flat();
+    if (!person.entity && rows.length === 0)
+      throw badRequest('name: no entity has this ID, and nothing that a deleted one left was found');
+    const doubts = [...this.#doubts, ...sessions.doubts, ...this.#incidents.doubts()];
+    const isOpen = rows.some(({ status }) => status === 'pending' || status === 'failed');
+    return {
+      name: person.name,
+      entity_id: person.entityId ?? '',
+      fingerprint: person.fingerprint,
+      dry_run: removal.isPreview,
+      self: this.#isSelf,
+      removed: !isOpen && unconfirmed.length + doubts.length === 0,
+      ...removal.lists,
+      unknown: [...doubts, ...person.unknown, ...this.#unknown, ...sessions.notes],
+    };
+  }
+
+  async #endStored(holdings: Holdings): Promise<void> {
+    const { person, tokens } = holdings;
+    this.#isSelf = person.entityIds.some((id) => id === this.#context.token?.entityId);
+    await tokens.load();
+    const logins = [...entitySteps(person, this.#isSelf), ...tokens.approvalSteps()];
+    const others = [
+      ...(await loginSteps(this.#deps, person)),
+      ...(await ownedSteps(this.#deps, this.#context, person)),
+    ];
+    let ran = await this.#end(holdings, tokens.family.tokens, others, logins);
+    for (let round = 1; ran > 0 && round < ROUNDS_MAX; round++) {
+      await tokens.load();
+      ran = await this.#end(holdings, tokens.family.tokens, []);
+    }
+    if (ran > 0) this.#doubts.push('new tokens kept appearing: run the removal again');
+  }
+
+  /** Ends logins first, and tokens and leases last. @returns how many steps ran */
+  async #end(holdings: Holdings, found: readonly FamilyToken[], others: Step[], logins: Step[] = []): Promise<number> {
+    const { tokens, leases } = holdings;
+    await leases.load(tokens, found);
+    const groups = [others, await tokens.steps(found), await leases.steps()];
+    this.#guardCaller([...logins, ...groups.flat()]);
+    let ran = await this.#removal.run(logins);
+    // Until the entity was disabled, its tokens could obtain more leases.
+    if (ran > 0) await leases.load(tokens, found);
+    await leases.prepare(this.#removal, tokens, found);
+    for (const steps of groups) ran += await this.#removal.run(steps);
+    return ran;
+  }
+
+  /** Callers who remove themselves cannot try again, so they start only what their policies let them finish. */
+  #guardCaller(steps: readonly Step[]): void {
+    const removal = this.#removal;
+    this.#isSelf ||= steps.some((step) => removal.includes(step) && endsToken(step, this.#context.token));
+    if (!this.#isSelf || removal.isPreview) return;
+    const hasBegun = removal.lists.access.length > 0;
+    const state = hasBegun ? 'The removal is unfinished' : 'Nothing was changed';
+    if (!this.#sent.confirm_self) throw badRequest(`confirm_self is required: this ends your own token. ${state}`);
+    const denial = steps.map((step) => removal.denialOf(step)).find(Boolean);
+    if (denial && !hasBegun) throw new RequestError('permission-denied', `${denial}. ${state}`);
+  }
+
+  async #endLogged(holdings: Holdings): Promise<void> {
+    const { tokens, leases } = holdings;
+    const trace = await this.#trace(holdings);
+    // The search took time: the caller may have lost its rights.
+    if (!this.#isSelf || this.#removal.isPreview) await reauthorize(this.#context);
+    if (this.#sent.include_services && trace?.investigation.isCutShort !== false)
+      this.#doubts.push('without a full search of the audit logs, some of what they set up for services may remain');
+    if (!trace) return;
+    const { investigation, findings } = trace;
+    this.#unknown.push(...gapsOf(investigation, findings));
+    for (const lease of investigation.leases.values()) leases.add(lease, tokens.listOf(lease.token));
+    await this.#end(holdings, investigation.family.tokens, await loggedSteps(this.#deps, investigation, findings));
+  }
+
+  async #trace({ person, tokens }: Holdings): Promise<Trace | undefined> {
+    const { namespace, entityIds, entityId = '' } = person;
+    const createdMs = await this.#deps.identity.entityCreatedMs(entityId);
+    const stored = { entityIds, createdMs, tokens: tokens.family.tokens.flatMap((token) => token.stored ?? []) };
+    const subject = {
+      ...stored,
+      type: 'entity',
+      value: new Secret(entityId),
+      agentId: person.entity?.agentId,
+      leases: [],
+    } as const;
+    const scope = { namespace, sinceMs: this.#sent.start_time, ignores: tokens.isOfService };
+    const path = 'sys/incidents/report';
+    try {
+      if (!permits(this.#context, { namespace, path, operation: 'update', only: 'restrictions' }))
+        throw badRequest(`your policies restrict ${path}, so the audit logs were not searched`);
+      return await this.#incidents.trace(subject, scope, this.#context);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.#unknown.push(error.message || error.code, WITHOUT_LOG);
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import type { Access, CoreRequestContext, Subrequest, SubrequestTarget } from '@coffer/core-api';
+import { mfaFor } from '@coffer/core-authorizer';
+import { inParallel, loopShare } from '@coffer/kernel';
+import type { NamespaceRef } from '@coffer/sdk';
+import { attempt } from '../incident/attempt.ts';
+import type { RemovalReport, RemovalRow } from './removal-schema.ts';
+
+type Lists = Pick<RemovalReport, 'access' | 'services' | 'secrets' | 'remaining'>;
+
+/** A row of the report, and how to end it. */
+export interface Step {
+  readonly list: keyof Lists;
+  readonly type: string;
+  readonly namespace: Pick<NamespaceRef, 'path'>;
+  readonly name: string;
+  /** Where names are not unique. It is not shown. */
+  readonly id?: string;
+  readonly detail?: string;
+  readonly request?: SubrequestTarget & Pick<Access, 'data'>;
+  /** Reads the state afterwards. Without it, the request is one transaction, whose success is the evidence. */
+  readonly hasEnded?: () => Promise<boolean>;
+}
+
+/** Runs or previews steps, each once, and keeps their results. One failure does not stop the rest. */
+export class Removal {
+  readonly lists: Record<keyof Lists, RemovalRow[]> = { access: [], services: [], secrets: [], remaining: [] };
+  readonly #context: CoreRequestContext;
+  readonly #includesServices: boolean;
+  readonly #subrequest: Subrequest | undefined;
+  readonly #seen = new Set<string>();
+
+  /** @param subrequest left out in a preview */
+  constructor(context: CoreRequestContext, includesServices: boolean, subrequest?: Subrequest) {
+    this.#context = context;
+    this.#includesServices = includesServices;
+    this.#subrequest = subrequest;
+  }
+
+  get isPreview(): boolean {
+    return this.#subrequest === undefined;
+  }
+
+  includes({ list }: Pick<Step, 'list'>): boolean {
+    return list === 'access' || (list === 'services' && this.#includesServices);
+  }
+
+  /** Why the caller's policies would keep a step from running. */
+  denialOf(step: Step): string | undefined {
+    if (!step.request || !this.includes(step)) return undefined;
+    const access: Access = { operation: 'update', ...step.request };
+    if (mfaFor(this.#context, access)) return undefined;
+    return `your policies do not allow ${access.operation} on ${access.namespace.path}${access.path}`;
+  }
+
+  /** @returns how many new steps it ran */
+  async run(steps: readonly Step[]): Promise<number> {
+    const fresh = steps.filter(({ list, type, namespace, name, id = name }) => {
+      const key = [list === 'remaining', type, namespace.path, id].join(' ');
+      return !this.#seen.has(key) && this.#seen.add(key);
+    });
+    const errors = new Map<Step, string | undefined>();
+    const subrequest = this.#subrequest;
+    await inParallel(fresh, async (step) => {
+      const { request } = step;
+      if (!subrequest || !request || !this.includes(step)) return;
+      const { error } = await attempt('removed', () => subrequest(request, request.data ?? {}));
+      errors.set(step, error);
+    });
+    for (const step of fresh) {
+      await loopShare();
+      const { list, type, namespace, name } = step;
+      const result = await this.#resultOf(step, errors.get(step));
+      this.lists[list].push({ type, namespace: namespace.path, name, ...result });
+    }
+    return errors.size;
+  }
+
+  async #resultOf(step: Step, error: string | undefined): Promise<Pick<RemovalRow, 'status' | 'detail'>> {
+    const { detail = '', hasEnded } = step;
+    if (!this.includes(step)) return { status: 'remaining', detail };
+    if (this.isPreview) return { status: 'pending', detail: [this.denialOf(step), detail].filter(Boolean).join('; ') };
+    if (hasEnded ? await hasEnded() : error === undefined) return { status: 'removed', detail };
+    return { status: 'failed', detail: this.denialOf(step) ?? error ?? 'it is still valid' };
+  }
+}
