@@ -96,6 +96,7 @@ export class Site {
     await write(`kv-v2/data/${SECRET}`, { data: CONTENT });
     await write(`kv-v2/metadata/${SECRET}`, { custom_metadata: { note: MARKERS.metadata } });
     await write('sys/policies/acl/marked/one', { policy: `path "${MARKERS.policy}" { capabilities = ["read"] }` });
+    await write('identity/group/name/marked', { policies: 'marked/one' });
     for (const mount of ['auth/first', 'auth/second']) {
       await this.#mount(namespace, mount, 'approle');
       for (const type of ['service', 'batch'])

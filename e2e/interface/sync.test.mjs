@@ -100,6 +100,25 @@ describe('the status of secrets sync', () => {
     await cli(0, 'policy usage default');
   });
 
+  it('names the copies in an access review, as far as the caller may know', async () => {
+    const review = rule('sys/access/who', 'read', 'sudo');
+    for (const [policy, names] of [
+      [rule('team/kv/data/app', 'read'), [['APP_KEY']]],
+      ['', [[]]],
+      [rule('sys/sync/*', 'deny'), []],
+    ]) {
+      const { data } = await must(
+        { url, token: await tokenWith(review + policy) },
+        'GET',
+        'sys/access/who?path=team/kv/app',
+      );
+      assert.deepEqual(
+        data.synced_copies.map((copy) => copy.external_names),
+        names,
+      );
+    }
+  });
+
   it('names the copies in usage reports, as far as the caller may know', async () => {
     const since = new Date().toISOString();
     for (const command of ['kv readers team/kv/app', `kv unread -since=${since} team/kv`])

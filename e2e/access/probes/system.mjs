@@ -42,6 +42,18 @@ function policyProbes(target) {
       reaches,
     },
     {
+      route: 'sys/access/of read',
+      mayFail: true,
+      ...byOwnRule(read(`${target}sys/access/of`, { name: 'group/marked' }), text),
+      reaches,
+    },
+    {
+      route: 'sys/access/who read',
+      mayFail: true,
+      ...byOwnRule(read(`${target}sys/access/who`, { path: MARKERS.policy }), text),
+      reaches: returns(`"rule":"${MARKERS.policy}"`),
+    },
+    {
       route: 'sys/policies/history/acl/:name+ delete',
       request: remove(history.path),
       ordinary: [remove(path('acl/edited'))],

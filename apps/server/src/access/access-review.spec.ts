@@ -157,7 +157,7 @@ describe('sys/access/who', () => {
       const { id } = await write('identity/entity', { name, policies: name === 'ann' ? 'reader' : '' });
       await write('identity/entity-alias', { name, canonical_id: id, mount_accessor });
       if (name !== 'ann')
-        await write('agent-registry/register', { display_name: name, entity_id: id, ceiling_policies: name });
+        await write('identity/agent-registry/register', { display_name: name, entity_id: id, ceiling_policies: name });
     }
     expect(await reads(jwt({ sub: 'ann', act: { sub: 'reader' } }))).toBe(true);
     expect(await reads(jwt({ sub: 'ann', act: { sub: 'barred' } }))).toBe(false);
@@ -234,6 +234,27 @@ describe('sys/access/of', () => {
     ]);
     expect(escalations.map(({ how }) => how)).toContain('rewrite one of its own policies');
     expect((await report('of', { name: 'admin', path: DATA })).rows).toMatchObject([{ capabilities: ['deny'] }]);
+  });
+
+  it('tells a tenant nothing about the ancestor who created a token', async () => {
+    await node.done('sys/policies/acl/creator', {
+      policy: rule(`${ns}auth/token/*`, 'update sudo') + rule('above/*', 'read'),
+    });
+    await node.done('auth/token/roles/as', { allowed_entity_aliases: '*' });
+    const creator = await node.done('auth/token/create/as', { policies: 'creator', entity_alias: 'above' });
+    for (const route of ['create', 'create-orphan'])
+      await node.ask(
+        'update',
+        `${ns}auth/token/${route}`,
+        { policies: 'reader', display_name: 'job' },
+        String(creator.client_token),
+      );
+    await policy('auditor', REVIEW);
+    const { client_token: token } = await write('auth/token/create', { policies: 'auditor' });
+    expect((await who()).rows).toHaveLength(2);
+    const text = JSON.stringify([await report('of', { name: 'token/token-job' }, token), await who(DATA, token)]);
+    expect(text).not.toContain('above');
+    expect(text).not.toContain(creator.entity_id);
   });
 
   it('shows a root token', async () => {

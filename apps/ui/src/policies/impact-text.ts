@@ -31,7 +31,7 @@ export const unknownsOf = ({ complete, unknown }: Trial): readonly string[] => [
 /** Undefined if the list of holders says all. */
 export function summaryOf(trial: Trial): string | undefined {
   if (unknownsOf(trial).length > 0) return 'The preview is incomplete.';
-  if (trial.holders.length > 0) return undefined;
+  if (trial.holders.length > 0 || trial.idle?.length) return undefined;
   if (trial.tokens === 0) return 'No service token currently has this policy.';
   const tokens = `the ${count(trial.tokens, 'token')} with this policy`;
   return trial.changes.length > 0

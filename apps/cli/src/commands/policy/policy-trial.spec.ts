@@ -11,6 +11,11 @@ it('prints a removed condition under Gains, and an added one under Loses', () =>
   expect(trialText({ ...OLDER, changes: [CHANGE] })).toMatch(/prod +unknown: conditions change +unknown/);
 });
 
+it('lists the roles without a token', () => {
+  const idle = [{ name: 'approle/ci', changes: [{ path: 'db/prod', gained: [], lost: ['read'] }] }];
+  expect(trialText({ ...SAME, idle })).toMatch(/approle\/ci \(next login\) +db\/prod +- +read/);
+});
+
 it('says that nothing changes only if that is known', () => {
   expect(trialText(SAME)).toBe('Nothing changes');
   for (const trial of [OLDER, { ...SAME, complete: false }, { ...SAME, unknown: ['Why.'] }])

@@ -42,12 +42,13 @@ export async function tryPolicyFile(context: CommandContext): Promise<number> {
 }
 
 /** The changes as a table, and what is unknown. */
-export function trialText({ changes, holders, complete, unknown }: Trial): string {
+export function trialText({ changes, holders, idle = [], complete, unknown }: Trial): string {
   const rows = [
     ...rowsOf('(this policy alone)', changes),
     ...holders.flatMap((holder) =>
       rowsOf(`${holder.client_name ?? holder.name} (${String(holder.tokens)})`, holder.changes),
     ),
+    ...idle.flatMap((login) => rowsOf(`${login.name} (next login)`, login.changes)),
   ];
   const gaps = [
     ...(complete ? [] : ['There are more tokens than were checked.']),

@@ -73,7 +73,7 @@ const HEADINGS = [
 ] as const;
 
 function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
-  const { warnings, holders, changes } = trial;
+  const { warnings, holders, idle = [], changes } = trial;
   const summary = summaryOf(trial);
   const unknowns = unknownsOf(trial);
   const all = [
@@ -82,6 +82,7 @@ function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
       name: holder.client_name ?? holder.name,
       note: ` (${count(holder.tokens, 'token')})`,
     })),
+    ...idle.map((login) => ({ ...login, note: ' (next login)' })),
     // Also beside holders, if it shows more: their other policies can hide a change that the next login gets.
     ...(holders.some((holder) => JSON.stringify(holder.changes) === JSON.stringify(changes))
       ? []

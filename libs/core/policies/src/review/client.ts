@@ -11,6 +11,8 @@ export interface Client {
   readonly login?: string;
   /** Of its stored entity, after merges. */
   readonly entityId?: string;
+  /** The namespace of its entity, if that is an ancestor of its token's. */
+  readonly home?: NamespaceRef | undefined;
   readonly token: TokenEntry;
   /** The API paths of the objects that it stands for. */
   readonly objects: readonly string[];

@@ -51,6 +51,7 @@ const setsPolicies = ({ declared }: EscalationRoute, { traced: { rules = [] } }:
 export class Escalations {
   readonly #router: Router;
   readonly #routes: readonly EscalationRoute[];
+  readonly #mounts: readonly string[];
   readonly #unknown: Set<string>;
   readonly #candidates = new Map<string, readonly Candidate[]>();
   /** The names of the objects that have the access, by their folder. */
@@ -59,6 +60,7 @@ export class Escalations {
   constructor(router: Router, namespaces: readonly NamespaceRef[], unknown: Set<string>) {
     this.#router = router;
     this.#routes = namespaces.flatMap((namespace) => escalationRoutes(router, namespace));
+    this.#mounts = namespaces.flatMap(({ path }) => ['sys/', 'identity/', 'auth/'].map((mount) => path + mount));
     this.#unknown = unknown;
   }
 
@@ -74,6 +76,8 @@ export class Escalations {
   /** @param pattern the rule's path, with its namespace */
   candidates({ capabilities }: PathRule, pattern: string): readonly Candidate[] {
     if (!WRITES.some((one) => capabilities.has(one))) return [];
+    const start = pattern.replace(/[+*].*/s, '');
+    if (!this.#mounts.some((mount) => mount.startsWith(start) || start.startsWith(mount))) return [];
     const found = this.#candidates.get(pattern) ?? this.#routes.flatMap((route) => candidateAt(route, pattern));
     this.#candidates.set(pattern, found);
     return found;

@@ -1,8 +1,9 @@
 import type { MountEntry, MountGrant, TokenEntry } from '@coffer/core-api';
 import { isRoleAlias, loginTokenType, publicAliasNames, tokenLike } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
 import { clientName, loopShare, mapSharing } from '@coffer/kernel';
-import { policyNames } from '@coffer/sdk';
-import type { EntityView, NamespaceRef, TokenParameters } from '@coffer/sdk';
+import { ROOT_NAMESPACE, policyNames } from '@coffer/sdk';
+import type { EntityView, LoginGrant, NamespaceRef, TokenParameters } from '@coffer/sdk';
 import { identityPaths } from './client.ts';
 import type { Client } from './client.ts';
 import type { Simulation } from './simulation.ts';
@@ -38,8 +39,8 @@ export class Inventory {
   readonly namespace: NamespaceRef;
   /** By mount accessor and entity ID. */
   readonly #logins = new Map<string, Client>();
-  /** By mount accessor: the grants whose logins have different aliases, with the metadata that these record. */
-  readonly #roles = new Map<string, { readonly client: Client; readonly marks: [string, string][] | undefined }[]>();
+  /** By mount accessor: the grants whose logins have different aliases. */
+  readonly #roles = new Map<string, { readonly client: Client; readonly grant: LoginGrant }[]>();
   readonly #tokenRoles = new Map<string, Client>();
 
   constructor(simulation: Simulation, namespace: NamespaceRef) {
@@ -58,9 +59,13 @@ export class Inventory {
     return { ...tokenLike({ policies, entityId }, this.namespace), type, boundCidrs: parameters?.boundCidrs ?? [] };
   }
 
-  #roleOf(mountAccessor: string, metadata: Metadata = {}): Client | undefined {
-    const roles = this.#roles.get(mountAccessor);
-    return roles?.find(({ marks }) => marks?.every(([key, value]) => metadata[key] === value))?.client;
+  /** By what a login recorded in its alias or its token. */
+  #roleOf(accessor: string, by: 'aliasMetadata' | 'internal', recorded: TokenEntry['internal']): Client | undefined {
+    return this.#roles
+      .get(accessor)
+      ?.find(({ grant: { type, [by]: marks } }) =>
+        marks ? Object.keys(marks).every((key) => recorded?.[key] === marks[key]) : type === 'config',
+      )?.client;
   }
 
   /** The users, roles and groups of auth methods, and token roles. @returns whether every method listed its own */
@@ -109,10 +114,12 @@ export class Inventory {
       objects: [grantPath({ mount, grant }), ...(storedId ? [`identity/entity/id/${storedId}`] : [])],
       unknown: grant.unknown,
     });
+    if (parameters.policies.some((name) => name.includes('{{')))
+      this.unknown.push(`A role of ${this.namespace.path}auth/${mount.path} takes policy names from each login.`);
     if (storedId) this.#logins.set(`${mount.accessor} ${storedId}`, client);
     if (alias) return;
     const roles = this.#roles.get(mount.accessor) ?? [];
-    roles.push({ client, marks: aliasMetadata || type === 'config' ? Object.entries(aliasMetadata ?? {}) : undefined });
+    roles.push({ client, grant });
     this.#roles.set(mount.accessor, roles);
   }
 
@@ -167,7 +174,8 @@ export class Inventory {
     const key = `${mountAccessor} ${entityId}`;
     const roles = this.#roles.get(mountAccessor);
     if (this.#logins.has(key) || !roles) return this.#logins.has(key);
-    const role = this.#roleOf(mountAccessor, metadata) ?? (roles.length === 1 ? roles[0]?.client : undefined);
+    const role =
+      this.#roleOf(mountAccessor, 'aliasMetadata', metadata) ?? (roles.length === 1 ? roles[0]?.client : undefined);
     const mountPath = this.#simulation.deps.router.byAccessor(mountAccessor)?.entry.path ?? '';
     const token = role ? { ...role.token, entityId } : this.#token(entityId, ['default']);
     const client = this.#add({
@@ -192,7 +200,7 @@ export class Inventory {
       const use = { saltedId: token.saltedId, expiresMs: token.expiresMs };
       const { id: entityId } = await identity.resolve(token);
       const accessor = deps.router.mount(this.namespace, token.path)?.entry.accessor ?? '';
-      const role = this.#tokenRoles.get(token.role) ?? this.#roleOf(accessor, token.loginAlias?.metadata);
+      const role = this.#tokenRoles.get(token.role) ?? this.#roleOf(accessor, 'internal', token.internal);
       if (role && (token.role || role.token.policies.every((name) => token.policies.includes(name))))
         role.tokens.push(use);
       const login = this.#logins.get(`${accessor} ${entityId}`);
@@ -203,7 +211,9 @@ export class Inventory {
       const names = { name: `token/${token.displayName}`, login: clientName(token), origin: (login ?? role)?.name };
       const key = JSON.stringify([names, entityId, keyOf(token), await deps.tokens.creatorsOf(token)]);
       const objects = ['auth/token/accessors/', ...(entityId ? [`identity/entity/id/${entityId}`] : [])];
-      if (!groups.has(key)) groups.set(key, this.#add({ type: 'token', ...names, entityId, token, objects }));
+      const homeId = entityId ? namespaceIdOf(entityId) : this.namespace.id;
+      const home = homeId === this.namespace.id ? undefined : ((await deps.namespaces.byId(homeId)) ?? ROOT_NAMESPACE);
+      if (!groups.has(key)) groups.set(key, this.#add({ type: 'token', ...names, entityId, home, token, objects }));
       groups.get(key)?.tokens.push(use);
     }
   }

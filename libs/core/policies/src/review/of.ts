@@ -12,7 +12,7 @@ import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
 import type { OfReport } from './review-schema.ts';
-import { askedTargets, mayReview, requireReview } from './review-scope.ts';
+import { askedTargets, requireReview } from './review-scope.ts';
 import { targetAt } from './targets.ts';
 import type { Target } from './targets.ts';
 
@@ -69,7 +69,9 @@ async function find(report: ReportBuilder, sent: string): Promise<Found> {
 async function patternsOf(report: ReportBuilder, access: ClientAccess): Promise<readonly Target[]> {
   const { namespaces, mounts, router } = report.deps;
   const patterns = new Set(access.isRoot ? ['*'] : []);
-  for (const { rules, namespacePath } of access.policies.filter((policy) => report.showsPolicy(policy)))
+  // The policies of a creator in an ancestor namespace are not this namespace's to see.
+  const own = access.policies.filter((one) => one.namespacePath.startsWith(access.client.token.namespace.path));
+  for (const { rules, namespacePath } of own.filter((policy) => report.showsPolicy(policy)))
     for (const { path, reach, expiresMs = Infinity } of rules)
       if (expiresMs > report.caller.nowMs) patterns.add(namespacePath + (reach?.replaceAll(ANY_TEXT, '+') ?? path));
   if (access.client.token.limits?.length || access.principal.entity.descendantPolicies.length > 0)
@@ -99,7 +101,7 @@ export async function accessOf(report: ReportBuilder, sent: string, path: string
     return targets;
   };
   for (const client of shown) await addRows(report, client, targetsFor, true);
-  const homes = [...reached.values()].filter((namespace) => mayReview(report, namespace));
+  const homes = [...reached.values()].filter((namespace) => report.mayReview(namespace));
   const escalations = new Escalations(report.deps.router, homes, report.unknown);
   const own = new Set(clients);
   for (const other of inventory.clients) {

@@ -49,6 +49,14 @@ export class PolicyFilter {
     return found;
   }
 
+  /** Without the alternatives that cannot matter. It follows `of`. */
+  narrowed(client: Client): Client {
+    const matters = (name: string): boolean =>
+      this.#known.get(`${client.token.namespace.id}/${name}`)?.mayMatch ?? true;
+    const alternatives = client.type === 'role' && client.alternatives?.filter((names) => names.some(matters));
+    return alternatives ? { ...client, alternatives } : client;
+  }
+
   async #read(namespace: NamespaceRef, name: string): Promise<Relevance & { readonly templates: string }> {
     await loopShare();
     const rules = await this.#report.simulation.policies.rulesOf(namespace, name);

@@ -1,4 +1,5 @@
 import type { CoreRequestContext, ListedGroup } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
 import type { PartDeps } from '@coffer/core-define-part';
 import { isoTime, loopShare } from '@coffer/kernel';
 import { RequestError, policyNames } from '@coffer/sdk';
@@ -65,8 +66,14 @@ export class ReportBuilder {
     return isShown;
   }
 
-  showsClient({ token, objects }: Client): boolean {
-    return objects.every((path) => this.shows(token.namespace, path));
+  /** Whether the same request would be served in another namespace. */
+  mayReview(namespace: NamespaceRef): boolean {
+    const { request, verifiedMfa } = this.caller;
+    return namespace.id === request.namespace.id || permits(this.caller, { ...request, namespace, verifiedMfa });
+  }
+
+  showsClient({ token, objects, home }: Client): boolean {
+    return (!home || this.mayReview(home)) && objects.every((path) => this.shows(token.namespace, path));
   }
 
   showsPolicy({ name, namespaceId, namespacePath }: AppliedPolicy): boolean {
@@ -177,7 +184,7 @@ export class ReportBuilder {
       'Batch tokens are not stored. One that was issued earlier keeps its policy names until it expires.',
     );
     if (this.deps.sites.own().name !== undefined)
-      this.unknown.add('Other replication sites can have their own tokens and local auth methods. Ask each site.');
+      this.unknown.add('A replication site that is behind or disconnected can still grant earlier access.');
     const byName = (a: Row, b: Row): number => Number(a.name > b.name) - Number(a.name < b.name);
     return {
       generated_time: isoTime(this.caller.nowMs),

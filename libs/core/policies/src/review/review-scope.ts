@@ -1,5 +1,4 @@
-/* Which namespaces a caller may review. */
-import { permits } from '@coffer/core-authorizer';
+/* Reads and authorizes what a request asks about. */
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { askedPaths } from '../asked-paths.ts';
@@ -7,15 +6,9 @@ import type { ReportBuilder } from './report-builder.ts';
 import { targetsOf } from './targets.ts';
 import type { Target } from './targets.ts';
 
-/** Whether the same request would be served in another namespace. */
-export function mayReview({ caller }: ReportBuilder, namespace: NamespaceRef): boolean {
-  const { request, verifiedMfa } = caller;
-  return namespace.id === request.namespace.id || permits(caller, { ...request, namespace, verifiedMfa });
-}
-
 /** @throws RequestError `permission-denied` */
 export function requireReview(report: ReportBuilder, namespace: NamespaceRef): void {
-  if (mayReview(report, namespace)) return;
+  if (report.mayReview(namespace)) return;
   const path = namespace.path + report.caller.request.path;
   throw new RequestError('permission-denied', `permission denied: the request also needs read and sudo on "${path}"`);
 }

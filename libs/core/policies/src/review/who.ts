@@ -10,7 +10,7 @@ import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
 import type { WhoReport } from './review-schema.ts';
-import { askedTargets, mayReview } from './review-scope.ts';
+import { askedTargets } from './review-scope.ts';
 import { secretName } from './targets.ts';
 import type { Target } from './targets.ts';
 
@@ -45,7 +45,7 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
   const { namespaces, barrier, mounts, router } = report.deps;
   const targets = await askedTargets(report, path);
   const lineage = [ROOT_NAMESPACE, ...(await namespaces.lineage(barrier, targets[0].namespace.id))];
-  const homes = lineage.filter((namespace) => mayReview(report, namespace));
+  const homes = lineage.filter((namespace) => report.mayReview(namespace));
   if (homes.length < lineage.length)
     report.unknown.add('Clients of ancestor namespaces can have access too, and are not shown. Ask their operators.');
   for (const home of homes) await mounts().awaken(home);
@@ -55,7 +55,11 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
   for (const home of homes)
     for await (const client of clientsOf(await report.inventory(home), filter)) {
       const { mayMatch, mayEscalate } = await filter.of(client);
-      if (mayMatch && (await addRows(report, client, () => targets, false)) && report.showsClient(client))
+      if (
+        mayMatch &&
+        (await addRows(report, filter.narrowed(client), () => targets, false)) &&
+        report.showsClient(client)
+      )
         escalations.add(client);
       if (mayEscalate) writers.push(client);
     }

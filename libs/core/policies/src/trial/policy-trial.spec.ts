@@ -98,6 +98,7 @@ describe('sys/policies/trial/acl', () => {
     expect(await attempt({ policy: 'path "kv/dev/*" { capabilities = ["update"] }' })).toEqual({
       warnings: [],
       changes: [change],
+      idle: [],
       holders: [
         { name: 'ann', client_name: 'ann (userpass)', tokens: 1, changes: [change] },
         { name: 'job', client_name: 'job', tokens: 2, changes: [change] },
