@@ -79,6 +79,18 @@ describe('an agent', () => {
     const lines = readFileSync(join(folder, 'audit.log'), 'utf8');
     assert.match(lines, /"display_name":"agent-helper"/);
     assert.ok(!lines.includes(token.split('.')[2]));
+    for (const entity_id of [ann, bot]) {
+      const { entries } = await ask('POST', 'sys/internal/audit/search', { entity_id, path: 'secret/data/yours' });
+      assert.deepEqual(
+        entries.map(({ entry }) => [entry.auth.entity_id, entry.auth.actor_entity_id]),
+        [[ann, bot]],
+      );
+    }
+    const { readers } = await ask('POST', 'sys/internal/audit/secret-readers', { path: 'secret/mine' });
+    assert.deepEqual(
+      readers.map((one) => [one.client_name, one.actor_entity_id]),
+      [['helper (agent) for ann-sub', bot]],
+    );
   });
 
   it('finds secrets by tools, and hands them on without a look', async () => {

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before } from 'node:test';
-import { Cluster } from '../harness/cluster.mjs';
+import { Cluster, call } from '../harness/cluster.mjs';
 import { startStore } from '../sync/mocks/index.mjs';
 import { check, conditionTest } from './condition-test.mjs';
 
@@ -59,6 +59,23 @@ conditionTest('webhook-failing', 'the receiver responds with 500', async (t) => 
   await put('d', 'new');
   const verify = async () => assert.deepEqual(accepted.toSorted(), ['events/test', 'kv-v2/data-write']);
   return { cluster, repair: async () => (status = 204), verify };
+});
+
+conditionTest('owner-lost-access', 'the policy that set an association is deleted', async (t) => {
+  const store = await startStore('gh', { delayMs: 0, writesMax: Infinity });
+  t.after(() => store.close());
+  const path = 'team/sys/sync/destinations/gh/owned';
+  await cluster.must('POST', path, store.fields);
+  await put('e', 'old');
+  await cluster.must('POST', 'team/sys/policies/acl/all', { policy: 'path "*" { capabilities = ["read", "update"] }' });
+  const { url } = cluster.nodes[0];
+  const body = { policies: ['all'] };
+  const created = await call(url, 'POST', 'team/auth/token/create', { token: cluster.token, body });
+  const token = created.body.auth.client_token;
+  await call(url, 'POST', `${path}/associations/set`, { token, body: { mount: 'kv', secret_name: 'e' } });
+  await cluster.must('DELETE', 'team/sys/policies/acl/all');
+  const repair = async ({ message }) => assert.match(message, /1 of the associations of gh\/owned.*not allowed/);
+  return { cluster, repair };
 });
 
 conditionTest('snapshot-failing', 'the directory is a file', async (t) => {

@@ -73,7 +73,7 @@ describe('the status of secrets sync', () => {
     assert.match(await cli(0, 'sync preview gh/prod team/kv/app'), /team\/kv\/app +key +APP_KEY +create/);
     assert.deepEqual(store.names(), []);
     await set('app');
-    assert.match(await cli(0, 'sync status'), /gh\/prod +team\/kv\/app +key +APP_KEY +SYNCED/);
+    assert.match(await cli(0, 'sync status'), /gh\/prod +team\/kv\/app +key +APP_KEY +SYNCED.* (root|token)/);
     assert.match(await cli(2, 'sync status', await tokenWith(rule('sys/sync/*', 'list'))), /Incomplete.*denied/);
     assert.match(await cli(2, 'sync status gh/prod', await tokenWith(rule('sys/sync/*', 'read') + DENY)), /omitted/);
     await write('sys/sync/config', { disabled: true });
@@ -236,7 +236,8 @@ describe('the status of secrets sync', () => {
     await cluster.must('DELETE', `${PROD}?purge=true`);
     const page = await open('sync');
     await page.getByRole('link', { name: 'gh/prod' }).click();
-    for (const text of [/^This destination is being deleted/, 'Drift: ']) await see(page, text);
+    for (const text of [/^This destination is being deleted/, 'Drift: ', 'Owner of the destination: '])
+      await see(page, text);
     await press(page, 'Next page');
     await see(page, 'team/kv/more160');
     await press(page, 'Previous page');

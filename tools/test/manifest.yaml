@@ -300,6 +300,7 @@ tasks:
       - libs/plugins/auth/kubernetes
   specs/access-review: { tier: core, seconds: 15, specs: [apps/server/src/access/access-review.spec.ts] }
   specs/corrupt-records: { tier: rotating, seconds: 12, specs: [apps/server/src/corrupt-records.spec.ts] }
+  specs/owners: { tier: core, seconds: 12, specs: [apps/server/src/sync/owners.spec.ts] }
   specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating

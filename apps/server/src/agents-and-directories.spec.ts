@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { until } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
@@ -12,7 +13,7 @@ const entity = async (name: string): Promise<unknown> => (await done('identity/e
 describe('an agent that acts for a person', () => {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const encoded = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
-  const tokenFor = (rule: Data): string => {
+  const tokenFor = (rule: Data, more: Data = {}): string => {
     const details = [{ type: 'vault:path_access', path: '*', capabilities: ['read', 'update'], ...rule }];
     const claims = {
       iss: 'https://idp',
@@ -21,6 +22,7 @@ describe('an agent that acts for a person', () => {
       iat: 1e9,
       exp: 4e9,
       authorization_details: details,
+      ...more,
     };
     const signed = `${encoded({ alg: 'ES256', kid: 'k' })}.${encoded(claims)}`;
     const signature = sign('sha256', Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' });
@@ -80,6 +82,53 @@ describe('an agent that acts for a person', () => {
       const { status, errors } = await ask('update', `identity/mfa/method/totp/${path}`, sent, tokenFor({}));
       expect([status, errors]).toEqual([403, expect.stringContaining('an agent cannot generate a TOTP secret')]);
     }
+  });
+
+  it("gets no passkey invitation, and cannot set the person's password", async () => {
+    await done('sys/auth/passkey', { type: 'passkey' });
+    await done('sys/auth/staff', { type: 'userpass' });
+    for (const name of ['ann', 'bob']) await done(`auth/staff/users/${name}`, { password: 'p' });
+    const write = (path: string) => ask('update', `auth/${path}`, { password: 'q' }, tokenFor({}));
+    for (const path of ['passkey/users/ann/enrolment', 'staff/users/ann', 'staff/users/Ann/password'])
+      expect((await write(path)).errors).toContain('an agent cannot');
+    expect((await write('staff/users/bob/password')).status).toBe(204);
+  });
+
+  it('loses its tokens and leases by either entity, also across a merge', async () => {
+    await done('sys/mounts/ssh', { type: 'ssh' });
+    await done('ssh/roles/app', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
+    const read = async (iat?: number) => (await ask('read', 'kv/a', {}, tokenFor({}, { iat, nbf: 1 }))).status;
+    const leases = async () => (await ask('list', 'sys/leases/lookup/ssh/creds/app/')).status;
+    for (const [iat, entity_id] of [
+      [100, ids.ann],
+      [200, ids.bot],
+    ] as const) {
+      await ask('update', 'ssh/creds/app', { ip: '127.0.0.1' }, tokenFor({}, { iat }));
+      const revoke = (more: Data) =>
+        ask('update', 'auth/token/revoke-batch', { entity_id, issued_before: iat, ...more });
+      expect((await revoke({ creation_ttl: 60 })).warning).toContain('were not revoked');
+      expect([await read(iat), await leases()]).toEqual([200, 200]);
+      const { status, warning } = await revoke({});
+      expect([status, warning]).toEqual([204, expect.stringContaining('iat claim is missing')]);
+      expect([await read(iat), await read(iat + 1), await read()]).toEqual([403, 200, 200]);
+      await until(async () => (await leases()) === 404);
+    }
+    await done('identity/entity/merge', { from_entity_ids: ids.bot, to_entity_id: await entity('successor') });
+    expect([await read(200), await read(201)]).toEqual([403, 200]);
+  });
+
+  it('owns a webhook within its ceiling, while it is registered', async () => {
+    await done('sys/policies/acl/all', { policy: ALL.replace('"scan"', '"scan", "sudo"') });
+    const webhook = { url: 'https://hook.invalid/', event_types: 'none' };
+    await ask('update', 'sys/events/webhooks/w', webhook, tokenFor({ capabilities: ['create', 'sudo'] }));
+    const conditions = async () => JSON.stringify(await done('sys/conditions', {}, 'read'));
+    expect(await conditions()).not.toContain('owner-lost-access');
+    const registration = 'identity/agent-registry/registration/display-name/bot';
+    const { entity_id } = await done(registration, {}, 'read');
+    await done(registration, {}, 'delete');
+    await until(async () => (await conditions()).includes('bot (agent) for ann: agent unregistered'));
+    await done('identity/agent-registry/register', { display_name: 'bot', entity_id });
+    await until(async () => (await conditions()).includes('bot (agent) for ann: not allowed by policy'));
   });
 });
 

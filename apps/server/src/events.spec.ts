@@ -178,6 +178,7 @@ describe('events', () => {
       expect((await ask('read', 'sys/events/webhooks/a')).data).toEqual({
         name: 'a',
         url: 'https://example.com/hook',
+        owner: { client_name: 'token', entity_id: '', since: expect.any(String) },
         event_types: ['kv*'],
         namespaces: [],
         filter: 'namespace is empty',

@@ -109,9 +109,10 @@ const status: Command = {
     if (!print.value({ complete, ...found })) {
       const rows = found.associations.map((row) => [
         ...[row.destination, pathOf(row), row.sub_key, row.external_name],
-        ...[row.sync_status, row.drift_detected_at ?? '', row.last_error],
+        ...[row.sync_status, row.drift_detected_at ?? '', row.last_error, row.owner?.client_name ?? 'unknown'],
       ]);
-      printTable(context, found, ['Destination', 'Secret', 'Key', 'External name', 'Status', 'Drift', 'Error'], rows);
+      const titles = ['Destination', 'Secret', 'Key', 'External name', 'Status', 'Drift', 'Error', 'Owner'];
+      printTable(context, found, titles, rows);
     }
     const isCurrent = found.associations.every((row) => ['SYNCED', 'UNSYNCED'].includes(row.sync_status));
     return complete && isCurrent && !found.paused_reason ? 0 : 2;

@@ -43,8 +43,8 @@ export interface TokenRoleGrant {
   readonly parameters: TokenParameters;
   readonly isOrphan: boolean;
   readonly hasEntityAliases: boolean;
-  /** Of a token whose creator has no policy, and asks for these. Undefined if the role refuses. */
-  readonly policiesFor: (asked: readonly string[]) => readonly string[] | undefined;
+  /** Of a token whose creator has only `inherited`, and asks for these. Undefined if the role refuses. */
+  readonly policiesFor: (asked: readonly string[], inherited?: readonly string[]) => readonly string[] | undefined;
 }
 
 export interface TokenRoles {

@@ -15,6 +15,8 @@ export interface Owner extends PolicyHolder {
   readonly origin: Pick<TokenEntry, 'saltedId' | 'type' | 'expiresMs' | 'role' | 'policies'> & {
     /** Set for a login. */
     readonly mountAccessor?: string | undefined;
+    /** The members of `TokenEntry.internal` that name its user or role. Others can be credentials. */
+    readonly names: Readonly<Record<string, unknown>>;
   };
 }
 
@@ -56,4 +58,6 @@ export interface OwnedObjects {
 export interface Owners {
   /** The caller as an owner. For an approved request, that is the requester. */
   of(context: CoreRequestContext): Promise<Owner>;
+  /** For one scan. `lossOf` says why an owner has lost the right, if so. */
+  rights(): { lossOf(object: OwnedObject): Promise<string | undefined> };
 }

@@ -80,6 +80,8 @@ export interface Identity {
    * @throws RequestError `permission-denied` for one that is good, and lets nobody in
    */
   agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined>;
+  /** The ceiling policies of an entity. Undefined unless it is a registered agent. */
+  agentCeiling(namespace: NamespaceRef, entityId: string): Promise<readonly string[] | undefined>;
   /** Whether a policy limits any registered agent. */
   isAgentCeiling(namespace: NamespaceRef, policy: string): MaybePromise<boolean>;
   /** With its groups of all namespaces, whose names may clash: templates and claims take `entityOf`. */

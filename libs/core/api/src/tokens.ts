@@ -88,7 +88,7 @@ export interface TokenEntry {
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
   readonly limits?: readonly TokenLimit[];
   /** Of an agent's JWT: the agent's entity. `entityId` is its subject: the user, or the agent too. */
-  readonly actorId?: string;
+  readonly actorId?: string | undefined;
   /** A wrapping token: what it may do is unwrap. */
   readonly wrapping?: boolean;
   /** Set while its tree is revoked; it is good for nothing from then on. */

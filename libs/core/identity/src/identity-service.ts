@@ -404,6 +404,12 @@ export class IdentityService implements Identity {
     return simulatedIdentity(this);
   }
 
+  async agentCeiling({ id }: NamespaceRef, entityId: string): Promise<readonly string[] | undefined> {
+    const agentId = await agentEntities.get(this.reader, id, (await this.#entity(entityId))?.id ?? entityId);
+    const agent = agentId === undefined ? undefined : await agents.get(this.reader, id, agentId);
+    return agent && ceilingOf(agent);
+  }
+
   async isAgentCeiling({ id }: NamespaceRef, policy: string): Promise<boolean> {
     return (await agents.all(this.#deps.backend, id)).some(([, agent]) => ceilingOf(agent).includes(policy));
   }

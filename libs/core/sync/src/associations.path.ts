@@ -1,4 +1,5 @@
 import { rejectIfPaused } from '@coffer/core-records';
+import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { asFolder, backoffMs, sleep, trustedMs } from '@coffer/kernel';
@@ -19,6 +20,7 @@ import { authorizeSource, mountOf, readSource, sentAccessor } from './source.ts'
 import { ASSOCIATIONS, UNKNOWN_COPIES, addRows, externalNames, leftMessages } from './status.ts';
 import type { Rows } from './status.ts';
 import type { SyncService } from './sync-service.ts';
+import { takeOverAll } from './take-over.ts';
 
 /** How long a response waits for the result of the attempt. */
 const WAIT_MS_MAX = 5000;
@@ -47,7 +49,7 @@ async function destinationOf(context: CoreRequestContext, type: string, name: st
 /** The association as `set` stores it, or with `existing` as it is stored. */
 async function propose(
   deps: SyncDeps,
-  fields: FieldValues<typeof setFields> & { readonly existing?: boolean },
+  fields: FieldValues<typeof setFields> & { readonly existing?: boolean; readonly take_over?: boolean },
   context: CoreRequestContext,
 ): Promise<Proposal> {
   const [{ transaction, nowMs }, { namespace }] = [context, context.request];
@@ -69,7 +71,7 @@ async function propose(
   // Setting it again is also the way to retry, which must not rename the copies of a moved secret or mount.
   const keepsNames = before?.template === naming.template && before.granularity === naming.granularity;
   // Nor must a retry make whoever helps out the owner.
-  const isRetry = keepsNames && !before.isRemoving && !fields.adopt;
+  const isRetry = keepsNames && !before.isRemoving && !fields.adopt && !fields.take_over;
   const association: Association = {
     ...(before ?? { ...UNSYNCED, id: deps.random.uuid(), revision: 0, dueKey: '', createdMs: nowMs, updatedMs: nowMs }),
     ...naming,
@@ -209,11 +211,13 @@ async function preview(
 export const associationPaths: readonly PathDeclaration<SyncService>[] = [
   definePath('sync/destinations/:type/:name/associations/set', {
     ...traits,
-    fields: setFields,
+    fields: { ...setFields, take_over: TAKE_OVER },
     destructive: { update: [] },
     help: {
       synopsis: 'Syncs a secret to a destination, now and whenever it changes.',
-      description: 'Also requires read on the secret. Repeat it to retry at once, or to apply a new name template.',
+      description:
+        'Also requires read on the secret. Repeat it to retry at once, or to apply a new name template. ' +
+        'With take_over alone, it takes over the associations whose owner is unknown or has lost the right.',
     },
     effect: 'ordinary',
     update: {
@@ -221,6 +225,12 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
       response,
       handler: async (service: SyncService, fields, context) => {
         const core = coreContext(context);
+        if (fields.take_over && Object.keys(core.request.data).length === 1) {
+          const { type, name } = await destinationOf(core, fields.type, fields.name);
+          const takeOver = await takeOverAll(service.deps, core, `${type}/${name}`);
+          const data = { store_type: type, store_name: name, associated_secrets: {} };
+          return { afterCommit: () => takeOver().then(() => ({ data })) };
+        }
         const proposal = await propose(service.deps, fields, core);
         await store(service.deps, core, proposal);
         if (proposal.value?.expiresMs) core.warn(EXPIRES);

@@ -25,6 +25,7 @@ const COLUMNS: readonly Column<Association>[] = [
       <>
         {row.mount}/{row.secret_name}
         <small>{row.sub_key}</small>
+        <small>Owner: {row.owner?.client_name ?? 'unknown'}</small>
       </>
     ),
   },
@@ -65,6 +66,7 @@ export function SyncDestination({ id }: { readonly id: string }): ReactElement {
       <h2 ref={heading} tabIndex={-1}>
         Associations of {id}
       </h2>
+      {data && <p className="foot">Owner of the destination: {data.owner?.client_name ?? 'unknown'}</p>}
       {data?.purging && <Banner text="This destination is being deleted" />}
       <Permitted path={`${path}/associations`}>
         <Associations type={prefix ?? ''} name={name} path={`${path}/associations`} />

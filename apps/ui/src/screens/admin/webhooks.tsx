@@ -82,6 +82,7 @@ const columnsOf = (access: Access): readonly Column<Row<Webhook>>[] => [
       <>
         {key}
         <small>{info?.url}</small>
+        {info && <small>Owner: {info.owner?.client_name ?? 'unknown'}</small>}
       </>
     ),
   },

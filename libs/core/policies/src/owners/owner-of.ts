@@ -18,7 +18,8 @@ export async function ownerOf(
     if (parent?.namespace.id !== namespace.id || parent.policies.includes('root')) break;
     first = parent;
   }
-  const { saltedId, type, expiresMs, role, path } = first;
+  const { saltedId, type, expiresMs, role, path, internal } = first;
+  const names = { role: internal?.role, name: internal?.name, username: internal?.username };
   const mountAccessor = /^auth\/(?!token\/)/.test(path) ? router.mount(namespace, path)?.entry.accessor : undefined;
   const holder = { namespace, policies, entityId, noIdentityPolicies, actorId, ...(loginAlias && { loginAlias }) };
   return {
@@ -26,6 +27,6 @@ export async function ownerOf(
     name: clientName(token, request.namespace),
     sinceMs: nowMs,
     makerIds: makerId ? [makerId, ...(laterMakerIds ?? [])] : [],
-    origin: { saltedId, type, expiresMs, role, mountAccessor, policies: first.policies },
+    origin: { saltedId, type, expiresMs, role, mountAccessor, names, policies: first.policies },
   };
 }

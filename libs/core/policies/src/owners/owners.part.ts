@@ -1,10 +1,18 @@
-import type { Owners } from '@coffer/core-api';
+import type { Finding, Owners } from '@coffer/core-api';
 import { definePart } from '@coffer/core-define-part';
 import { ownerOf } from './owner-of.ts';
+import { OwnerRights } from './owner-rights.ts';
+import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
 
-/** Who set up sync and webhooks. */
+/** Who set up sync and webhooks, and whether they still may. */
 export const owners = definePart({
   name: 'owners',
-  needs: ['router', 'tokens'],
-  create: (deps): Owners => ({ of: (context) => ownerOf(deps, context) }),
+  needs: ['authorizer', 'identity', 'mounts', 'router', 'tokens'],
+  uses: ['events', 'sync'],
+  create: (deps): Owners & { readonly findings: () => Promise<readonly Finding[]> } => ({
+    of: (context) => ownerOf(deps, context),
+    rights: () => new OwnerRights(deps),
+    findings: pacedScan(deps),
+  }),
+  conditions: [ownerLostAccess],
 });

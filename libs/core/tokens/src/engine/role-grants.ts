@@ -10,11 +10,11 @@ export async function* roleGrants(view: ReadableView): AsyncIterable<TokenRoleGr
     const role = await roles.get(view, name);
     if (!role) continue;
     const isFixed = role.allowedPolicies.length > 0 && role.allowedPolicyGlobs.length === 0;
-    const policiesFor: TokenRoleGrant['policiesFor'] = (asked) => {
+    const policiesFor: TokenRoleGrant['policiesFor'] = (asked, inherited = []) => {
       // It is asked for every policy, and an error for each refusal would be slow.
       if (isFixed && !asked.every((one) => role.allowedPolicies.includes(one))) return undefined;
       try {
-        const policies = policiesForToken({ asked, role, inherited: [], noDefaultPolicy: false, sudo: false });
+        const policies = policiesForToken({ asked, role, inherited, noDefaultPolicy: false, sudo: false });
         // Only a root token can create another.
         return policies.includes('root') ? undefined : policies;
       } catch (error) {

@@ -238,6 +238,22 @@ describe('logging in to an application', () => {
     expect((await authorize({ client_id: id })).body).toMatchObject(denied);
   });
 
+  it('rejects the access tokens and codes that precede a revocation by entity', async () => {
+    const { client, authorize, exchange, userInfo, service, clock, ann } = await world();
+    const { client_id: id, client_secret: secret } = await client('web');
+    const newCode = async () => (await authorize({ client_id: id })).body.code;
+    const newToken = async () =>
+      String((await exchange({ code: await newCode() }, basic(id, secret))).body.access_token);
+    const token = await newToken();
+    const code = await newCode();
+    const revokedMs = clock.nowMs();
+    service.isRevoked = (entityId, issuedMs) => Promise.resolve(entityId === ann && issuedMs <= revokedMs);
+    await clock.leap(2000);
+    expect((await userInfo(token)).body.error).toBe('invalid_token');
+    expect((await exchange({ code }, basic(id, secret))).body.error).toBe('invalid_grant');
+    expect((await userInfo(await newToken())).status).toBe(200);
+  });
+
   it.each<[Record<string, unknown>, string]>([
     [{ client_id: '' }, 'invalid_client_id'],
     [{ client_id: 'none' }, 'invalid_client_id'],
