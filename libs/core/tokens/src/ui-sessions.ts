@@ -33,7 +33,7 @@ export interface Dependent {
   readonly expiresMs: number;
 }
 
-type Deps = TokenTaskDeps & { readonly leases: () => LeasesByToken };
+type Deps = TokenTaskDeps & { readonly leases: () => Pick<LeasesByToken, 'ofToken'> };
 type Tokens = Pick<TokenStore, 'bySaltedId'> & Pick<TokenTaker, 'inTransaction' | 'consume'>;
 
 const parseSession = (bytes: Uint8Array): SessionRecord => parseFrozen(bytes) as SessionRecord;

@@ -51,7 +51,7 @@ async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[])
       yield { list: 'services', type: 'user', namespace, name: path, detail, request };
       continue;
     }
-    const advice = isChange(access) ? 'what it changed or issued stays in effect' : remedy;
+    const advice = isChange(access) ? 'what it changed or issued may still be in effect' : remedy;
     const detail = `${access.operation}, last at ${timeOf(access.lastMs)}: ${advice}`;
     yield { list: 'remaining', type: 'request', namespace, name: path, id: access.operation + path, detail };
   }

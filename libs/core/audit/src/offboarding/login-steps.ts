@@ -38,7 +38,7 @@ function userSteps({ router }: Deps, { entity, namespace, grants }: Person): rea
     const mount = router.byAccessor(alias.mountAccessor);
     if (!mount || stored.some((user) => user.mount.accessor === alias.mountAccessor)) continue;
     const name = mount.entry.path + (isRoleAlias(alias) ? (alias.metadata.role_name ?? '') : alias.name);
-    const detail = 'blocked for all who use it while the entity is disabled: close any account at its provider';
+    const detail = 'the disabled entity blocks all who use this login. If a provider has the account, close it';
     steps.push({ list: 'remaining', type: 'login', namespace, name, id: alias.id, detail });
   }
   return steps;
