@@ -269,3 +269,19 @@ describe('leases whose secrets cannot be revoked', () => {
     expect(await leases.get(ROOT_NAMESPACE, leaseId)).toBeUndefined();
   });
 });
+
+describe('the leases of a marked token', () => {
+  it('end with their sessions, also a late one, after a failure and on the next active node', async () => {
+    const first = world();
+    await first.grant('early');
+    await first.leases.markLeasesOfToken({ saltedId: 'abc', type: 'service' });
+    await first.grant('late');
+    await first.leases.revokeByToken('abc');
+    first.leases.stop();
+    const { leases, faults, clock, revoked } = world(first.store);
+    faults.revoke = 2;
+    leases.activate();
+    await clock.advance(10_000);
+    expect(revoked.sort()).toEqual(['early with sessions', 'late with sessions']);
+  });
+});

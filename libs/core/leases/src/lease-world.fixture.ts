@@ -23,7 +23,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
       {
         type: 'user',
         renew: (_, _internal, { incrementSeconds }) => ({ ttlSeconds: incrementSeconds }),
-        revoke: (_, internal) => {
+        revoke: (_, internal, { terminateSessions }) => {
           if (faults.hanging && String(internal.user).startsWith('stuck')) return new Promise(() => undefined);
           if (faults.isAway) {
             faults.unanswered += 1;
@@ -33,7 +33,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
             faults.revoke -= 1;
             throw new Error('the database is down');
           }
-          revoked.push(String(internal.user));
+          revoked.push(String(internal.user) + (terminateSessions ? ' with sessions' : ''));
           return undefined;
         },
       },

@@ -51,7 +51,10 @@ export async function removeWithSessions(
       });
   let ids: readonly string[] | undefined;
   const first = await refusalOf(async (sessions) => {
-    ids = await sessions.identify(usersOf(connection, user));
+    const users = usersOf(connection, user);
+    if (users.names.includes(connection.details.username ?? ''))
+      throw new DatabaseFailure('refused', 'the connection itself logs in as this user');
+    ids = await sessions.identify(users);
     await terminateAll(sessions, ids);
   });
   await remove();

@@ -23,10 +23,12 @@ export async function sessionsOf(client: Client): Promise<ServerSessions> {
     async identify({ names, mayLock }) {
       const { rows } = await client.query<{ oid: string; rolname: string }>(ROLES, [names]);
       for (const { rolname } of mayLock ? rows : [])
-        await client.query(`${LOCK_PATIENCE}; ALTER ROLE ${pg.escapeIdentifier(rolname)} NOLOGIN`).catch((error) => {
-          // The role's own transaction can block this. Its sessions are terminated again after the drop.
-          if (!isRefusal(error)) throw error;
-        });
+        await client
+          .query(`${LOCK_PATIENCE}; ALTER ROLE ${pg.escapeIdentifier(rolname)} NOLOGIN`)
+          .catch((error: unknown) => {
+            // The role's own transaction can block this. Its sessions are terminated again after the drop.
+            if (!isRefusal(error)) throw error;
+          });
       return rows.map(({ oid }) => oid);
     },
     list: async (users) => [
@@ -34,9 +36,11 @@ export async function sessionsOf(client: Client): Promise<ServerSessions> {
       ...(await pids(`SELECT pid ${OF_USERS}`, users)).map((id) => ({ id, isStarting: false })),
     ],
     async terminate(ids, users) {
-      await pids(`SELECT pg_terminate_backend(pid) ${OF_USERS} AND pid = ANY($2)`, users, ids).catch((error) => {
-        throw failureOf(error, `failed to terminate ${sessionList(ids)}`, []);
-      });
+      await pids(`SELECT pg_terminate_backend(pid) ${OF_USERS} AND pid = ANY($2)`, users, ids).catch(
+        (error: unknown) => {
+          throw failureOf(error, `failed to terminate ${sessionList(ids)}`, []);
+        },
+      );
       await client.query('SELECT pg_sleep(0.02)');
     },
     ofDroppedUsers: () => pids('SELECT pid FROM pg_stat_activity WHERE usesysid IS NOT NULL AND usename IS NULL'),
