@@ -53,13 +53,13 @@ export interface Identity {
   ): MaybePromise<LoginEntity>;
   /**
    * Makes the entity a member of the external groups with one of these aliases on the mount, and takes it out of the
-   * mount's other ones.
+   * mount's other ones. Without a list, it only leaves the groups that none of its logins could confirm.
    */
   followLogin(
     tx: Transaction,
     entityId: string,
     mountAccessor: string,
-    groupAliases: readonly string[],
+    groupAliases: readonly string[] | undefined,
   ): MaybePromise<void>;
   /**
    * Signs an identity token for a mount or a sync destination, on the active node.

@@ -19,6 +19,7 @@ import {
 } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { Register } from './register.ts';
+import type { StoredGroup } from './group/records.ts';
 
 export const entityRegister = new Register('entity');
 export const entityAliases = new AliasIndex('entity');
@@ -116,9 +117,17 @@ export function putLoginMetadata(tx: Transaction, entity: StoredEntity, alias: S
   tx.put(entityKey(entity.id), encodeEntity({ ...entity, aliases }));
 }
 
-/** Notes the groups of an entity, and nothing else of it. */
-export function putGroupIds(tx: Transaction, entity: StoredEntity, groupIds: readonly string[]): void {
-  tx.put(entityKey(entity.id), encodeEntity({ ...entity, groupIds, version: entity.version + 1 }));
+/** Notes the groups of an entity, and nothing else of it. @param granted those whose present alias names it */
+export function putGroupIds(
+  tx: Transaction,
+  entity: StoredEntity,
+  groupIds: readonly string[],
+  granted: readonly StoredGroup[] = [],
+): void {
+  const known = { ...entity.aliasVersions, ...Object.fromEntries(granted.map((one) => [one.id, one.aliasVersion])) };
+  const versions = groupIds.flatMap((id) => (known[id] ? [[id, known[id]] as const] : []));
+  const aliasVersions = versions.length > 0 ? Object.fromEntries(versions) : undefined;
+  tx.put(entityKey(entity.id), encodeEntity({ ...entity, groupIds, aliasVersions, version: entity.version + 1 }));
 }
 
 export async function deleteEntity(tx: Transaction, entity: StoredEntity): Promise<void> {

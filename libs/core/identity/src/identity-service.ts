@@ -229,7 +229,7 @@ export class IdentityService implements Identity {
     return this.#deps.tokens().isEntityRevoked(entityId, issuedMs);
   }
 
-  followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups: readonly string[]): Promise<void> {
+  followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups?: readonly string[]): Promise<void> {
     return followLogin(tx, entityId, mountAccessor, groups);
   }
 
@@ -261,7 +261,13 @@ export class IdentityService implements Identity {
     if (!isDisabledByOperator(entity)) await this.logDeprovisioning('deleting', entity);
     const { scim, ...rest } = entity;
     if (scim && isDisabledByOperator(entity))
-      await putEntity(tx, { ...rest, groupIds: [], mergedIds: [], formerScimClientId: scim.clientId });
+      await putEntity(tx, {
+        ...rest,
+        groupIds: [],
+        aliasVersions: undefined,
+        mergedIds: [],
+        formerScimClientId: scim.clientId,
+      });
   }
 
   /** Ids of the MFA methods of which an entity has a key. */

@@ -4,7 +4,8 @@ import type { Transaction } from '@coffer/storage';
 import { entityById, entityByName, putEntity, putGroupIds } from './entities.ts';
 import { isMarkedGone, unmarkGone } from './gone.ts';
 import type { Gone } from './gone.ts';
-import { groupByAlias, groupByAliasId, groupByName, putGroup, withoutAlias } from './group/groups.ts';
+import { removeAlias } from './group/alias-members.ts';
+import { groupByAlias, groupByAliasId, groupByName, putGroup } from './group/groups.ts';
 import { dropMember, memberIds } from './group/members.ts';
 import type { StoredGroupAlias } from './group/records.ts';
 import { transactionOf } from './identity-paths.ts';
@@ -58,9 +59,9 @@ export async function freeGroupAlias(
 ): Promise<void> {
   const [tx, { id: namespaceId }] = [transactionOf(context), context.request.namespace];
   const named = await groupByAlias(tx, namespaceId, mountAccessor, name);
-  if (named) await putGroup(tx, withoutAlias(named), named);
+  if (named) await removeAlias(tx, named);
   const holder = await groupByAliasId(tx, namespaceId, id);
-  if (holder) await putGroup(tx, withoutAlias(holder), holder);
+  if (holder) await removeAlias(tx, holder);
 }
 
 /** @returns the members of an external group that stay */

@@ -17,6 +17,7 @@ import {
   withoutAlias,
 } from './group/groups.ts';
 import { addMember } from './group/members.ts';
+import { isCurrentMember } from './group/records.ts';
 import type { StoredGroup, StoredGroupAlias } from './group/records.ts';
 import { saveGroup } from './group/save-group.ts';
 import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
@@ -124,19 +125,19 @@ async function groupAliasOf(
 
 /** Records the members as their logins did, so the next login or renewal updates them. @throws RequestError */
 async function addExternalMembers(
-  { id }: StoredGroup,
+  group: StoredGroup,
   entityIds: readonly string[],
   context: RequestContext,
 ): Promise<void> {
   const tx = transactionOf(context);
   const wanted = new Set(entityIds);
-  const present = await dropOtherMembers(tx, id, wanted);
+  const present = await dropOtherMembers(tx, group.id, wanted);
   for (const entityId of wanted) {
-    if (present.has(entityId)) continue;
     const entity = ofNamespace(await entityById(tx, entityId), context);
     if (!entity) throw badRequest(`invalid entity ID "${entityId}"`);
-    await addMember(tx, id, entityId);
-    putGroupIds(tx, entity, [...entity.groupIds, id]);
+    if (!present.has(entityId)) await addMember(tx, group.id, entityId);
+    else if (isCurrentMember(entity, group)) continue;
+    putGroupIds(tx, entity, [...new Set([...entity.groupIds, group.id])], [group]);
   }
 }
 

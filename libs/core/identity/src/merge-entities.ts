@@ -47,10 +47,12 @@ export async function mergeEntities(tx: Transaction, router: Router, merge: Merg
   for (const id of mergedIds) redirectEntity(tx, id, to.id);
   const groupIds = new Set(from.flatMap((entity) => entity.groupIds).filter((id) => !to.groupIds.includes(id)));
   for (const id of groupIds) await addMember(tx, id, to.id);
+  const versions = [to, ...from].flatMap(({ aliasVersions = {} }) => Object.entries(aliasVersions));
   const merged: StoredEntity = {
     ...to,
     aliases: [...to.aliases, ...moved].filter(({ id }) => !dropped.has(id)).map(rewrittenAlias),
     groupIds: [...to.groupIds, ...groupIds],
+    ...(versions.length > 0 && { aliasVersions: Object.fromEntries(versions.sort(([, a], [, b]) => a - b)) }),
     mergedIds: [...(to.mergedIds ?? []), ...mergedIds],
     mergedCreatedMs: Object.fromEntries([
       ...[to, ...from].flatMap(({ mergedCreatedMs = {} }) => Object.entries(mergedCreatedMs)),

@@ -38,6 +38,8 @@ export interface StoredEntity extends WithPolicies {
   readonly aliases: readonly StoredAlias[];
   /** Groups that have the entity itself as a member. One that is gone may still be here; it counts for nothing. */
   readonly groupIds: readonly string[];
+  /** By group ID: its `aliasVersion` when the entity joined, if it had one. */
+  readonly aliasVersions?: Readonly<Record<string, number>> | undefined;
   /** Entities that were merged into this one: their tokens are its tokens. */
   readonly mergedIds?: readonly string[];
   /** When they were created, by ID. Imports and releases up to 0.4.0 do not record it. */

@@ -3,9 +3,10 @@ import { DueQueue } from '@coffer/core-scheduler';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { entitiesById, entityAliases, putEntity, putGroupIds } from './entities.ts';
-import { goneIndex, goneOf, isMarkedGone, markGone, unmarkGone } from './gone.ts';
+import { goneIndex, goneOf, isMarkedGone, unmarkGone } from './gone.ts';
 import type { Gone } from './gone.ts';
-import { deleteGroup, groupAliases, groupById, groupsById, putGroup, withoutAlias } from './group/groups.ts';
+import { dropFormerMembers, removeAlias } from './group/alias-members.ts';
+import { deleteGroup, groupAliases, groupById, groupsById } from './group/groups.ts';
 import type { NamedRecords } from './named-records.ts';
 import { accessLogins, grants } from './oidc/provider/records.ts';
 import { forgetMemberChanges, memberIds, setMember } from './group/members.ts';
@@ -68,6 +69,8 @@ export class Sweeper {
 }
 
 async function dropMembers(tx: Transaction, groupId: string): Promise<boolean> {
+  const group = await groupById(tx, groupId);
+  if (group?.aliasVersion) return dropFormerMembers(tx, group);
   const ids = await memberIds(tx, groupId, PAGE);
   for (const id of ids) setMember(tx, groupId, id, false);
   for (const entity of await entitiesById(tx, ids))
@@ -91,10 +94,7 @@ async function dropAliases(tx: Transaction, mountId: string): Promise<boolean> {
   const groupIds = await groupAliases.someOfMount(tx, namespaceId, accessor, PAGE);
   for (const id of groupIds) {
     const group = await groupById(tx, id);
-    if (!group) continue;
-    await putGroup(tx, withoutAlias(group), group);
-    // Logins of the mount brought them, and none will take them out.
-    markGone(tx, { what: 'group', id });
+    if (group) await removeAlias(tx, group);
   }
   return entityIds.length + groupIds.length > 0;
 }

@@ -59,7 +59,7 @@ export async function logIn(
   // As wrong credentials: who tries them out learns nothing from an entity that is disabled.
   if (entity?.disabled) throw login.refusal?.() ?? new RequestError('invalid-credentials');
   const entityId = entity?.id ?? '';
-  if (entity && login.groupAliases) await deps.identity().followLogin(tx, entityId, mount.accessor, login.groupAliases);
+  if (entity) await deps.identity().followLogin(tx, entityId, mount.accessor, login.groupAliases);
   const type = loginTokenType(parameters.type, live.entry.tuning.tokenType);
   const batch = type === 'batch';
   // A batch token counts nothing: it would be good without limit.

@@ -138,6 +138,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     linkedIds: (id: string) => [id],
     entityForLogin: () => ({ id: 'entity-1', disabled: false }),
     followLogin: (...[, entityId, accessor, groups]: Parameters<Identity['followLogin']>): void => {
+      if (!groups) return;
       followed.push([entityId, accessor, groups]);
     },
     resolve: () => NO_ENTITY,

@@ -27,7 +27,7 @@ const BOUNDED: readonly Bounded[] = [
 ];
 
 /** Relations that the server maintains: a user may be in thousands of groups. */
-const RELATIONS: ReadonlySet<string> = new Set(['groupIds', 'parentIds', 'mergedIds']);
+const RELATIONS: ReadonlySet<string> = new Set(['groupIds', 'aliasVersions', 'parentIds', 'mergedIds']);
 /** Shorter members do not count, so that IDs, times and flags can change in a record that is over the limit. */
 const SHORT_BYTES = 128;
 /** An object with more members counts as a whole. */

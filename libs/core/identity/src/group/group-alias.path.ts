@@ -4,16 +4,10 @@ import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
 import { listWithInfo } from '../listed.ts';
+import { removeAlias, withoutMembers } from './alias-members.ts';
 import { describeGroupAlias, groupAliasInfo } from './describe-group.ts';
-import {
-  groupAliases,
-  groupByAlias,
-  groupByAliasId,
-  groupById,
-  putGroup,
-  toBeChanged,
-  withoutAlias,
-} from './groups.ts';
+import { groupAliases, groupByAlias, groupByAliasId, groupById, putGroup, toBeChanged } from './groups.ts';
+import { memberIds } from './members.ts';
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse } from '../responses.ts';
 
@@ -27,6 +21,11 @@ const fields = {
   canonical_id: field.string('ID of the external group. If omitted, a group is created.'),
 };
 type Sent = FieldValues<typeof fields>;
+
+const MEMBERS_REMOVED = "the group's members were removed: those who match the alias join at their next login";
+const REPLACED =
+  'a group has only one alias: the former one was replaced, and its memberships have ended. ' +
+  'For several, create an external group for each, and add those to an internal group';
 
 interface KnownGroupAlias {
   readonly group: StoredGroup;
@@ -81,12 +80,15 @@ async function save(
     createdMs: known?.alias.createdMs ?? context.nowMs,
     updatedMs: context.nowMs,
   };
-  if (known && known.group.id !== target?.id) await putGroup(tx, withoutAlias(known.group), known.group);
+  if (known && known.group.id !== target?.id) await removeAlias(tx, known.group);
+  // A name in another letter case still finds the same group.
+  const endsMembers = target && holder?.id !== target.id && (await memberIds(tx, target.id, 1)).length > 0;
   const group = target
-    ? toBeChanged(target)
+    ? toBeChanged(endsMembers ? await withoutMembers(tx, target) : target)
     : { ...deps.service().newGroup(context.request.namespace), type: 'external' as const };
   await putGroup(tx, { ...group, alias, updatedMs: context.nowMs }, target);
-  return { data: { canonical_id: group.id, id: alias.id } };
+  const warning = target?.alias && target.alias.id !== alias.id ? REPLACED : endsMembers && MEMBERS_REMOVED;
+  return { data: { canonical_id: group.id, id: alias.id }, ...(warning && { warnings: [warning] }) };
 }
 
 async function change(
@@ -151,7 +153,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
         response: returns.empty,
         handler: async (_: null, { id }, context): Promise<undefined> => {
           const known = await findAlias(id, context);
-          if (known) await putGroup(transactionOf(context), withoutAlias(known.group), known.group);
+          if (known) await removeAlias(transactionOf(context), known.group);
         },
       },
     }),

@@ -6,6 +6,7 @@ import type { StoredEntity } from '../records.ts';
 import { NO_GROUPS, membershipIn, membershipOf } from './membership.ts';
 import type { Membership } from './membership.ts';
 import { GROUP_RECORDS } from './records.ts';
+import { GONE_MOUNTS } from '../gone.ts';
 
 /**
  * Remembers what entities get by their groups, on every node: every request with a token asks for it. A change of any
@@ -47,7 +48,10 @@ export class KnownMemberships {
   }
 
   applied({ keys, everything }: AppliedBatch): void {
-    if (everything || changedFolders(keys).some((folder) => isRecordOf(folder, GROUP_RECORDS)))
+    if (
+      everything ||
+      changedFolders(keys).some((folder) => isRecordOf(folder, GROUP_RECORDS) || folder === GONE_MOUNTS)
+    )
       this.#known = new WeakMap();
   }
 }

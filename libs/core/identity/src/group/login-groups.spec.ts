@@ -39,21 +39,17 @@ describe('groups of a login', () => {
     expect(await policies()).toEqual(['p-\u00e9quipe']);
   });
 
-  it('are those of its own mount, and external ones without an alias', async () => {
-    const { id, group, follow, policies, tell, make } = await world();
+  it('are those of its own mount', async () => {
+    const { id, group, follow, policies, make } = await world();
     await group('devs');
-    const others = await group('others', 'jwt_1');
+    await group('others', 'jwt_1');
+    await make('entity-alias', { name: 'ann', mount_accessor: 'jwt_1', canonical_id: id });
     await make('group', { name: 'own', member_entity_ids: [id], policies: ['p-own'] });
     await follow(['devs', 'others']);
     await follow(['others'], 'jwt_1');
     expect(await policies()).toEqual(['p-devs', 'p-others', 'p-own']);
     await follow([]);
     expect(await policies()).toEqual(['p-others', 'p-own']);
-    const { alias } = (await tell('read', `group/id/${others}`)) as { readonly alias: { readonly id: string } };
-    await tell('delete', `group-alias/id/${alias.id}`);
-    expect(await policies()).toEqual(['p-others', 'p-own']);
-    await follow([]);
-    expect(await policies()).toEqual(['p-own']);
   });
 
   it('are seen by the transaction of the login itself', async () => {

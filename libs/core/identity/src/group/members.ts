@@ -17,8 +17,13 @@ export interface MemberChanges {
 }
 
 /** Ids of entities, in their order. */
-export function memberIds(reader: IndexReader, groupId: string, limit?: number): MaybePromise<readonly string[]> {
-  return reader.list(membersOf(groupId), limit === undefined ? {} : { limit });
+export function memberIds(
+  reader: IndexReader,
+  groupId: string,
+  limit?: number,
+  after?: string,
+): MaybePromise<readonly string[]> {
+  return reader.list(membersOf(groupId), limit === undefined ? {} : { limit, ...(after && { after }) });
 }
 
 /** An operator's word: the group's own record counts it. */

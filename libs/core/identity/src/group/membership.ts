@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { idIn } from '@coffer/core-records';
 import { mapInSlices } from '@coffer/kernel';
 import { policyNames } from '@coffer/sdk';
 import type { NamespacePolicies, NamespaceTree } from '@coffer/core-api';
@@ -6,6 +7,8 @@ import type { ParsedReader } from '../reader.ts';
 import type { StoredEntity } from '../records.ts';
 import { groupRegister, groupsById } from './groups.ts';
 import type { StoredGroup } from './records.ts';
+import { isCurrentMember } from './records.ts';
+import { isMarkedGone } from '../gone.ts';
 
 /** What an entity gets by its groups. */
 export interface Membership {
@@ -24,11 +27,15 @@ export const NO_GROUPS: Membership = { direct: [], inherited: [], policies: [], 
 /** Reads the groups of an entity and all above them, and no others. */
 export async function membershipOf(
   reader: ParsedReader,
-  entity: Pick<StoredEntity, 'groupIds' | 'policies' | 'namespaceId'>,
+  entity: Pick<StoredEntity, 'groupIds' | 'aliasVersions' | 'policies' | 'namespaceId'>,
 ): Promise<Membership> {
   if (entity.groupIds.length === 0) return NO_GROUPS;
   const seen = new Set(entity.groupIds);
-  const direct = await groupsById(reader, entity.groupIds);
+  let direct = (await groupsById(reader, entity.groupIds)).filter((group) => isCurrentMember(entity, group));
+  // The aliases of a disabled mount are removed in the background.
+  for (const accessor of new Set(direct.flatMap(({ alias }) => alias?.mountAccessor ?? [])))
+    if (await isMarkedGone(reader, { what: 'mount', id: idIn(entity.namespaceId, accessor) }))
+      direct = direct.filter(({ alias }) => alias?.mountAccessor !== accessor);
   const inherited: StoredGroup[] = [];
   for (let level = direct; level.length > 0;) {
     const above = level.flatMap(({ parentIds }) => parentIds ?? []).filter((id) => !seen.has(id));

@@ -1,6 +1,7 @@
 import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-records';
 import type { WithPolicies } from '../policy-spellings.ts';
 import type { ScimMark } from '../scim/records.ts';
+import type { StoredEntity } from '../records.ts';
 
 /** The name by which a mount's logins know a group. Kept within its group. */
 export interface StoredGroupAlias {
@@ -28,6 +29,8 @@ export interface StoredGroup extends WithPolicies {
   readonly hadAncestorMembers?: true;
   /** Of external groups only. */
   readonly alias?: StoredGroupAlias;
+  /** Counts the alias changes that have ended all memberships. Since data format 7. */
+  readonly aliasVersion?: number;
   /** Of those that a directory brought. */
   readonly scim?: ScimMark;
   /** Members by the word of operators. Logins and deletions are counted apart. */
@@ -46,3 +49,7 @@ export const groupKey = (id: string): string => placeOfId(id) + GROUP_RECORDS + 
 
 export const encodeGroup = (group: StoredGroup): Uint8Array => encodeJson(group);
 export const parseGroup = (bytes: Uint8Array): StoredGroup => parseFrozen(bytes) as StoredGroup;
+
+/** For a group in `groupIds`: whether its alias is still the one by which the entity joined. */
+export const isCurrentMember = (entity: Pick<StoredEntity, 'aliasVersions'>, group: StoredGroup): boolean =>
+  entity.aliasVersions?.[group.id] === group.aliasVersion;
