@@ -492,6 +492,7 @@ tasks:
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 9 }
   clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
+  clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
   clients/run-manual: { tier: rotating, seconds: 8 }
   clients/run-process: { tier: rotating, seconds: 12, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }

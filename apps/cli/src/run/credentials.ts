@@ -5,6 +5,7 @@ import { messageOf, silentLog, systemClock, systemRandom } from '@coffer/kernel'
 import type { Log } from '@coffer/kernel';
 import { authOf } from '../token-login.ts';
 import { revokeLease } from './revoke-lease.ts';
+import { isInvalidToken } from './secret-cache.ts';
 import type { ReadSecret } from './secret-cache.ts';
 
 /** The agent's defaults. */
@@ -13,7 +14,7 @@ const TIMEOUT_MS = 10_000;
 
 /** Renews a program's dynamic credentials, and the token that they end with, and revokes the credentials. */
 export class Credentials {
-  readonly #client: ApiClient;
+  #client: ApiClient;
   readonly #warn: (text: string) => void;
   readonly #stop = new AbortController();
   readonly #secrets = new Set<ReadSecret>();
@@ -33,7 +34,7 @@ export class Credentials {
     void this.#renew(secret.path, secret.response, () => this.#secrets.has(secret), onExpiring);
   }
 
-  /** Those whose leases the server no longer has: an operator has revoked them, or the machine has slept. */
+  /** Those whose leases the server no longer has: they or their token were revoked, or the machine has slept. */
   async ended(): Promise<readonly ReadSecret[]> {
     const ended: ReadSecret[] = [];
     for (const secret of this.#secrets) {
@@ -43,10 +44,18 @@ export class Credentials {
       } catch (error) {
         // Of any other failure, the next renewal warns.
         if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;
-        if (error instanceof ApiError && error.status === 400) ended.push(secret);
+        if (error instanceof ApiError && (error.status === 400 || isInvalidToken(error))) ended.push(secret);
       }
     }
     return ended;
+  }
+
+  /** @returns whether it is another one than before */
+  useToken(token: string): boolean {
+    if (token === this.#client.settings.token) return false;
+    this.#client = new ApiClient({ ...this.#client.settings, token });
+    this.#tokenRenewal = this.#renewToken();
+    return true;
   }
 
   /** Starts to renew the token, unless that has been done. */
@@ -89,8 +98,8 @@ export class Credentials {
       await this.#renew(
         'the token',
         { auth },
-        () => true,
-        () => this.#warn('The token cannot be renewed further, and its leases end with it. Log in, and start again.'),
+        () => token === this.#client.settings.token,
+        () => this.#warn('The token cannot be renewed further, and its leases end with it. Log in again.'),
       );
     } catch (error) {
       if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;

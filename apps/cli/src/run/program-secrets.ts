@@ -2,11 +2,12 @@ import { pause } from '@coffer/agent/leases';
 import { Backoff, systemClock } from '@coffer/kernel';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
+import { SetupError, fromEnvironment } from '../http-flags.ts';
 import { Credentials } from './credentials.ts';
 import { readVariables } from './read-variables.ts';
 import type { Variables } from './read-variables.ts';
 import type { RunOptions } from './run-options.ts';
-import { SecretCache } from './secret-cache.ts';
+import { LoginNeeded, SecretCache } from './secret-cache.ts';
 import type { ReadSecret } from './secret-cache.ts';
 
 /** In intervals of `-watch`. */
@@ -22,11 +23,15 @@ export class ProgramSecrets {
   readonly #cache: SecretCache;
   readonly #credentials: Credentials;
   readonly #expiring = new WeakSet<ReadSecret>();
+  /** Undefined if the environment has chosen the token: the stored login may be somebody else's. */
+  readonly #helper: CommandContext['helper'] | undefined;
   #wake = new AbortController();
   #isClosed = false;
 
-  constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print'>, options: RunOptions) {
+  constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print' | 'helper' | 'env'>, options: RunOptions) {
     this.#options = options;
+    const given = fromEnvironment(context.env, 'TOKEN');
+    this.#helper = given && given === context.client.settings.token ? undefined : context.helper;
     this.#warn = (text) => context.print.error(`coffer run: WARNING! ${text}`);
     this.#credentials = new Credentials(context.probe, this.#warn);
     this.#cache = new SecretCache(context, (secret) => {
@@ -63,9 +68,24 @@ export class ProgramSecrets {
         backoff.reset();
       } catch (error) {
         if (!(error instanceof CommandError)) throw error;
-        if (error.message !== failure) this.#warn(`The program keeps its current values. ${error.message}`);
-        failure = error.message;
+        const reason = error instanceof LoginNeeded ? await this.#followLogin(error) : error.message;
+        if (reason && reason !== failure) this.#warn(`The program keeps its current values. ${reason}`);
+        failure = reason;
       }
+    }
+  }
+
+  /** Switches to a newer stored login. @returns what to tell the user if there is none */
+  async #followLogin({ message }: LoginNeeded): Promise<string | undefined> {
+    if (!this.#helper) return `${message} Then unset or replace VAULT_TOKEN, and start again.`;
+    try {
+      const token = (await this.#helper()).get();
+      if (!token || !this.#credentials.useToken(token)) return message;
+      this.#cache.useToken(token);
+      return undefined;
+    } catch (error) {
+      if (error instanceof SetupError) return error.message;
+      throw error;
     }
   }
 

@@ -1,4 +1,5 @@
-import { ApiError, findMount } from '@coffer/api-client';
+import { isOfStaticRole, isSameRotation } from '@coffer/agent/leases';
+import { ApiClient, ApiError, findMount } from '@coffer/api-client';
 import type { ApiResponse, FoundMount } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
 import { CommandError, failure } from '../command-error.ts';
@@ -14,6 +15,11 @@ export interface ReadSecret {
   readonly response: ApiResponse;
 }
 
+export class LoginNeeded extends CommandError {}
+
+export const isInvalidToken = (error: ApiError): boolean =>
+  error.status === 403 && error.errors.some((text) => text.includes('invalid token'));
+
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
 const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
@@ -23,10 +29,11 @@ const isSecretsEngine = (path: string, { type }: FoundMount): boolean =>
 
 /** Reads each path once, so that a user name and its password come from the same lease. */
 export class SecretCache {
-  readonly #clients: Clients;
+  #clients: Clients;
   readonly #onRead: ((secret: ReadSecret) => void) | undefined;
   readonly #mounts = new Map<string, FoundMount>();
   readonly #secrets = new Map<string, ReadSecret>();
+  readonly #accessKeys = new Map<string, ApiResponse>();
   #dynamicRead: Promise<ReadSecret> | undefined;
   #isClosed = false;
 
@@ -61,12 +68,17 @@ export class SecretCache {
       const mount = this.#mounts.get(path);
       this.#mounts.delete(path);
       if (this.#needsLogin(error))
-        throw new CommandError(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
+        throw new LoginNeeded(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
       if (!(error instanceof ApiError) || error.status !== 404) throw failure(`Error reading ${path}`, error);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
       throw new CommandError(`No value found at ${path}${hint}`);
     }
+  }
+
+  useToken(token: string): void {
+    const withToken = ({ settings }: ApiClient): ApiClient => new ApiClient({ ...settings, token });
+    this.#clients = { client: withToken(this.#clients.client), probe: withToken(this.#clients.probe) };
   }
 
   /** These are read again when they are next needed. */
@@ -82,7 +94,7 @@ export class SecretCache {
 
   #needsLogin(error: unknown): boolean {
     if (!(error instanceof ApiError) || error.status !== 403 || error.denied) return false;
-    return !this.#clients.client.settings.token || error.errors.some((text) => text.includes('invalid token'));
+    return !this.#clients.client.settings.token || isInvalidToken(error);
   }
 
   async #read(path: string, mount: FoundMount): Promise<ReadSecret> {
@@ -94,10 +106,15 @@ export class SecretCache {
     const data = mount.version === 2 ? response?.data?.data : response?.data;
     if (!response || typeof data !== 'object' || data === null) throw new CommandError(`No value found at ${path}`);
     const isKv = isKvMount(mount);
-    const isStatic = !response.lease_id && (isKv || 'last_vault_rotation' in data);
+    const isStatic = !response.lease_id && (isKv || 'last_vault_rotation' in data || isOfStaticRole(response));
     const values = new Map(Object.entries(data));
-    // A static role's TTL counts down, which would be a change at each read.
-    if (isStatic && !isKv) values.delete('ttl');
+    // A static role's TTL counts down, which would be a change at each read. That of AWS keeps its first value.
+    if (isStatic && !isKv) {
+      const first = this.#accessKeys.get(path);
+      if ('last_vault_rotation' in data) values.delete('ttl');
+      else if (first && isSameRotation(first, response)) values.set('ttl', first.data?.ttl);
+      else this.#accessKeys.set(path, response);
+    }
     const secret = { path, values, isKv, isStatic, response };
     this.#secrets.set(path, secret);
     this.#onRead?.(secret);

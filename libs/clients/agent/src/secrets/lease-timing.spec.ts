@@ -24,6 +24,13 @@ describe('when a secret is due', () => {
     ['no lease', { data: { a: 1 } }, 'ask 300'],
     ['KV version 1, which names a time without a lease', { lease_id: '', lease_duration: 2_764_800 }, 'ask 300'],
     ['a password that the server rotates', { data: { rotation_period: 60, ttl: 10 } }, 'ask 11'],
+    ['one that may be rotated early', { data: { rotation_schedule: '0 0 * * *', ttl: 80_000 } }, 'ask 300'],
+    ['the access key of a static role', { data: { access_key: 'a', expiration: 'soon', ttl: 10 } }, 'ask 11'],
+    [
+      'a leased one',
+      { lease_id: 'a', lease_duration: 900, data: { access_key: 'a', expiration: 'b', ttl: 9 } },
+      'ask 810',
+    ],
     ['a certificate', { data: { certificate: 'x', expiration: 1100 } }, 'ask 90'],
     ['a SecretID', { data: { secret_id: 'x', secret_id_ttl: 50 } }, 'ask 45'],
   ])('%s', (_, answer, expected) => {

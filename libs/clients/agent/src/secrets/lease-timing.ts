@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Random } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
@@ -26,13 +27,23 @@ export function dueOf(answer: ApiResponse, settings: LeaseTiming, nowMs: number,
   const spread = 1 - SPREAD + (random.below(1001) / 1000) * 2 * SPREAD;
   if (leaseSeconds > 0 && (auth ? auth.renewable : answer.renewable))
     return { what: 'renew', delayMs: leaseSeconds * 1000 * RENEWED_AFTER * spread };
-  const rotatesIn = data?.rotation_period !== undefined || data?.rotation_schedule !== undefined ? data.ttl : undefined;
-  // One second more: the server has the new password by then.
-  if (typeof rotatesIn === 'number') return { what: 'ask', delayMs: (rotatesIn + 1) * 1000 };
+  const staticMs = settings.staticIntervalSeconds * 1000 * spread;
+  // One second more: the server has the new password by then. An operator may rotate it earlier.
+  if (isOfStaticRole(answer)) return { what: 'ask', delayMs: Math.min((Number(data?.ttl) + 1) * 1000, staticMs) };
   const lifeSeconds = leaseSeconds || ownLife(data, nowMs);
-  if (lifeSeconds === 0) return { what: 'ask', delayMs: settings.staticIntervalSeconds * 1000 * spread };
+  if (lifeSeconds === 0) return { what: 'ask', delayMs: staticMs };
   return { what: 'ask', delayMs: lifeSeconds * 1000 * Math.min(settings.renewalThreshold * spread, 1) };
 }
+
+/** Of a database, LDAP or AWS. Its `ttl` counts down to the scheduled rotation. */
+export const isOfStaticRole = ({ data, lease_id, lease_duration }: ApiResponse): boolean =>
+  !(lease_id || lease_duration) &&
+  typeof data?.ttl === 'number' &&
+  (data.rotation_period ?? data.rotation_schedule ?? (data.access_key && data.expiration)) !== undefined;
+
+/** Whether only the countdown of a static role has changed, for which no program should be restarted. */
+export const isSameRotation = (before: ApiResponse, after: ApiResponse): boolean =>
+  isOfStaticRole(after) && isDeepStrictEqual({ ...before.data, ttl: 0 }, { ...after.data, ttl: 0 });
 
 function ownLife(data: ApiResponse['data'], nowMs: number): number {
   if (typeof data?.certificate === 'string' && typeof data.expiration === 'number')

@@ -7,6 +7,7 @@ import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
 import type { AgentWorld } from '../world.ts';
 import { keepLease } from './keep-lease.ts';
+import { isSameRotation } from './lease-timing.ts';
 import { MissingSecret } from './query.ts';
 import type { Found, Query } from './query.ts';
 
@@ -122,8 +123,9 @@ export class SecretStore {
       const found = await this.#ask(query, watch);
       this.#settle(watch);
       if (!found || signal.aborted) continue;
-      const isSame = watch.found !== undefined && found.value === watch.found.value;
-      watch.found = found;
+      const { value } = watch.found && isSameRotation(watch.found.answer, found.answer) ? watch.found : found;
+      const isSame = watch.found !== undefined && value === watch.found.value;
+      watch.found = { ...found, value };
       if (!isSame) this.#events.changed(query.key);
       if (watch.isStale && found.isStored) continue;
       if (found.againMs === undefined) await this.#keep(found.answer, watch);
