@@ -76,7 +76,7 @@ export interface BatchTokenLeases {
  */
 export interface SessionTermination {
   markLease(namespace: NamespaceRef, id: string): Promise<void>;
-  markLeasesOfToken(token: Pick<TokenEntry, 'saltedId' | 'type'>): Promise<void>;
+  markLeasesOfToken(token: { readonly saltedId: string; readonly type: string }): Promise<void>;
   markBatchLeasesOfEntity(entityId: string): Promise<void>;
 }
 

@@ -354,7 +354,7 @@ export class LeaseService implements LeaseManager {
     return this.#mark([{ namespaceId: namespace.id, id }]);
   }
 
-  markLeasesOfToken({ saltedId, type }: Pick<TokenEntry, 'saltedId' | 'type'>): Promise<void> {
+  markLeasesOfToken({ saltedId, type }: { readonly saltedId: string; readonly type: string }): Promise<void> {
     if (type !== 'batch') this.#markedTokens.add(saltedId);
     return this.#markBelow(leasesOfToken(saltedId));
   }

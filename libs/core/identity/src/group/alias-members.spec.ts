@@ -91,7 +91,7 @@ describe('the memberships that a group alias granted', () => {
       'update',
       'group/import',
       { ...imported, id: group, replace: true, member_entity_ids: [merged, second] },
-      { token: { policies: ['root'] } } as never,
+      { decision: { effect: 'permit', root: true } as never },
     );
     expect(await holders()).toEqual(ids);
   });

@@ -37,7 +37,7 @@ export async function membershipOf(
     if (await isMarkedGone(reader, { what: 'mount', id: idIn(entity.namespaceId, accessor) }))
       direct = direct.filter(({ alias }) => alias?.mountAccessor !== accessor);
   const inherited: StoredGroup[] = [];
-  for (let level = direct; level.length > 0;) {
+  for (let level: readonly StoredGroup[] = direct; level.length > 0;) {
     const above = level.flatMap(({ parentIds }) => parentIds ?? []).filter((id) => !seen.has(id));
     for (const id of above) seen.add(id);
     level = await groupsById(reader, [...new Set(above)]);
