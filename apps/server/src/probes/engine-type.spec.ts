@@ -235,6 +235,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `keyPrefixes` takes two clusters: e2e/replication/waits.test.mjs probes it.
 // So does `lostWrites`: e2e/replication/lost-writes.test.mjs.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
+// `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
 // `warningsKeepStatus` takes two types: warnings.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
@@ -247,6 +248,7 @@ const TYPE_PROBES: Readonly<
       | 'keyPrefixes'
       | 'lostWrites'
       | 'syncSource'
+      | 'externalSessions'
       | 'renewsLocally'
       | 'warningsKeepStatus'
     >,
