@@ -30,3 +30,7 @@ export function saysEnough({ path, expected, actual }) {
   if (!Object.hasOwn(KINDS, path) || typeof expected !== 'string' || typeof actual !== 'string') return false;
   return phrasesIn(expected).every((phrase) => phrasesIn(actual).includes(phrase));
 }
+
+/** Whether the difference is only that Coffer warns of policies that do not exist, which Vault accepts silently. */
+export const warnsOfUnknownPolicies = ({ path, expected }, body) =>
+  path === 'warnings' && !expected && body.warnings?.every((text) => /^policy ".*" does not exist, so/.test(text));

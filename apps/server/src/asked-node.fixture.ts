@@ -7,7 +7,7 @@ import type { Data } from './whole-node.fixture.ts';
 
 export interface Asked {
   readonly status: number;
-  /** Of a response without a body. */
+  /** From the header or the body. */
   readonly warning?: string | undefined;
   readonly data: Data;
   readonly errors: string;
@@ -30,12 +30,13 @@ export async function askedNode(clock?: Clock, kmsLibraries?: Readonly<Record<st
       readonly data?: Data;
       readonly auth?: Data;
       readonly errors?: readonly string[];
+      readonly warnings?: readonly string[] | null;
     };
     return {
       status,
       data: answer.data ?? answer.auth ?? {},
       errors: (answer.errors ?? []).join('; '),
-      warning: headers[WARNING_HEADER],
+      warning: headers[WARNING_HEADER] ?? answer.warnings?.join(' | '),
     };
   };
   /** A request that has to go well. */

@@ -107,6 +107,26 @@ checkTest('password-mfa', async (fails) => {
   });
 });
 
+checkTest('policy-protection', async (fails) => {
+  const deny = (path: string): string => `path "kv/data/${path}" { capabilities = ["deny"] }\n`;
+  await write('other/sys/policy/guard', { policy: deny('prod/*') });
+  await write('other/sys/policy/wide', { policy: 'path "kv/*" { capabilities = ["read"] }' });
+  expect((await read('policy-protection'))?.result).toBe('passed');
+  await write('other/identity/group/name/dev', { policies: ['guard', 'wide'] });
+  await fails('other/identity/group/name/dev');
+  await write('other/sys/policy/guard', { policy: deny('prod/*') + deny('prod') });
+});
+
+checkTest('policy-references', async (fails) => {
+  const policy = 'path "a" { policy = "read" control_group { factor "f" { identity { group_names = ["leads"] } } } }';
+  await write('team/auth/approle/role/ci', { token_policies: ['held'] });
+  await fails('team/auth/approle/role/ci');
+  await write('team/sys/policy/held', { policy });
+  await write('identity/group/name/leads');
+  await fails('team/sys/policies/acl/held');
+  await write('team/identity/group/name/leads');
+});
+
 checkTest('ca-expiry', async (fails) => {
   await mountPki('sys/mounts/pki');
   const old = `pki/issuer/${(await newCa('pki', 'old', '719h')).data.issuer_id}`;

@@ -2494,7 +2494,8 @@ type SysWriteControlGroupReviewResult = Envelope & {
     readonly versions: readonly number[] | null;
     readonly can_read_values: boolean;
     readonly dependents?: readonly {
-      readonly type: 'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount';
+      readonly type:
+        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -2509,7 +2510,8 @@ type SysWriteControlGroupReviewResult = Envelope & {
 type SysWriteDependentsResult = Envelope & {
   readonly data: {
     readonly dependents: readonly {
-      readonly type: 'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount';
+      readonly type:
+        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -3016,7 +3018,8 @@ type SysWriteSecretsCopyResult = Envelope & {
       readonly replaces?: number;
     }[];
     readonly dependents: readonly {
-      readonly type: 'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount';
+      readonly type:
+        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];

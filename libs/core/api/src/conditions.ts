@@ -16,6 +16,8 @@ export interface Finding {
   readonly namespace?: NamespaceRef | undefined;
   /** The API path of the affected object in that namespace. A caller who is denied reading it sees no details. */
   readonly path?: string | undefined;
+  /** Further objects that the message names. The same holds for them. */
+  readonly otherPaths?: readonly string[];
   /** Only a caller who may list `path` sees the details. */
   readonly needsList?: true;
   /** Only a caller who may list this path sees the command, which names one of its entries. */

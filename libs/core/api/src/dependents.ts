@@ -8,6 +8,9 @@ import type { LiveMount, MountEntry, Route } from './mount-table.ts';
 /** What an operation deletes, moves or replaces. */
 export type RemovalTarget = { readonly namespace: NamespaceRef } & (
   | { readonly kind: 'namespace' }
+  | { readonly kind: 'policy'; readonly name: string }
+  /** Without `id`, it only loses its name. */
+  | { readonly kind: 'group'; readonly name: string; readonly id?: string }
   | { readonly kind: 'mount'; readonly entry: MountEntry; readonly movesTo?: NamespaceRef }
   /** `path` is that of the request, within the namespace. */
   | ({ readonly kind: 'objects'; readonly mount: LiveMount; readonly path?: string } & Removal)
@@ -26,7 +29,16 @@ export interface CoreRemoval extends Removal {
 }
 
 const DEPENDENTS = {
-  type: schema.enum('What they are.', ['synced-copy', 'lease', 'pending-request', 'role', 'alias', 'mount']),
+  type: schema.enum('What they are.', [
+    'synced-copy',
+    'lease',
+    'pending-request',
+    'role',
+    'alias',
+    'mount',
+    'policy',
+    'policy-holder',
+  ]),
   effect: schema.enum('What becomes of them.', ['deleted', 'replaced', 'moved', 'left', 'broken']),
   count: schema.int('How many of them the caller may see.'),
   names: schema.strings('Up to 100 of their names. Leases are named by their prefixes.'),
@@ -70,8 +82,8 @@ export interface DependentsSearch {
   readonly reader: Pick<ParsingBackend, 'get' | 'getParsed' | 'keys' | 'list'>;
 }
 
-/** A part's `dependents`. It only reads, and runs on any node. */
-export type DependentFinder = (search: DependentsSearch) => AsyncIterable<Dependent>;
+/** A part's `dependents`. It only reads, and runs on any node. A string says why there may be more. */
+export type DependentFinder = (search: DependentsSearch) => AsyncIterable<Dependent | string>;
 
 /** Asks all parts. A search that fails is reported as incomplete: it must not prevent the operation. */
 export interface Dependents {

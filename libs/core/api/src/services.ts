@@ -118,6 +118,8 @@ export interface Identity {
   removeAncestorMembers(namespace: NamespaceRef): Promise<void>;
   /** Ids by which a rule may name an entity; what the transaction wrote itself counts. */
   idsOf(tx: Transaction, entityId: string): MaybePromise<EntityIds>;
+  /** Whether the members of such a group would count for a control group in a policy of the namespace. */
+  hasApproverGroup(namespace: NamespaceRef, key: 'group_names' | 'group_ids', value: string): MaybePromise<boolean>;
   hasGroup(tx: Transaction, groupId: string): MaybePromise<boolean>;
   /** Changes with whatever `policiesOf` or `entityOf` could see of the entity and its groups; a cache key. */
   versionOf(entityId: string, namespace: NamespaceRef): MaybePromise<string>;

@@ -1,3 +1,4 @@
+import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ShownFactors } from './second-factor.ts';
 
@@ -26,6 +27,8 @@ export interface StepUpMfa {
    * @throws RequestError `permission-denied`; no passcode is consumed then
    */
   stepUp(request: StepUpRequest): Promise<void>;
+  /** Whether an entry of `mfa_methods`, in a policy of the namespace, names a method. */
+  hasMethod(namespace: NamespaceRef, name: string): MaybePromise<boolean>;
   /** Why a token cannot pass these methods, whatever it sends; undefined if it can. */
   obstacleTo(request: Pick<StepUpRequest, 'entityId' | 'namespace' | 'required'>): Promise<string | undefined>;
 }

@@ -47,7 +47,7 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   /** Its paths in the mount of another part, whose handlers get the service, too. */
   readonly pathsIn?: { readonly mount: string; readonly paths: readonly PathDeclaration<S>[] };
   /** Its objects that depend on the target of a destructive operation. */
-  readonly dependents?: (service: S, search: DependentsSearch) => AsyncIterable<Dependent>;
+  readonly dependents?: (service: S, search: DependentsSearch) => AsyncIterable<Dependent | string>;
   /** What can be wrong with it, and its production checks. */
   readonly conditions?: readonly ConditionType<S>[];
   /** What it does with every request. */

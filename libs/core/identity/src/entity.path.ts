@@ -4,7 +4,7 @@ import { checkMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { entitiesById, entityById, entityByName, entityRegister, putEntity } from './entities.ts';
 import { entityByExternalId } from './external-ids.ts';
-import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
+import { entityAnswer, ofNamespace, transactionOf, warnOfUnknownPolicies } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
 import { storedPolicies } from './policy-spellings.ts';
@@ -59,6 +59,7 @@ async function save(
   if (before && sent.name && sent.name !== before.name) refuseOwned(before, 'the name of the entity');
   if (before && sent.external_id) refuseOwned(before, 'the external_id of the entity');
   const entity = changedEntity(before ?? deps.service().newEntity(context.request.namespace), sent, context);
+  await warnOfUnknownPolicies(deps, context, sent.policies);
   const scim = sent.disabled && entity.scim ? { scim: { ...entity.scim, isInactive: false } } : {};
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };

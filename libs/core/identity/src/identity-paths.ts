@@ -1,5 +1,5 @@
-import { coreContext } from '@coffer/core-authorizer';
-import type { Router } from '@coffer/core-api';
+import { coreContext, unknownPolicyWarnings } from '@coffer/core-authorizer';
+import type { PolicyStore, Router } from '@coffer/core-api';
 import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { describeEntity } from './describe.ts';
@@ -11,6 +11,7 @@ import type { entityResponse } from './responses.ts';
 /** What the paths of identity ask. */
 export interface IdentityPathDeps {
   readonly service: () => IdentityService;
+  readonly policies: () => Pick<PolicyStore, 'get'>;
   readonly router: () => Router;
   /** Of this node, for clients. */
   readonly apiAddress: string;
@@ -33,4 +34,13 @@ export async function entityAnswer(
 ): Promise<ResponseOf<typeof entityResponse> | undefined> {
   if (!entity) return undefined;
   return { data: describeEntity(deps.router(), entity, await membershipOf(transactionOf(context), entity)) };
+}
+
+export async function warnOfUnknownPolicies(
+  { policies }: IdentityPathDeps,
+  context: RequestContext,
+  names: readonly string[] = [],
+): Promise<void> {
+  const warnings = await unknownPolicyWarnings(policies(), coreContext(context), context.request.namespace, names);
+  for (const warning of warnings) context.warn(warning);
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { trustedMs, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { idIn } from '@coffer/core-records';
+import { idIn, namespaceIdOf } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import type {
@@ -39,7 +39,7 @@ import {
 } from './entities.ts';
 import { namedIn, saidTo, viewIn, viewOf } from './entity-view.ts';
 import { markGone } from './gone.ts';
-import { groupById } from './group/groups.ts';
+import { groupByName, groupById } from './group/groups.ts';
 import { KnownMemberships } from './group/known-memberships.ts';
 import { followLogin } from './group/login-groups.ts';
 import { descendantMemberships, membershipOf } from './group/membership.ts';
@@ -441,6 +441,16 @@ export class IdentityService implements Identity {
     if (!entity) return { own: [], groups: [] };
     const { direct, inherited } = await membershipOf(tx, entity);
     return { own: idsOfEntity(entity), groups: [...direct, ...inherited].map(({ id }) => id) };
+  }
+
+  async hasApproverGroup(...[{ id, path }, key, value]: Parameters<Identity['hasApproverGroup']>): Promise<boolean> {
+    if (value.length > NAME_LENGTH_MAX || !value.isWellFormed()) return false;
+    // Unlike this lookup, an approval compares names by their case.
+    if (key === 'group_names') return (await groupByName(this.reader, id, value))?.name === value;
+    const home = await this.namespaces().byId(namespaceIdOf(value));
+    // Another tenant's groups are not revealed.
+    if (!home || !(path.startsWith(home.path) || home.path.startsWith(path))) return false;
+    return (await groupById(this.reader, value)) !== undefined;
   }
 
   async hasGroup(tx: Transaction, groupId: string): Promise<boolean> {

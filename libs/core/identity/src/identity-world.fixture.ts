@@ -81,6 +81,7 @@ export function world(log = silentLog) {
   void service.activate();
   const { paths } = createIdentityEngine({
     service: () => service,
+    policies: () => ({ get: () => undefined }),
     router: () => router,
     apiAddress: 'http://here:8200',
   });

@@ -8,7 +8,7 @@ import { IdentityService } from './identity-service.ts';
 export const identity = definePart({
   name: 'identity',
   needs: [],
-  uses: ['mfa', 'namespaces', 'router', 'tokens'],
+  uses: ['mfa', 'namespaces', 'policies', 'router', 'tokens'],
   create: ({ barrier, transactor, mfa, namespaces, router, tokens, clock, random, log, meter, offLoop }) =>
     new IdentityService({
       backend: barrier,
@@ -28,12 +28,12 @@ export const identity = definePart({
   stop: (service) => service.close(),
   dependents: (_, search) => aliasDependents(search),
   paths: issuerProfilePaths,
-  mount: (service, { router, apiAddress }) => ({
+  mount: (service, { policies, router, apiAddress }) => ({
     table: 'secret',
     path: 'identity/',
     type: 'identity',
     description: 'identity store',
-    engine: createIdentityEngine({ service, router, apiAddress }),
+    engine: createIdentityEngine({ service, policies, router, apiAddress }),
     // Access tokens of the OIDC provider come as clients' tokens do.
     seesToken: true,
     tuning: { passthroughRequestHeaders: ['Authorization'] },

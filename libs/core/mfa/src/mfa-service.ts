@@ -32,7 +32,7 @@ import { Verifier } from './providers/verifier.ts';
 import type { User } from './providers/verifier.ts';
 import { deleteKey, folderOf, isTotp, methodsOf, readKey, writeKey } from './records.ts';
 import type { EnrolledKey, LoginRule, Method, MfaConfig, TotpMethod } from './records.ts';
-import { labelOf, mfaFailed, requiredMethods } from './step-up.ts';
+import { labelOf, mfaFailed, nearestMethod, requiredMethods } from './step-up.ts';
 import { Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
 import { addWaiting, endWaiting, findWaiting, putWaiting } from './waiting-logins.ts';
@@ -148,6 +148,10 @@ export class MfaService implements SecondFactor, StepUpMfa {
           return `the entity is not enrolled in the MFA method ${labelOf(method)}`;
       return undefined;
     });
+  }
+
+  async hasMethod(namespace: NamespaceRef, name: string): Promise<boolean> {
+    return nearestMethod(await this.inForce(this.#deps.backend, namespace), name) !== undefined;
   }
 
   authorizeMerge(context: RequestContext, entityIds: readonly string[]): Promise<void> {

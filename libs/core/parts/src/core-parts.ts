@@ -21,6 +21,7 @@ import {
   policies,
   policyTrials,
   policyUsage,
+  policyUses,
 } from '@coffer/core-policies';
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
@@ -63,6 +64,7 @@ export const CORE_PARTS = [
   policies,
   policyTrials,
   policyUsage,
+  policyUses,
   quotas,
   receipts,
   router,

@@ -16,6 +16,8 @@ export * from './owners/owners.part.ts';
 export * from './review/review.part.ts';
 export type { AccessReview } from './review/review.path.ts';
 export type { OfReport, Row, WhoReport } from './review/review-schema.ts';
+export * from './protection/policy-uses.part.ts';
+export type { PolicyUseDeps } from './protection/policy-uses.ts';
 export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';

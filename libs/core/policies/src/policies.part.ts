@@ -9,9 +9,8 @@ import { groupPolicyApplicationPath } from './group-policy-application.path.ts';
 export const policies = definePart({
   name: 'policies',
   needs: ['router', 'identity'],
-  uses: ['tokens'],
-  create: ({ barrier, transactor, identity, tokens, router, clock, meter }) =>
-    new PolicyService({ backend: barrier, transactor, identity, tokens, router, clock, meter }),
+  uses: ['mfa', 'tokens'],
+  create: (deps) => new PolicyService({ ...deps, backend: deps.barrier, protection: deps }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
   paths: [...policyPaths, ...policyHistoryPaths, credentialMovesPath, groupPolicyApplicationPath],

@@ -10,9 +10,9 @@ import {
   policyText,
   returns,
 } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
-import type { StoredPolicy } from '@coffer/core-api';
+import type { CoreRemoval, StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
 import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
@@ -83,7 +83,7 @@ const write = async (
   if (!sent.text) throw badRequest("'policy' parameter not supplied or empty");
   if (lower !== name) legacy200(context.warn)(`Policy name was converted to "${lower}"`);
   const core = coreContext(context);
-  const wanted = { ...sent, text: policyText(sent.text), warn: context.warn };
+  const wanted = { ...sent, text: policyText(sent.text), warn: context.warn, author: core.principal };
   await new PolicyHistory(core, lower).record(() =>
     policies.write(core.transaction, core.request.namespace, lower, wanted),
   );
@@ -143,6 +143,10 @@ const remove = async (policies: PolicyService, context: RequestContext, name: st
     return undefined;
   });
 };
+
+const removal = (namespace: NamespaceRef, name: string): CoreRemoval => ({
+  targets: [{ kind: 'policy', namespace, name: foldName(name) }],
+});
 
 const limits = (
   fields: {
@@ -245,6 +249,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     delete: {
       summary: 'Delete a policy',
+      removes: (_: PolicyService, { name }, { namespace }) => removal(namespace, name),
       response: returns.empty,
       handler: (policies: PolicyService, { name }, context) => remove(policies, context, name),
     },
@@ -290,6 +295,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     },
     delete: {
       summary: 'Delete a policy',
+      removes: (_: PolicyService, { name }, { namespace }) => removal(namespace, name),
       response: returns.empty,
       handler: (policies: PolicyService, { name }, context) => remove(policies, context, name),
     },

@@ -33,6 +33,8 @@ import type { NameRouter } from './compiled-acl.ts';
 import { JointAcl } from './joint-acl.ts';
 import { parsePolicy } from './parse-policy.ts';
 import { PolicySet } from './policy-set.ts';
+import { protectionWarnings } from './protection/policy-warnings.ts';
+import type { ProtectionDeps } from './protection/policy-warnings.ts';
 import { silentRulesOf } from './silent-rules.ts';
 import { valuesFor } from './templates.ts';
 import { lintPolicy } from './trial/lint-rules.ts';
@@ -53,6 +55,8 @@ export interface PolicyServiceDeps {
   readonly clock: Clock;
   /** Says which names of a path fold. */
   readonly router: NameRouter;
+  /** For `PolicyWrite.author`. A simulation writes nothing, and has none. */
+  readonly protection?: ProtectionDeps;
   readonly meter?: Meter;
 }
 
@@ -100,6 +104,8 @@ export interface PolicyWrite {
   readonly expiresMs?: number;
   /** Is told of rules that are not enforced as written, and of settings that the write removes. */
   readonly warn?: Warn;
+  /** With it, `warn` is also told of protection that does not protect. */
+  readonly author?: Principal | undefined;
 }
 
 /** ACL policies and what they compile to, on every node: what is applied drops what was compiled before. */
@@ -218,6 +224,11 @@ export class PolicyService implements PolicyStore {
     const warn = write.warn && legacy200(write.warn);
     for (const warning of warnings.slice(0, WARNINGS_MAX)) warn?.(warning);
     if (warnings.length > WARNINGS_MAX) warn?.(`${String(warnings.length - WARNINGS_MAX)} more warnings omitted`);
+    const { protection } = this.#deps;
+    const gaps =
+      protection && write.author ? await protectionWarnings(protection, namespace, { name, rules }, write.author) : [];
+    for (const { line, text } of gaps.slice(0, WARNINGS_MAX)) write.warn?.(`line ${String(line)}: ${text}`);
+    if (gaps.length > WARNINGS_MAX) write.warn?.('the preview of this policy has more warnings');
     return after;
   }
 

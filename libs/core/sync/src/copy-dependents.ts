@@ -44,6 +44,7 @@ async function* sourcePages({ target, reader }: DependentsSearch): AsyncIterable
   if (target.kind === 'namespace') return yield* idPages(view, sources.prefix);
   if (target.kind === 'associations')
     return yield* target.source ? [[target.source]] : idPages(view, associations.key(`${target.destination}/`));
+  if (target.kind !== 'mount' && target.kind !== 'objects') return;
   const { accessor } = target.kind === 'mount' ? target.entry : target.mount.entry;
   const named = target.kind === 'objects' && target.secrets !== 'all' ? target.secrets : undefined;
   for await (const names of named ? [named] : idPages(view, sources.key(`${accessor}/`)))

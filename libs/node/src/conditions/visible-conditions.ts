@@ -23,7 +23,9 @@ export function visibleConditions(conditions: readonly Condition[], context: Req
     const isGranted = namespace.id === own.id || permits(caller, { namespace, path: route, operation: 'read' });
     const mayList = (listed?: string): boolean =>
       !listed || permits(caller, { namespace, path: listed, operation: 'list' });
-    const isForbidden = path && forbids(caller, { namespace, path, operation: 'read' });
+    const isForbidden = [path, ...(condition.otherPaths ?? [])].some(
+      (one) => one && forbids(caller, { namespace, path: one, operation: 'read' }),
+    );
     if (isGranted && !isForbidden && mayList(condition.needsList && path))
       return [mayList(condition.commandNeedsList) ? condition : { ...condition, command: undefined }];
     return [{ type, isUnknown, namespace: own, message: 'Your token may not see the details.' }];

@@ -4,6 +4,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { ask, askData } from '../../api/ask.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
 import { POLICY_REFERENCE } from '../../engines/references.ts';
+import { Dependents } from '../../parts/dependents.tsx';
 import { NamePicker } from '../../parts/name-picker.tsx';
 import { Dialog } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
@@ -113,6 +114,7 @@ export function DeleteRecord({ kind, record: { id, name } }: RecordProps): React
           ? 'Its aliases, memberships and TOTP secrets are deleted too. The next login creates a new entity: to block access, disable the entity instead.'
           : 'Its members lose the policies that they get through it immediately. The members themselves are not deleted.'}
       </p>
+      {kind === 'group' && <Dependents path={`identity/group/id/${id}`} />}
       <p>This cannot be undone.</p>
     </Dialog>
   );

@@ -12,6 +12,7 @@ import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { copiesOfPolicy } from '../../policies/copies-of-policy.ts';
+import { Dependents } from '../../parts/dependents.tsx';
 import { deletePolicy, policyPath, readPolicy, savePolicy, usePolicy } from '../../policies/policy-api.ts';
 import type { Policy } from '../../policies/policy-api.ts';
 import { PolicyTools } from '../usage/policy-tools.tsx';
@@ -128,6 +129,7 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
           close={() => setLeaving(false)}
         >
           <Impact name={name} text="" saved={saved.policy} isChanged />
+          <Dependents path={policyPath(name)} />
         </Question>
       )}
     </>

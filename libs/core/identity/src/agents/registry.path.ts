@@ -2,7 +2,7 @@ import { badRequest, definePath, field, listResponse, pageFields, pageOf, policy
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { timeText } from '../describe.ts';
 import { entityById } from '../entities.ts';
-import { ofNamespace, transactionOf } from '../identity-paths.ts';
+import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
 import { agentEntities, agentNames, agents, ceilingOf } from './records.ts';
@@ -46,7 +46,7 @@ const describe = (agent: Agent): Response => ({
 });
 
 async function save(
-  { service }: IdentityPathDeps,
+  deps: IdentityPathDeps,
   sent: Sent,
   before: Agent | undefined,
   context: RequestContext,
@@ -58,7 +58,7 @@ async function save(
   const entityId = sent.entity_id ?? before?.entityId ?? '';
   if (!ofNamespace(await entityById(tx, entityId), context))
     throw badRequest(`entity_id: expected the ID of an entity in this namespace, got "${entityId}"`);
-  const id = before?.id ?? service().newId();
+  const id = before?.id ?? deps.service().newId();
   for (const [index, key, what] of [
     [agentNames, name, `display_name: an agent named "${name}" already exists`],
     [agentEntities, entityId, 'entity_id: the entity is already registered as another agent'],
@@ -68,6 +68,7 @@ async function save(
   }
   const ceiling = policyNames(sent.ceiling_policies ?? before?.ceiling ?? []);
   if (ceiling.includes('root')) throw badRequest('ceiling_policies cannot contain root');
+  await warnOfUnknownPolicies(deps, context, sent.ceiling_policies);
   if (before) forget(context, before);
   agentNames.put(tx, namespaceId, name, id);
   agentEntities.put(tx, namespaceId, entityId, id);

@@ -1,7 +1,8 @@
+import type { CoreRemoval } from '@coffer/core-api';
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, ResponseOf, SinceFormat } from '@coffer/sdk';
+import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf, SinceFormat } from '@coffer/sdk';
 import { createOnlyField, refuseExisting } from '../create-only.ts';
-import { ofNamespace, transactionOf } from '../identity-paths.ts';
+import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { searchFields, searchList } from '../search.ts';
 import { searchableGroups } from '../searchable.ts';
@@ -69,6 +70,18 @@ async function remove(group: StoredGroup | undefined, context: RequestContext): 
   await deleteGroup(transactionOf(context), group);
 }
 
+/** @param newName left out if the group is deleted */
+async function removal(
+  { service }: IdentityPathDeps,
+  namespace: NamespaceRef,
+  { id, name = '' }: { readonly id?: string | undefined; readonly name?: string | undefined },
+  newName?: string,
+): Promise<CoreRemoval | undefined> {
+  const group = await (id ? groupById(service().reader, id) : groupByName(service().reader, namespace.id, name));
+  if (group?.namespaceId !== namespace.id || group.name === newName) return undefined;
+  return { targets: [{ kind: 'group', namespace, name: group.name, ...(!newName && { id: group.id }) }] };
+}
+
 async function save(
   deps: IdentityPathDeps,
   sent: GroupChange,
@@ -76,6 +89,7 @@ async function save(
   context: RequestContext,
 ): Promise<ResponseOf<typeof savedGroupResponse> | undefined> {
   const { id, name } = await saveGroup(deps.service(), sent, before, context);
+  await warnOfUnknownPolicies(deps, context, sent.policies);
   return before ? undefined : { data: { id, name } };
 }
 
@@ -125,6 +139,8 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       target: (_: null, { id, name }, context) => (id ? byId(id, context) : name && byName(name, context)),
       update: {
         summary: 'Create or update a group',
+        removes: (_: null, { id, name }, { namespace }) =>
+          name ? removal(deps, namespace, { id, name }, name) : undefined,
         response: savedGroupResponse,
         handler: async (_: null, sent, context) => {
           if (context.request.data.id === '') throw badRequest('empty group ID');
@@ -148,12 +164,14 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       },
       update: {
         summary: 'Update a group',
+        removes: (_: null, { id, name }, { namespace }) => (name ? removal(deps, namespace, { id }, name) : undefined),
         response: savedGroupResponse,
         handler: (_: null, sent, context) => change(deps, sent.id, sent, context),
       },
       delete: {
         summary: 'Delete a group',
         response: returns.empty,
+        removes: (_: null, { id }, { namespace }) => removal(deps, namespace, { id }),
         handler: async (_: null, { id }, context) => remove(await byId(id, context), context),
       },
     }),
@@ -177,6 +195,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       delete: {
         summary: 'Delete a group',
         response: returns.empty,
+        removes: (_: null, { name }, { namespace }) => removal(deps, namespace, { name }),
         handler: async (_: null, { name }, context) => remove(await byName(name, context), context),
       },
     }),

@@ -1,6 +1,7 @@
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { RequestContext, RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { checkMetadata, metadataAfter } from '../check-metadata.ts';
 import { entityById, putGroupIds } from '../entities.ts';
@@ -56,6 +57,7 @@ export async function saveGroup(
       : service.ancestorMembers.mayJoin(tx, context.request.namespace, member, memberOf);
   const isShared = [entityIds, groupIds].some((ids) => ids?.some((id) => namespaceIdOf(id) !== start.namespaceId));
   const entities = entityIds && (await setEntities(tx, start.id, entityIds, mayJoin));
+  if (entities && !sent.scim) warnOfReplacement(entities, start, context);
   if (groupIds) await setSubgroups(tx, start, groupIds, mayJoin);
   const group: StoredGroup = {
     ...start,
@@ -70,6 +72,21 @@ export async function saveGroup(
   };
   await putGroup(tx, group, before);
   return group;
+}
+
+/** A caller who adds some members and drops others may have taken the list for an addition. */
+function warnOfReplacement(
+  { added, more }: { added: number; more: number },
+  group: StoredGroup,
+  context: RequestContext,
+): void {
+  const { namespace } = context.request;
+  const mayRead = (path: string): boolean => permits(coreContext(context), { namespace, path, operation: 'read' });
+  if (added > 0 && added > more && [`identity/group/id/${group.id}`, `identity/group/name/${group.name}`].some(mayRead))
+    context.warn(
+      `member_entity_ids replaces all members, so this write added ${String(added)} and removed ` +
+        `${String(added - more)}: to add a member, send the present IDs too, or use the web UI`,
+    );
 }
 
 function typeOf(sent: string | undefined, before: StoredGroup | undefined): StoredGroup['type'] {
@@ -96,13 +113,13 @@ function invalidMember(kind: string, id: string, groupId: string): RequestError 
   return badRequest(`invalid ${kind} ID "${id}"${hint}`);
 }
 
-/** @returns how many members there are now, and how many more than before */
+/** @returns how many members there are now, how many more than before, and how many are new */
 async function setEntities(
   tx: Transaction,
   groupId: string,
   wantedIds: readonly string[],
   mayJoin: MayJoin,
-): Promise<{ readonly count: number; readonly more: number }> {
+): Promise<{ readonly count: number; readonly more: number; readonly added: number }> {
   const wanted = new Set(wantedIds);
   const present = new Set(await memberIds(tx, groupId));
   for (const id of wanted) {
@@ -113,7 +130,11 @@ async function setEntities(
     putGroupIds(tx, entity, [...entity.groupIds, groupId]);
   }
   for (const id of present) if (!wanted.has(id)) await removeEntity(tx, groupId, id);
-  return { count: wanted.size, more: wanted.size - present.size };
+  return {
+    count: wanted.size,
+    more: wanted.size - present.size,
+    added: [...wanted].filter((id) => !present.has(id)).length,
+  };
 }
 
 async function setSubgroups(

@@ -39,6 +39,10 @@ export class DependentsService implements Dependents {
         try {
           await this.deps.mounts.awaken(target.namespace);
           for await (const dependent of finder({ target, caller, reader: this.deps.barrier })) {
+            if (typeof dependent === 'string') {
+              unknown ||= `${MAY_BE_MORE}: ${dependent}.`;
+              continue;
+            }
             if (found >= FOUND_MAX) {
               unknown ||= `${MAY_BE_MORE}: the search ends after ${String(FOUND_MAX)} of one type.`;
               break;

@@ -22,7 +22,7 @@ import { ANY_TEXT } from '../reach.ts';
 import { explain } from './explain.ts';
 import type { Asked, Explanation, Reason } from './explain.ts';
 import { reaches } from './matching-rules.ts';
-import { smallestGrant } from './smallest-grant.ts';
+import { EXPIRED, smallestGrant } from './smallest-grant.ts';
 import type { Grant } from './smallest-grant.ts';
 import { perhapsSecretPlace, secretPlace } from './secret-place.ts';
 import { decidingLayer } from '../layered-acl.ts';
@@ -194,7 +194,9 @@ export class Explainer {
     if (closed !== undefined) return refused('namespace', closed);
     const { namespace } = source ?? entry;
     const mayRead = (policy: string): boolean => mayReadIn(namespace, policy);
-    const rules = [...why.rules.map(toldRule), ...(await this.#silent(entry, namespace, acl, asked))];
+    const silent = await this.#silent(entry, namespace, acl, asked);
+    const hasEnded = silent.some((rule) => rule.endedMs && rule.capabilities.some((one) => one === asked.operation));
+    const rules = [...why.rules.map(toldRule), ...silent.map(toldSilent)];
     const seen = rules.filter(({ policy }) => mayRead(policy));
     const verdict = { decision: why.reason === 'open' ? 'permit' : decision.effect, reason: why.reason, rules: seen };
     const isWhole = seen.length === rules.length;
@@ -216,7 +218,7 @@ export class Explainer {
       ...(secretPath === undefined ? {} : { secretPath }),
       ...(perhapsAt === undefined ? {} : { perhapsAt }),
       message: (secretPath === undefined ? '' : `the secret is at "${secretPath}": `) + only + text + none + origin,
-      ...(grant ? { grant: smallestGrant(acl, asked, wanted, why, router, namespace) } : {}),
+      ...(grant ? { grant: hasEnded ? EXPIRED : smallestGrant(acl, asked, wanted, why, router, namespace) } : {}),
     };
   }
 
@@ -234,12 +236,12 @@ export class Explainer {
     namespace: NamespaceRef,
     acl: CompiledAcl,
     asked: Asked,
-  ): Promise<readonly ToldRule[]> {
+  ): Promise<readonly SilentRule[]> {
     const { path, spell } = acl.deciding(asked.namespace, asked.path, asked.operation);
     const pattern = (rule: SilentRule): string =>
       spell(rule.namespace.path + rule.path.replaceAll(PLACEHOLDER, ANY_TEXT));
     const rules = await this.#deps.policies.silentRules(entry, namespace);
-    return rules.filter((rule) => reaches(pattern(rule), path)).map(toldSilent);
+    return rules.filter((rule) => reaches(pattern(rule), path));
   }
 }
 

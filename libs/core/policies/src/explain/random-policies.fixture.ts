@@ -48,6 +48,28 @@ export class RandomPolicies {
     };
   }
 
+  /** A rule for the path as text, which may also have the conditions that `Plain` lacks. */
+  conditionalRule(path: string): string {
+    const capabilities = (['read', 'create', 'update', 'patch', 'delete', 'list'] as const).filter(
+      () => this.#below(3) === 0,
+    );
+    const rule = { ...this.rule(), path, capabilities };
+    const controlled =
+      capabilities.length > 0 ? this.pick(['', `controlled_capabilities = ["${this.pick(capabilities)}"]`]) : '';
+    const conditions = [
+      ...this.#maybe(
+        2,
+        () => `control_group { factor "f" { ${controlled} identity { group_names = ["${this.pick(VALUES)}"] } } }`,
+      ),
+      ...this.#maybe(4, () => `mfa_methods = ["${this.pick(VALUES)}"]`),
+      ...(rule.elsewhere ? [] : this.#maybe(4, () => 'allowed_client_cidrs = ["10.0.0.0/8"]')),
+      ...(rule.ended ? [] : this.#maybe(4, () => 'expiration = "2100-01-01T00:00:00Z"')),
+    ];
+    return capabilities.length > 0
+      ? `${written(rule).slice(0, -1)} ${conditions.join(' ')} }`
+      : written({ path, capabilities });
+  }
+
   request(): PlainRequest {
     const sent = ['x', 'y', 'z'].filter(() => this.#below(3) === 0);
     return {

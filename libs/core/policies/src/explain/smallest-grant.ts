@@ -2,38 +2,32 @@ import { isGrant, needsSudo, ordinaryAccessDenial } from '@coffer/core-authorize
 import type { Capability } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { NamespaceRef, Operation } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedPolicy, CompiledAcl, NameRouter } from '../compiled-acl.ts';
 import { parsePolicy } from '../parse-policy.ts';
+import { writeWays } from '../protection/write-ways.ts';
+import type { WriteWay } from '../protection/write-ways.ts';
 import { capabilityOf } from '../rule-decision.ts';
 import type { PathRule } from '../rule.ts';
 import type { Asked, Explanation } from './explain.ts';
-import { loosened, newlyAllowed } from './loosened.ts';
+import { OPERATIONS, liftsCondition, withPeerConditions } from './kept-conditions.ts';
 import { matchingRules, policiesOf } from './matching-rules.ts';
 import { writeRule } from './write-rule.ts';
 
 /** A policy that would grant a request, or why there is none. */
 export type Grant = { readonly policy: string } | { readonly advice: string };
 
-/** Parameters that a proposal names: each token may ask for one, and it is parsed and tried several times. */
-const PARAMETERS_MAX = 100;
 const NOT_GRANTABLE: Grant = { advice: 'an additional policy cannot grant it: change the rules that apply' };
-
-const OPERATIONS: readonly Exclude<Operation, 'help' | 'head'>[] = [
-  'read',
-  'create',
-  'update',
-  'patch',
-  'delete',
-  'list',
-  'scan',
-];
+export const EXPIRED: Grant = { advice: 'the grant has expired: change the expiration of its rule or policy' };
+const KEEPS_CONDITIONS: Grant = {
+  advice: 'no additional policy grants it and keeps all conditions: meet them, or change the rules that apply',
+};
 
 /**
  * The smallest policy that grants a refused request when the token gets it beside its others.
  *
  * A rule for the path itself hides the wider ones, so it says again what they grant there: the token loses nothing.
- * What is returned has been tried.
+ * What is returned has been tried, and lifts no condition.
  *
  * @param operations all that are to be granted at the path
  * @param home the namespace of the token, where the policy will be
@@ -55,7 +49,6 @@ export function smallestGrant(
     return {
       advice: 'no rule can match only this path: a trailing "*", "+" and "{{" are wildcards or templates in a rule',
     };
-  if (Object.keys(asked.data).length > PARAMETERS_MAX) return { advice: 'a policy cannot list that many parameters' };
   const route = router.route(namespace, asked.path);
   const denial = route && acl.touches(namespace, route.mount.prefix) && ordinaryAccessDenial(acl, asked, route, router);
   if (denial) return { advice: denial };
@@ -63,6 +56,7 @@ export function smallestGrant(
   // An exact rule would lift its restrictions.
   const unusable = why.rules.find(({ decides, rule }) => decides && rule.unusable)?.rule.unusable;
   if (unusable) return { advice: `${unusable.why}: change the value or the policy` };
+  if (why.reason === 'expired') return EXPIRED;
   const deciding = acl.deciding(namespace, `${bare}/`, 'list');
   const own = deciding.path.slice(0, -1);
   const kept = why.rules
@@ -74,17 +68,13 @@ export function smallestGrant(
     capabilityOf(request.operation),
     ...(sudoIsNeeded(acl, request, router) ? (['sudo'] as const) : []),
   ]);
-  const elsewhere = why.reason === 'client-address' ? { clientCidrs: [asked.address] } : {};
-  const grant = { path, capabilities: new Set<Capability>(needed), ...elsewhere };
-  const changed = kept.map((rule) => loosened(rule, asked));
-  const there = why.rules.find((fate) => fate.decides && fate.path === own)?.rule.allowedParameters;
-  // Values for one path add up, whichever policy lists them.
-  const alsoAllowing = there ? [{ ...grant, allowedParameters: newlyAllowed(there, asked) }] : [grant];
-  for (const rules of [[grant, ...kept], changed, [grant, ...changed], alsoAllowing]) {
-    const policy = tried(acl, base, rules, requests, home);
+  const grant = { path, capabilities: new Set<Capability>(needed) };
+  const ways = writeWays(bare, route && acl.touches(namespace, route.mount.prefix) ? route : undefined);
+  for (const rule of [grant, withPeerConditions(grant, acl, asked)]) {
+    const policy = tried(acl, base, [rule, ...kept], requests, home, ways);
     if (policy !== undefined) return { policy };
   }
-  return NOT_GRANTABLE;
+  return why.reason === 'deny' ? NOT_GRANTABLE : KEEPS_CONDITIONS;
 }
 
 /** Others than those who may go to a mount do not learn which of its paths need it. */
@@ -94,13 +84,14 @@ function sudoIsNeeded(acl: CompiledAcl, { namespace, path, operation }: Asked, r
   return route.mount.partOfCore === true || acl.touches(namespace, route.mount.prefix);
 }
 
-/** @returns the policy as text; undefined where it does not grant what is asked, or takes something away */
+/** @returns the policy as text; undefined if it does not grant the request, takes something away or lifts a condition */
 function tried(
   acl: CompiledAcl,
   base: readonly AppliedPolicy[],
   rules: readonly PathRule[],
   requests: readonly Asked[],
   home: NamespaceRef,
+  ways: readonly WriteWay[],
 ): string | undefined {
   const text = writePolicy(rules);
   const policy = applied(text, home);
@@ -110,6 +101,8 @@ function tried(
   if (!requests.every((request) => isGrant(after.decide(request)))) return undefined;
   const { namespace, path } = first;
   const bare = withoutEndSlashes(path);
+  if ([bare, `${bare}/`].some((place) => liftsCondition(acl, after, { namespace, path: place }, ways)))
+    return undefined;
   const lost = OPERATIONS.filter((other) =>
     [bare, `${bare}/`].some((place) => {
       const may = (rulesOf: CompiledAcl): boolean =>
@@ -121,7 +114,7 @@ function tried(
   const [grant, ...others] = rules;
   if (!grant || lost.every((other) => grant.capabilities.has(capabilityOf(other)))) return undefined;
   const capabilities = new Set([...grant.capabilities, ...lost.map((other) => capabilityOf(other))]);
-  return tried(acl, base, [{ ...grant, capabilities }, ...others], requests, home);
+  return tried(acl, base, [{ ...grant, capabilities }, ...others], requests, home, ways);
 }
 
 /** Rules without restrictions are one: they are for the same path. */

@@ -160,6 +160,7 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
           ...restored(old, await policies.get(request.namespace, name)),
           ...(cas !== undefined && { cas }),
           warn: context.warn,
+          author: coreContext(context).principal,
         };
         await authorizeWrite(context, name, write);
         await history.record(() => policies.write(transaction, request.namespace, name, write), revision);

@@ -2,11 +2,12 @@ import type { Access, Acl, Capability, Located } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import type { Infer, NamespaceRef } from '@coffer/sdk';
+import { WRITES } from '../protection/write-ways.ts';
 import type { changeShape } from '../responses.ts';
 import { CONDITIONS, DENIAL_EXPIRATION, GRANT_LIMITS } from './conditions.ts';
 import type { Difference } from './conditions.ts';
-import { TRACE } from './trace.ts';
-import type { TracedAccess } from './trace.ts';
+import { TRACE, decideAll } from './trace.ts';
+import type { TracedAccess, TracedDecision } from './trace.ts';
 
 /** What changes at a path, or at those that a pattern stands for. */
 export type Change = Infer<typeof changeShape>;
@@ -79,6 +80,7 @@ function changedConditions(
     const direction = isGrant(is) ? 'loosened' : isGrant(was) ? 'tightened' : undefined;
     if (direction && !reported.includes(capability))
       add(false, [[direction, 'allowed_client_cidrs', `${isGrant(is) ? '' : 'no longer '}from other addresses`]]);
+    if (isGrant(is) && WRITES.some((write) => write === capability)) add(false, unlikeOtherWrites(after, at, is));
     // A gained or lost capability says more than a restriction that changes in the same direction.
     if (capability !== 'sudo')
       add(
@@ -88,6 +90,13 @@ function changedConditions(
   }
   if (found.loosened.size + found.tightened.size === 0) return undefined;
   return { restrictions: true, loosened: [...found.loosened.values()], tightened: [...found.tightened.values()] };
+}
+
+/** A gained write that lacks the approval of the path's other writes. MFA cannot differ within a path. */
+function unlikeOtherWrites(acl: Acl, at: Located, gained: TracedDecision): readonly Difference[] {
+  const isHeld = (decision: TracedDecision): boolean => decision.effect === 'conditional' && !!decision.controlGroup;
+  const isUnlike = !isHeld(gained) && WRITES.some((operation) => isHeld(decideAll(acl, { ...at, operation })));
+  return isUnlike ? [['loosened', 'control_group', 'without approval']] : [];
 }
 
 /** A request that does not meet the constraints of a creator's rule is under the conditions of its wider rules. */

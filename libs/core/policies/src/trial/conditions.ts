@@ -11,7 +11,12 @@ import type { TracedDecision } from './trace.ts';
 export type Difference = readonly [direction: 'loosened' | 'tightened', condition: string, description: string];
 
 type Reader<T> = (decision: TracedDecision, capability: Capability) => readonly T[];
-type Comparison = (before: TracedDecision, after: TracedDecision, capability: Capability) => readonly Difference[];
+type Comparison = (
+  before: TracedDecision,
+  after: TracedDecision,
+  capability: Capability,
+  capabilityBefore?: Capability,
+) => readonly Difference[];
 type Parameters = ReadonlyMap<string, readonly unknown[]>;
 
 /** @param read returns requirements that all hold @param implies whether the first is at least as strict */
@@ -23,8 +28,8 @@ function condition<T>(
 ): Comparison {
   const lacks = (all: readonly T[], wanted: readonly T[]): boolean =>
     wanted.some((b) => !all.some((a) => a === b || implies(a, b)));
-  return (before, after, capability) => {
-    const [had, has] = [read(before, capability), read(after, capability)];
+  return (before, after, capability, capabilityBefore = capability) => {
+    const [had, has] = [read(before, capabilityBefore), read(after, capability)];
     const found: Difference[] = [];
     if (lacks(has, had)) found.push(['loosened', name, has.length === 0 ? removed : loosened]);
     if (lacks(had, has)) found.push(['tightened', name, had.length === 0 ? added : tightened]);

@@ -4,6 +4,7 @@ import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { hasPlace, placesIn } from '../mount-places.ts';
 import { parsePolicy } from '../parse-policy.ts';
+import type { RouteOf } from '../protection/write-ways.ts';
 import type { PathRule } from '../rule.ts';
 import { EffectFinder } from './without-effect.ts';
 
@@ -37,14 +38,20 @@ export async function lintPolicy(
   const { rules } = parsePolicy('', text);
   if (text.length > LENGTH_MAX)
     return [{ line: 0, text: `not checked: the policy has more than ${String(LENGTH_MAX)} characters` }];
+  const routeOf = visibleRoutes(router, namespace, author);
+  return lintRules(rules, (path) => routeOf(path)?.mount);
+}
+
+export function visibleRoutes(router: Pick<Router, 'route'>, namespace: NamespaceRef, author: Principal): RouteOf {
   const seen = new Map<LiveMount, boolean>();
-  return lintRules(rules, (path) => {
-    const mount = router.route(namespace, path)?.mount;
+  return (path) => {
+    const route = router.route(namespace, path);
+    const mount = route?.mount;
     if (!mount) return undefined;
     const isKnown = seen.get(mount) ?? (mount.partOfCore === true || isVisible(author, namespace, mount.prefix));
     seen.set(mount, isKnown);
-    return isKnown ? mount : undefined;
-  });
+    return isKnown ? route : undefined;
+  };
 }
 
 /**

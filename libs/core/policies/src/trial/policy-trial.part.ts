@@ -7,7 +7,7 @@ import { PolicyTrial } from './policy-trial.ts';
 export const policyTrials = definePart({
   name: 'policyTrials',
   needs: ['tokens', 'policies', 'identity', 'router', 'namespaces'],
-  uses: ['clients'],
+  uses: ['clients', 'mfa'],
   create: (deps) => new PolicyTrial({ ...deps, idleLogins: (search) => idleLogins(deps, search) }),
   paths: policyTrialPaths,
 });

@@ -45,6 +45,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
     }),
     isAgentCeiling: () => false,
     memberNamespaces: () => [],
+    hasApproverGroup: () => true,
     versionOf: () => '1',
   };
   const policies = new PolicyService({
@@ -72,6 +73,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
       () =>
         new PolicyTrial({
           idleLogins: () => Promise.resolve([]),
+          mfa: () => ({ hasMethod: () => true }),
           policies,
           tokens: { all, creatorsOf: () => [] },
           identity,

@@ -15,6 +15,8 @@ import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
 import type { NameRouter } from '../compiled-acl.ts';
 import { newPolicy } from '../loaded-policy.ts';
+import { protectionWarnings } from '../protection/policy-warnings.ts';
+import type { ProtectionDeps } from '../protection/policy-warnings.ts';
 import type { PathRule } from '../rule.ts';
 import { compare } from './compare.ts';
 import type { Change, Place } from './compare.ts';
@@ -23,10 +25,10 @@ import { lintPolicy } from './lint-rules.ts';
 import type { Finding } from './lint-rules.ts';
 import { PolicyEdit } from './policy-edit.ts';
 
-export interface PolicyTrialDeps {
+export interface PolicyTrialDeps extends ProtectionDeps {
   readonly policies: Pick<PolicyStore, 'get' | 'aclFor' | 'ifChanged' | 'namesOf'>;
   readonly tokens: Pick<TokenStore, 'all' | 'creatorsOf'>;
-  readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'isAgentCeiling' | 'memberNamespaces'>;
+  readonly identity: Pick<Identity, 'entity' | 'entityOf' | 'hasApproverGroup' | 'isAgentCeiling' | 'memberNamespaces'>;
   readonly namespaces: Pick<NamespaceTree, 'below'>;
   readonly idleLogins: (search: IdleSearch) => Promise<readonly IdleLogin[]>;
   readonly router: NameRouter;
@@ -111,9 +113,13 @@ export class PolicyTrial {
   async run(proposal: Proposal, author: Principal): Promise<TrialResult> {
     const { policies, identity, router, clock } = this.#deps;
     const { namespace, name, text, paths, address } = proposal;
-    const findings = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
+    const lint = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
     const stored = (await policies.get(namespace, name)) ?? newPolicy(namespace.id, name);
     const edit = new PolicyEdit(stored, text, clock.nowMs());
+    const findings = [
+      ...(await protectionWarnings(this.#deps, namespace, { name, rules: edit.after }, author)),
+      ...lint,
+    ];
     if (await identity.isAgentCeiling(namespace, name))
       edit.unknown.add("The policy limits an agent's token. That effect was not evaluated.");
     const asked = paths.map((path): Place => ({ name: path, path, isEdited: edit.editedPaths.size > 0 }));

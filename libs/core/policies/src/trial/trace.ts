@@ -1,5 +1,5 @@
 /* Lets a preview run the access decision for all requests with a capability at once. */
-import type { Access, Capability, Decision } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision } from '@coffer/core-api';
 import type { Permission } from '../rule.ts';
 
 /** A symbol, so that no member of a request can set it. */
@@ -24,3 +24,9 @@ export const tracedFrom = (
   all: readonly TracedDecision[],
   { [TRACE]: trace }: TracedAccess,
 ): TracedDecision => (trace ? { ...decision, rules: all.flatMap(({ rules = [] }) => rules) } : decision);
+
+/** The decision for an operation, whatever its input and address. */
+export function decideAll(acl: Acl, access: Access & { readonly operation: Capability }): TracedDecision {
+  const all: TracedAccess = { [TRACE]: access.operation, ...access };
+  return acl.decide(all);
+}
