@@ -17,4 +17,30 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "vault.serviceAccount.name" . }}
     namespace: {{ include "vault.namespace" . }}
+{{- if .Values.server.authDelegator.readServiceAccounts }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ include "vault.fullname" . }}-service-account-reader
+  labels:
+    {{- include "vault.labels.versioned" (list . "") | nindent 4 }}
+rules:
+  - { apiGroups: [""], resources: [serviceaccounts], verbs: [get] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ include "vault.fullname" . }}-service-account-reader
+  labels:
+    {{- include "vault.labels.versioned" (list . "") | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ include "vault.fullname" . }}-service-account-reader
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "vault.serviceAccount.name" . }}
+    namespace: {{ include "vault.namespace" . }}
+{{- end }}
 {{- end }}

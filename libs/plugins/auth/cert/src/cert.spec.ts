@@ -244,6 +244,27 @@ describe('cert', () => {
     await expect(engine.update('crls/root', { crl: forged })).rejects.toThrow('not signed by the CA');
   });
 
+  it('fails with deny_overdue_crl while a CRL is overdue or was never fetched', async () => {
+    const engine = await withEntry();
+    const lasting = await certify('CN=lasting', { issuer: root, notAfterMs: Date.now() + 86_400_000 });
+    await engine.update('certs/lasting', { certificate: lasting.certPem });
+    const logIn = () => login(engine, showing(lasting), { name: 'lasting' });
+    await engine.update('crls/root', { crl: await revocationList(root, []) });
+    await engine.update('config', { deny_overdue_crl: true });
+    await engine.update('config', { ocsp_cache_size: 5 });
+    await expect(engine.update('config', { disable_binding: true })).rejects.toThrow('cannot be combined');
+    const response = await logIn();
+    await engine.update('import/crls/old', { url: 'http://127.0.0.1/' });
+    await expect(logIn()).rejects.toThrow('deny_overdue_crl is set');
+    await engine.delete('crls/old');
+    expect((await logIn())?.login).toBeDefined();
+    await engine.clock.advance(4_000_000);
+    await expect(logIn()).rejects.toThrow('deny_overdue_crl is set');
+    await expect(engine.renewLogin(response, showing(lasting))).rejects.toThrow('deny_overdue_crl is set');
+    await engine.update('config', { deny_overdue_crl: false });
+    expect((await logIn())?.login).toBeDefined();
+  });
+
   it('fetches lists, and does so again when the next one is due', async () => {
     let revoked: readonly Certified[] = [];
     let status = 200;

@@ -11,6 +11,7 @@ export interface Config {
   readonly enableMetadataOnFailures: boolean;
   /** How many CA certificates of roles stay parsed; 0 for the default, -1 for none. */
   readonly roleCacheSize: number;
+  readonly denyOverdueCrl?: boolean;
 }
 
 const stored = singleton<Partial<Config>>('config');

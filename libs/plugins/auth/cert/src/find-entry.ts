@@ -7,7 +7,7 @@ import { entries } from './entry.ts';
 import type { Entry } from './entry.ts';
 import { judgingClient } from './judge-client.work.ts';
 import type { ClientCertificate, Judgement, Link } from './judge-client.work.ts';
-import { STALE_WARNING } from './revocations.ts';
+import { OVERDUE_ERROR, STALE_WARNING } from './revocations.ts';
 import { meetsRules } from './rules.ts';
 
 interface NamedEntry {
@@ -52,7 +52,7 @@ export async function findEntry(
   if (!shown) throw badRequest('no client certificate found');
   const candidates = await entriesOf(view, wanted);
   const trusted = authoritiesFor(shown, candidates);
-  const { roleCacheSize, enableMetadataOnFailures } = await config.get(view);
+  const { roleCacheSize, enableMetadataOnFailures, denyOverdueCrl } = await config.get(view);
   const judgement = await context.offLoop(judgingClient, shown, trusted, nowMs, roleCacheSize);
   if (!judgement) throw refusal();
   const { client, problem } = judgement;
@@ -66,6 +66,7 @@ export async function findEntry(
     for (const chain of chainsTo(entry, judgement)) {
       isTrusted = true;
       if (meetsRules(entry, client) && (await isInForce(engine, entry, chain, context))) {
+        if (denyOverdueCrl && (await engine.revocations.isStale(chain, nowMs, 'deniedMs'))) throw reject(OVERDUE_ERROR);
         if (await engine.revocations.isStale(chain, nowMs)) context.warn(STALE_WARNING);
         return { name, entry, client, reject };
       }

@@ -1,9 +1,10 @@
 import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
+import { config } from './config.ts';
 import { entries } from './entry.ts';
 import { readingList } from './read-list.work.ts';
-import { STALE_WARNING, lists, staleFromMs } from './revocations.ts';
+import { OVERDUE_ERROR, STALE_WARNING, deniedFromMs, lists, staleFromMs } from './revocations.ts';
 import type { StoredList } from './revocations.ts';
 
 export const listsPath = listPath('crls', lists, 'Lists the CRLs.', 'List the CRLs');
@@ -51,7 +52,8 @@ export const revocationListPath = definePath('crls/:name', {
     summary: 'Read the serial numbers in a CRL',
     handler: async (_: CertLogins, { name }, { view, nowMs, warn }): Promise<Response> => {
       const list = await known(view, name);
-      if (staleFromMs(list) <= nowMs) warn(STALE_WARNING);
+      if (deniedFromMs(list) <= nowMs && (await config.get(view)).denyOverdueCrl) warn(OVERDUE_ERROR);
+      else if (staleFromMs(list) <= nowMs) warn(STALE_WARNING);
       const { serialNumbers, url, nextUpdateMs } = list;
       const due = nextUpdateMs === undefined ? '0001-01-01T00:00:00Z' : new Date(nextUpdateMs).toISOString();
       return {

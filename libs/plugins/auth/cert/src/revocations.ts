@@ -23,6 +23,8 @@ interface IssuerLists {
   readonly serialNumbers: Set<string>;
   /** The earliest `staleFromMs` of its lists. */
   readonly staleMs: number;
+  /** The earliest `deniedFromMs`. */
+  readonly deniedMs: number;
 }
 
 /** A CRL is fetched about once a minute after its nextUpdate. */
@@ -32,8 +34,14 @@ const REFRESH_GRACE_MS = 5 * 60_000;
 export const staleFromMs = ({ url, nextUpdateMs }: StoredList): number =>
   url === undefined || nextUpdateMs === undefined ? Infinity : nextUpdateMs + REFRESH_GRACE_MS;
 
+/** `deny_overdue_crl` also covers an uploaded CRL, and an imported one whose URL was never fetched. */
+export const deniedFromMs = ({ issuerName, url, nextUpdateMs = Infinity }: StoredList): number =>
+  issuerName === ANY_ISSUER && url !== undefined ? 0 : nextUpdateMs + REFRESH_GRACE_MS;
+
+export const OVERDUE_ERROR = 'the CRL is past its nextUpdate or was never fetched, and deny_overdue_crl is set';
+
 export const STALE_WARNING =
-  'the CRL is past its nextUpdate and no newer one could be fetched, so later revocations are not checked';
+  'the CRL is past its nextUpdate and no newer one could be fetched, so later revocations are not checked; set deny_overdue_crl to fail instead';
 
 /** Numbers that were taken back, by authority: the lists may be long, and each login looks. */
 export class Revocations {
@@ -59,10 +67,10 @@ export class Revocations {
   }
 
   /** Whether a CRL that applies to the chain is overdue. */
-  async isStale(chain: readonly Link[], nowMs: number): Promise<boolean> {
+  async isStale(chain: readonly Link[], nowMs: number, limit: 'staleMs' | 'deniedMs' = 'staleMs'): Promise<boolean> {
     const byIssuer = await this.#read();
     const names = [ANY_ISSUER, ...chain.map(({ issuerName }) => issuerName)];
-    return names.some((name) => (byIssuer.get(normalizedName(name))?.staleMs ?? Infinity) <= nowMs);
+    return names.some((name) => (byIssuer.get(normalizedName(name))?.[limit] ?? Infinity) <= nowMs);
   }
 
   #read(): Promise<Map<string, IssuerLists>> {
@@ -80,10 +88,14 @@ async function read(view: ReadableView): Promise<Map<string, IssuerLists>> {
   for (const name of await lists.list(view)) {
     const list = await lists.get(view, name);
     if (!list) continue;
-    const { serialNumbers = new Set<string>(), staleMs = Infinity } =
-      byIssuer.get(normalizedName(list.issuerName)) ?? {};
+    const known = byIssuer.get(normalizedName(list.issuerName));
+    const { serialNumbers = new Set<string>(), staleMs = Infinity, deniedMs = Infinity } = known ?? {};
     for (const serialNumber of list.serialNumbers) serialNumbers.add(serialNumber);
-    byIssuer.set(normalizedName(list.issuerName), { serialNumbers, staleMs: Math.min(staleMs, staleFromMs(list)) });
+    byIssuer.set(normalizedName(list.issuerName), {
+      serialNumbers,
+      staleMs: Math.min(staleMs, staleFromMs(list)),
+      deniedMs: Math.min(deniedMs, deniedFromMs(list)),
+    });
   }
   return byIssuer;
 }

@@ -38,6 +38,10 @@ export const configFields = {
     'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
     { default: false },
   ),
+  deny_unchecked_renewals: field.bool(
+    'Whether a renewal fails if its service account cannot be checked. If omitted, the stored value is kept.',
+    { sinceFormat: 7 },
+  ),
   keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', {
     secret: false,
     sinceFormat: 4,
@@ -63,6 +67,8 @@ export async function configOf(
     legacy200(warn)(
       "kubernetes_ca_cert is not set and the server does not run in a pod, so the system's CAs are trusted: set it, or set disable_local_ca_jwt=true",
     );
+  // Terraform rewrites the configuration without this field.
+  const denyUncheckedRenewals = fields.deny_unchecked_renewals ?? (await config.get(view))?.denyUncheckedRenewals;
   const wanted: Config = {
     host,
     caCert,
@@ -72,6 +78,7 @@ export async function configOf(
     disableIssValidation: fields.disable_iss_validation,
     disableLocalCaJwt: fields.disable_local_ca_jwt,
     useAnnotationsAsAliasMetadata: fields.use_annotations_as_alias_metadata,
+    ...(denyUncheckedRenewals && { denyUncheckedRenewals }),
   };
   const isKept = fields.keep_stored_secrets && request.data.token_reviewer_jwt === undefined;
   const result = isKept ? withStoredReviewer(wanted, await config.get(view), guard) : wanted;
@@ -105,6 +112,7 @@ export const configPath = definePath('config', {
             disable_local_ca_jwt: found.disableLocalCaJwt,
             token_reviewer_jwt_set: found.tokenReviewerJwt !== '',
             use_annotations_as_alias_metadata: found.useAnnotationsAsAliasMetadata,
+            ...(found.denyUncheckedRenewals && { deny_unchecked_renewals: true }),
           },
         }
       );

@@ -14,6 +14,7 @@ export interface Config {
   readonly disableIssValidation: boolean;
   readonly disableLocalCaJwt: boolean;
   readonly useAnnotationsAsAliasMetadata: boolean;
+  readonly denyUncheckedRenewals?: boolean;
 }
 
 /** The API server that is shown the tokens of clients. */

@@ -269,6 +269,12 @@ describe('kubernetes', () => {
     server.mayRead = false;
     expect(await engine.renewLogin(answer)).toBeDefined();
     expect(engine.warnings).toEqual([expect.stringContaining('renewed without checking')]);
+    await engine.update('config', { kubernetes_host: url, deny_unchecked_renewals: true });
+    await engine.update('config', { kubernetes_host: url });
+    expect((await engine.read('config'))?.data).toMatchObject({ deny_unchecked_renewals: true });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('deny_unchecked_renewals is set');
+    await engine.update('config', { kubernetes_host: url, deny_unchecked_renewals: false });
+    expect(await engine.renewLogin(answer)).toBeDefined();
   });
 
   it.each([

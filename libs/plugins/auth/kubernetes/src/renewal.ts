@@ -11,7 +11,9 @@ import type { ServiceAccount } from './service-account.ts';
 type Login = { readonly role: string } & ({ readonly sealedToken: string } | { readonly account: ServiceAccount });
 
 const UNCHECKED =
-  'token renewed without checking that its service account still exists: grant the token reviewer `get` on serviceaccounts';
+  'token renewed without checking that its service account still exists: grant the token reviewer `get` on serviceaccounts, or set deny_unchecked_renewals to fail instead';
+const DENIED =
+  'the service account cannot be checked, and deny_unchecked_renewals is set: log in again, or grant the token reviewer `get` on serviceaccounts';
 
 /**
  * Renews as long as the role lets the service account in and the cluster knows it: by another review of the login's
@@ -36,6 +38,7 @@ export async function renew(
     if (found === 'gone' || (found !== 'forbidden' && found.uid !== account.uid))
       throw new RequestError('permission-denied', 'the service account that the token was issued to no longer exists');
     if (found === 'forbidden') {
+      if (config.denyUncheckedRenewals) throw new RequestError('permission-denied', DENIED);
       warn(UNCHECKED);
       engine.complaints.log(UNCHECKED, { ...account });
     }

@@ -169,9 +169,23 @@ describe('a login by LDAP', () => {
     await once(front, 'listening');
     const url = `ldap://127.0.0.1:${String((front.address() as AddressInfo).port)}`;
     const engine = await open({ url, use_token_groups: true });
-    const response = await login(engine, 'bob').finally(() => front.close());
+    const response = await login(engine, 'bob');
     expect(response?.login?.groupAliases).toEqual([]);
     expect(engine.warnings).toContainEqual(expect.stringContaining('groups cannot be read'));
+    await engine.update('config', { deny_unreadable_groups: true });
+    await expect(login(engine, 'bob')).rejects.toThrow("1 of the user's groups cannot be read");
+    await expect(engine.renewLogin(response)).rejects.toThrow('deny_unreadable_groups is set');
+    await expect(login(engine, 'zoe')).rejects.toThrow('tokenGroups cannot be read');
+    front.close();
+  });
+
+  it('fails with deny_unreadable_groups if groupdn cannot be read', async () => {
+    const engine = await open({ deny_unreadable_groups: true });
+    expect((await login(engine, 'ann'))?.login).toBeDefined();
+    await engine.update('config', { groupdn: 'ou=hidden,dc=example,dc=com' });
+    await expect(login(engine, 'ann')).rejects.toThrow('groupdn cannot be read');
+    await engine.update('config', { deny_unreadable_groups: false });
+    expect((await login(engine, 'ann'))?.login?.groupAliases).toEqual([]);
   });
 
   it('follows aliases of the directory where it is told to', async () => {

@@ -1,3 +1,4 @@
+import { RequestError } from '@coffer/sdk';
 import { DirectoryError } from './directory-error.ts';
 import { Directory } from './directory.ts';
 import type { DirectoryEntry } from './directory.ts';
@@ -16,10 +17,16 @@ export async function groupsOf(
   const groups = await groupNames(inquiry, userDn, skipped);
   if (skipped.length === 0) return { groups };
   inquiry.mount.log.warn('skipped token groups that cannot be read', { user: userDn, sids: skipped });
+  denyUnreadable(inquiry.config, `${String(skipped.length)} of the user's groups`);
   return {
     groups,
-    warning: `${String(skipped.length)} of the user's groups cannot be read, so their policies do not apply`,
+    warning: `${String(skipped.length)} of the user's groups cannot be read, so their policies do not apply; set deny_unreadable_groups to fail instead`,
   };
+}
+
+function denyUnreadable({ denyUnreadableGroups }: Inquiry['config'], what: string): void {
+  if (denyUnreadableGroups)
+    throw new RequestError('permission-denied', `${what} cannot be read, and deny_unreadable_groups is set`);
 }
 
 async function groupNames(inquiry: Inquiry, userDn: string, skipped: string[]): Promise<readonly string[]> {
@@ -49,8 +56,10 @@ async function entries(inquiry: Inquiry, userDn: string, skipped: string[]): Pro
     });
   } catch (error) {
     // A groupdn that does not exist holds no groups. Any other failure may hide some, and fails the login.
-    if (error instanceof DirectoryError && error.isMissingEntry) return [];
-    throw error;
+    if (!(error instanceof DirectoryError && error.isMissingEntry)) throw error;
+    // Directories also report a hidden entry as missing.
+    denyUnreadable(config, 'groupdn');
+    return [];
   }
 }
 
@@ -68,14 +77,16 @@ async function tokenGroups(
     binary: ['tokenGroups'],
   });
   const sids = (user?.bytes('tokenGroups') ?? []).map(sidText);
+  // Every user has at least a primary group.
+  if (sids.length === 0) denyUnreadable(config, "the user's tokenGroups");
   const lookUp = (sid: string): Promise<readonly DirectoryEntry[]> =>
     directory.search({ ...only, base: `<SID=${sid}>`, attributes: ['1.1'] }).catch((error: unknown) => {
       // Hidden from the account that searches, or in another domain. Any other failure fails the login.
       if (!(error instanceof DirectoryError && error.isUnreadableEntry)) throw error;
-      skipped.push(sid);
       return [];
     });
   const found = await Promise.all(sids.map(lookUp));
+  skipped.push(...sids.filter((_, index) => found[index]?.length === 0));
   return found.flat();
 }
 

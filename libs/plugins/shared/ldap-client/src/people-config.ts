@@ -24,6 +24,9 @@ export const peopleFields = {
     'LDAP schema, which selects the password attribute for the rotation of bindpass. Defaults to openldap.',
     { allowedValues: SCHEMAS, sinceFormat: { format: 4, value: /^(?:ad|racf)$/i } },
   ),
+  deny_unreadable_groups: field.bool("Whether logins and renewals fail if some of the user's groups cannot be read.", {
+    sinceFormat: 7,
+  }),
   ...tokenFields,
 };
 
@@ -33,6 +36,7 @@ export interface PeopleConfig extends RotatingConfig {
   readonly parameters: TokenParameters;
   /** Missing in older records, which mean `openldap`. */
   readonly schema?: Schema;
+  readonly denyUnreadableGroups?: boolean;
 }
 
 const nothingSent = Object.fromEntries(Object.keys(directoryFields).map((name) => [name, undefined]));
@@ -57,16 +61,19 @@ export function changedPeople(
   const wanted = (sent.schema ?? before.schema) || 'openldap';
   const schema = SCHEMAS.find((each) => each === wanted);
   if (!schema) throw badRequest(`schema: expected one of ${SCHEMAS.join(', ')}`);
-  return { directory, search, parameters, schema, ...rotationState(sent, before) };
+  const denial = (sent.deny_unreadable_groups ?? before.denyUnreadableGroups) && { denyUnreadableGroups: true };
+  return { directory, search, parameters, schema, ...denial, ...rotationState(sent, before) };
 }
 
 /** The same fields, without passwords, as reading the configuration shows them. */
-export function describePeople({ directory, search, parameters, schema = 'openldap' }: PeopleConfig) {
+export function describePeople(config: PeopleConfig) {
+  const { directory, search, parameters, schema = 'openldap' } = config;
   const { password_policy: policy, ...shown } = search;
   return {
     ...describeDirectory(directory),
     ...shown,
     schema,
+    ...(config.denyUnreadableGroups && { deny_unreadable_groups: true }),
     ...(policy === '' ? {} : { password_policy: policy }),
     ...describeTokenParameters(parameters),
   };
