@@ -75,6 +75,12 @@ const REQUESTS = {
     [`${DR}/config`, { require_confirmation: 'always' }],
     ['identity/entity/import/id', undefined, 'DELETE'],
   ],
+  7: [
+    ['sys/rotate/derivation-key'],
+    ['auth/cert/config', { deny_overdue_crl: true }],
+    ['auth/kubernetes/config', { deny_unchecked_renewals: true }],
+    ['auth/ldap/config', { deny_unreadable_groups: true }],
+  ],
 };
 
 async function start(t, settings = '') {
@@ -97,7 +103,7 @@ for (const [format, requests] of Object.entries(REQUESTS))
   it(`rejects the features of format ${format} beside an older member`, async (t) => {
     const site = await start(t);
     for (const type of ['ldap', 'pki', 'transit']) await site.must('POST', `sys/mounts/${type}`, { type });
-    await site.must('POST', 'sys/auth/cert', { type: 'cert' });
+    for (const type of ['cert', 'kubernetes', 'ldap']) await site.must('POST', `sys/auth/${type}`, { type });
     await site.must('POST', 'sys/namespaces/team');
     await addOlderMember(t, site, format - 1);
     const accepted = [];

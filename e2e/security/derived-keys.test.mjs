@@ -14,7 +14,8 @@ const recorder = (folder) => `
   const { hkdfSync } = crypto;
   crypto.hkdfSync = (...args) => {
     const key = hkdfSync(...args);
-    require('node:fs').writeFileSync(${JSON.stringify(folder)} + '/' + encodeURIComponent(args[3]), new Uint8Array(key));
+    const name = encodeURIComponent(args[3]) + '.' + new DataView(key).getUint32(0);
+    require('node:fs').writeFileSync(${JSON.stringify(folder)} + '/' + name, new Uint8Array(key));
     return key;
   };
   require('node:module').syncBuiltinESMExports();`;
@@ -38,15 +39,19 @@ it('a sealed node holds no derived key', async (t) => {
     bind_secret_id: false,
   });
   const { data } = await cluster.must('GET', 'auth/approle/role/a/role-id');
+  await cluster.must('POST', 'auth/approle/login', data);
+  await cluster.must('POST', 'sys/rotate/derivation-key');
   const { auth } = await cluster.must('POST', 'auth/approle/login', data);
   assert.equal((await call(node.url, 'GET', 'auth/token/lookup-self', { token: auth.client_token })).status, 200);
+  await cluster.must('POST', 'auth/passkey/config', { origins: 'https://example.com' });
+  await cluster.must('POST', 'auth/passkey/login/options');
   await cluster.must('POST', 'ssh/roles/a', { key_type: 'otp', default_user: 'a', cidr_list: '127.0.0.0/8' });
   await cluster.must('POST', 'ssh/creds/a', { ip: '127.0.0.1' });
   await fetch(`${node.url}/ui/v1/sys/health`, { headers: { 'X-Coffer-Session': 'idle' } }).then((page) => page.text());
 
   const names = readdirSync(folder).filter((name) => name.startsWith('coffer'));
   const keys = Object.fromEntries(names.map((name) => [decodeURIComponent(name), readFileSync(join(folder, name))]));
-  assert.ok(foundInMemory(node.process.pid, keys).includes('coffer/token/batch'));
+  assert.ok(foundInMemory(node.process.pid, keys).some((name) => name.startsWith('coffer/token/batch/')));
   await cluster.must('PUT', 'sys/seal');
   let found;
   const areGone = async () => (found = foundInMemory(node.process.pid, keys)).length === 0;

@@ -761,6 +761,7 @@ tasks:
   security/bad-input: { tier: rotating, seconds: 4 }
   security/certificates: { tier: rotating, seconds: 14, needs: [openssl] }
   security/dear-certificates: { tier: rotating, seconds: 8, needs: [curl, openssl] }
+  security/derivation-key: { tier: rotating, seconds: 35 }
   security/derived-keys: { tier: rotating, seconds: 16 }
   security/directory-logins: { tier: rotating, seconds: 23, cores: all, needs: [slapd] }
   security/false-servers: { tier: rotating, seconds: 5 }

@@ -121,6 +121,8 @@ describe('the batch token routes', () => {
   it.each([
     ['auth/token/revoke-batch', 403, [rule('auth/token/*'), ...denied]],
     ['auth/token/revoke-batch', 204, [rule('auth/token/revoke-batch')]],
+    ['sys/rotate/derivation-key', 403, [rule('sys/rotate/*')]],
+    ['sys/rotate/derivation-key', 403, [rule('sys/rotate/*', '"update"'), rule('sys/leases/*')]],
     [`${KEY}/retire`, 403, [rule('sys/rotate/*')]],
   ])('do not widen an older policy: %s gives %d', async (path, status, rules) => {
     await made('', 'sys/policies/acl/older', { policy: rules.join('\n') });
@@ -153,4 +155,18 @@ describe('the batch token routes', () => {
     const { text } = await ask('', rootToken, 'update', 'auth/token/revoke-batch', { entity_id: 'ann' });
     expect(text).toContain('no entity has this ID');
   });
+});
+
+it('a rotation of the derivation key revokes batch tokens and their leases, also that of its caller', async () => {
+  await made('', 'sys/policies/acl/keys', { policy: 'path "sys/*" { capabilities = ["update", "sudo"] }' });
+  const service = await client('auth/token/create-orphan', { policies: ['admin'] });
+  for (const version of [2, 3]) {
+    const batch = await client();
+    expect(await batch.state()).toEqual(VALID);
+    const { client_token: caller } = await made('', 'auth/token/create', { type: 'batch', policies: ['keys'] });
+    const { body } = await ask('', String(caller), 'update', 'sys/rotate/derivation-key');
+    expect(body).toMatchObject({ data: { version } });
+    expect([await batch.state(), await service.state()]).toEqual([REVOKED, VALID]);
+  }
+  expect(await write('blue', rootToken, 'sys/rotate/derivation-key')).toBe(400);
 });

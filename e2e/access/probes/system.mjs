@@ -140,14 +140,15 @@ export function systemProbes({ home, target, login }) {
       ...byOwnRule(scan('sys/namespaces/'), list('a/sys/namespaces/')),
       reaches: returns(ENGINES),
     },
-    {
-      route: 'sys/rotate/batch-token-key/retire update',
+    ...['sys/rotate/batch-token-key/retire', 'sys/rotate/derivation-key'].map((path) => ({
+      route: `${path} update`,
       applies: home === '',
       mayFail: true,
-      request: update('sys/rotate/batch-token-key/retire'),
+      // A rotation would end the callers' sessions. This option is rejected once the request is authorized.
+      request: path.endsWith('retire') ? update(path) : update(path, { dry_run: true }),
       ordinary: [update('sys/leases/revoke-prefix/auth/')],
       ...runsHandler,
-    },
+    })),
     {
       route: 'pki/scep update',
       variant: 'named as a public operation',

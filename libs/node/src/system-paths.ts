@@ -60,6 +60,7 @@ import type { ClusterConditions } from './conditions/cluster-conditions.ts';
 import { checkPaths } from './conditions/checks.path.ts';
 import { conditionsPath } from './conditions/conditions.path.ts';
 import { publicConditions } from './conditions/visible-conditions.ts';
+import { derivationKeyPath } from './seals/derivation-key.path.ts';
 
 /** What `sys/` needs besides the node and its services. */
 export interface SystemParts extends Pick<
@@ -118,6 +119,7 @@ export function systemPaths(
       'ordinary',
       keyStatusPaths(() => services().barrier),
     ),
+    derivationKeyPath(services),
     ...introspectionPaths(parts.introspection),
     ...loggerPaths(parts.logLevels),
     ...(parts.logStreams ? monitorPaths(parts.logStreams) : []),

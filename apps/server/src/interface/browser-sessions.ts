@@ -19,7 +19,8 @@ export function browserSessions(
     () => {
       const [services, identity] = [node.services(), node.clusterIdentity()];
       if (!services || !identity) return undefined;
-      const key = secretKeyOf(services.barrier.derive('browser-session', KEY_BYTES).reveal());
+      const { barrier } = services;
+      const key = secretKeyOf(barrier.derive('browser-session', KEY_BYTES, barrier.derivationVersion()).reveal());
       return { id: identity.id, key: new Secret(key) };
     },
     deps.clock,

@@ -53,7 +53,7 @@ export async function openRemoteStore(
       meter,
       beforeLeading: guard,
       knowsTime: () => clocks.knowsTime,
-      releaseOf: (epoch) => proofs.of(`release of epoch ${String(epoch)}`),
+      releaseOf: (epoch) => proofs.ofNewest(`release of epoch ${String(epoch)}`),
       ...(port ? { meet: (node, signal) => port.forward.meet(node, signal) } : {}),
     },
     START_RETRIES,

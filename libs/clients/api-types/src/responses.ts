@@ -72,6 +72,7 @@ export interface Responses {
   'GET sys/replication/dr/secondary/lost-writes': SysReadReplicationDrSecondaryLostWritesResult;
   'GET sys/replication/dr/status': SysReadReplicationDrStatusResult;
   'GET sys/rotate/batch-token-key': SysReadRotateBatchTokenKeyResult;
+  'GET sys/rotate/derivation-key': SysReadRotateDerivationKeyResult;
   'GET sys/seal-status': SysReadSealStatusResult;
   'GET sys/secrets/search': SysReadSecretsSearchResult;
   'GET sys/storage/raft/autopilot/state': SysReadStorageRaftAutopilotStateResult;
@@ -2112,6 +2113,16 @@ type SysReadRotateBatchTokenKeyResult = Envelope & {
       readonly creation_time: string | null;
       readonly rotation_time: string | null;
     }[];
+  };
+  readonly auth: null;
+};
+
+type SysReadRotateDerivationKeyResult = Envelope & {
+  readonly data: {
+    readonly version: number;
+    readonly install_time: string;
+    readonly replaced: readonly string[];
+    readonly not_replaced: readonly string[];
   };
   readonly auth: null;
 };

@@ -1,4 +1,4 @@
-import type { MaybePromise, Secret } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import type { AuditCoverage, ChainHead } from './audit-coverage.ts';
 import type { AuditDeviceRecord } from './cluster-record.ts';
@@ -71,6 +71,12 @@ export interface AuditBroker {
   response(event: AuditEvent): MaybePromise<void>;
 }
 
+export interface ChainKeyVersion {
+  readonly key: Uint8Array;
+  /** It authenticates no entry with a later time, in milliseconds since 1970. */
+  readonly validUntilMs: number;
+}
+
 /** What audit devices keep on this node. */
 export interface AuditLogs {
   /** The devices that are enabled. */
@@ -81,8 +87,8 @@ export interface AuditLogs {
   files(path: string): Promise<readonly string[] | undefined>;
   /** The chain that this node is writing to a device, if any. Entries up to the head are no longer in flight. */
   head(path: string): Promise<ChainHead | undefined>;
-  /** A copy of the key of the hash chains, for the caller to wipe. */
-  chainKey(): Secret<Uint8Array>;
+  /** Copies of the keys of the hash chains, the oldest first, for the caller to wipe. */
+  chainKeys(): readonly ChainKeyVersion[];
   /** On the active node; undefined until the cluster has data format 5 and a device. @throws StorageError */
   coverage(): Promise<AuditCoverage | undefined>;
 }

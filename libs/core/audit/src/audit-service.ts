@@ -1,5 +1,5 @@
-import { Backoff, NO_JITTER, SerialQueue, asFolder, usingThenWipe, whenReady } from '@coffer/kernel';
-import type { CancelTimer, Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
+import { Backoff, NO_JITTER, SerialQueue, asFolder, whenReady } from '@coffer/kernel';
+import type { CancelTimer, Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { CLUSTER_RECORD, encodeJson } from '@coffer/core-records';
@@ -10,6 +10,7 @@ import type {
   AuditEvent,
   AuditLogs,
   ChainHead,
+  ChainKeyVersion,
   ClusterRecord,
   Meter,
   PluginSource,
@@ -27,7 +28,8 @@ import {
   readStoredDevices,
 } from './audit-records.ts';
 import type { AuditedHeaders, StoredDevices } from './audit-records.ts';
-import { ChainKey } from './chain/chain-key.ts';
+import { chainKeysOf } from './chain/chain-key.ts';
+import type { ChainKey } from './chain/chain-key.ts';
 import { ChainRegistration, concernCoverage } from './chain/chain-registration.ts';
 import type { ChainRegistrationDeps } from './chain/chain-registration.ts';
 import { CoverageStore } from './chain/coverage-store.ts';
@@ -42,7 +44,9 @@ import { OpenDevice } from './open-device.ts';
 import { largeValuesOf } from './large-values.ts';
 
 export interface AuditServiceDeps extends ChainRegistrationDeps {
-  readonly chainKey: AuditLogs['chainKey'];
+  readonly chainKeys: AuditLogs['chainKeys'];
+  /** 0 once the barrier is sealed, when entries are still written. */
+  readonly derivationVersion: () => number;
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly plugins: Pick<PluginSource, 'auditDevice'>;
@@ -99,14 +103,14 @@ export class AuditService implements AuditBroker, AuditLogs {
   #stopped = false;
   #pendingReloads = 0;
   #hasReloadFailed = false;
-  readonly #chainKey: ChainKey;
+  #chainKeys: readonly ChainKey[];
   readonly #coverage: CoverageStore;
   readonly #registration: ChainRegistration;
 
   constructor(deps: AuditServiceDeps) {
     this.#deps = deps;
     this.#waits = new EntryWaits(deps.clock, deps.meter);
-    this.#chainKey = usingThenWipe(deps.chainKey().reveal(), (key) => new ChainKey(key));
+    this.#chainKeys = chainKeysOf(deps.chainKeys());
     this.#coverage = new CoverageStore(deps);
     this.#registration = new ChainRegistration(deps, this.#coverage, () => [...this.#devices.values()]);
   }
@@ -149,6 +153,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     this.#unsubscribe = this.#deps.backend.subscribe((batch) => this.#applied(batch));
     this.#cancelMeasuring = this.#deps.clock.every(MEASURE_MS, () => {
       for (const device of this.#devices.values()) void device.measure();
+      this.#followRotation();
       void this.#registration.sync();
       if (this.#hasReloadFailed && this.#pendingReloads === 0) this.#reloadInBackground();
     });
@@ -195,8 +200,17 @@ export class AuditService implements AuditBroker, AuditLogs {
     return this.#devices.get(path)?.head();
   }
 
-  chainKey(): Secret<Uint8Array> {
-    return this.#deps.chainKey();
+  chainKeys(): readonly ChainKeyVersion[] {
+    return this.#deps.chainKeys();
+  }
+
+  /** New chains are registered, so the old key cannot hide their entries by ending an old chain early. */
+  #followRotation(): void {
+    const version = this.#chainKeys.length;
+    if (this.#deps.derivationVersion() <= version) return;
+    this.#chainKeys = chainKeysOf(this.chainKeys());
+    for (const device of this.#devices.values()) void device.endChain(this.#chainKeys[version - 1]?.validUntilMs);
+    this.#registration.endFormerChains();
   }
 
   /**
@@ -239,6 +253,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       if (this.#stopped) throw new Error('the audit devices were closed before the entry was written');
       return;
     }
+    this.#followRotation();
     const begunMs = this.#deps.clock.monotonicMs();
     const devices = routeEntry([...this.#devices.values()], event);
     const [first] = devices;
@@ -450,7 +465,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       log,
       meter,
       random,
-      chainKey: this.#chainKey,
+      chainKey: () => this.#chainKeys.at(-1) as ChainKey,
       chainBegan: () => void this.#registration.update(),
       open: () => this.#openType(record, standing),
       failed: () => {

@@ -67,7 +67,8 @@ export async function settled(): Promise<void> {
 
 /** What the service needs for its hash chains, on a node without others. */
 export const LONE_NODE = {
-  chainKey: () => new Secret(new Uint8Array(32).fill(7)),
+  chainKeys: () => [{ key: new Uint8Array(32).fill(7), validUntilMs: Infinity }],
+  derivationVersion: () => 1,
   sites: { own: () => ({ id: '' }), others: () => [] },
   otherNodes: { nodeId: 'n1', list: () => [] },
   activeNode: { serve: () => undefined, ask: () => Promise.resolve() },

@@ -3,6 +3,7 @@ import { AuditService } from './audit-service.ts';
 import { auditPaths } from './audit.path.ts';
 import { auditDeviceFailing } from './audit.conditions.ts';
 import { auditCheck } from './audit.checks.ts';
+import { deriveChainKeys } from './chain/chain-key.ts';
 
 /** Writes each request and its answer to the audit devices. */
 export const audit = definePart({
@@ -11,7 +12,8 @@ export const audit = definePart({
   create: ({ barrier, transactor, plugins, clock, random, log, meter, settings, ...context }) =>
     new AuditService({
       ...context,
-      chainKey: () => barrier.derive('audit-chain', 32),
+      chainKeys: () => deriveChainKeys(barrier),
+      derivationVersion: () => (barrier.sealed ? 0 : barrier.derivationVersion()),
       othersWrite: settings.othersWrite,
       backend: barrier,
       transactor,

@@ -42,7 +42,7 @@ export interface OpenDeviceDeps {
   readonly log: Log;
   readonly meter: Meter | undefined;
   readonly random: Random;
-  readonly chainKey: ChainKey;
+  readonly chainKey: () => ChainKey;
   /** A new chain is about to get its first entry. */
   readonly chainBegan: () => void;
   /** Opens the device. @throws RequestError */
@@ -138,7 +138,7 @@ export class OpenDevice {
     if (this.#chain) return this.#chain;
     const { chainKey, random, clock, chainBegan } = this.#deps;
     const format = isJsonx(this.record.options) ? JSONX_FIELD : JSON_FIELD;
-    this.#chain = new HashChain(chainKey, format, random, clock.nowMs());
+    this.#chain = new HashChain(chainKey(), format, random, clock.nowMs());
     chainBegan();
     return this.#chain;
   }
@@ -153,11 +153,14 @@ export class OpenDevice {
   /**
    * Proves that nothing was cut off the chain's end. The entry has the shape of a request's, which every consumer of
    * the log accepts. Never rejects.
+   *
+   * @param validUntilMs of the chain's key. A node that learns late of a rotation ends its chain as of then.
    */
-  async endChain(): Promise<void> {
+  async endChain(validUntilMs = Infinity): Promise<void> {
     if (!this.#chain) return;
+    const time = new Date(Math.min(this.#deps.clock.nowMs(), validUntilMs)).toISOString();
     const request = { id: this.#deps.random.uuid(), operation: 'update', namespace: { id: 'root' }, path: END_PATH };
-    const written = this.#writeNote({ type: 'request', auth: { token_type: 'default' }, request }, true);
+    const written = this.#writeNote({ time, type: 'request', auth: { token_type: 'default' }, request }, true);
     this.#chain = undefined;
     await this.#last(written);
   }

@@ -11,7 +11,7 @@ import type { EventSender, Meter, MountEntry, OffLoop } from '@coffer/core-api';
 import type { ParsingReader } from '@coffer/core-records';
 
 export interface MountContextDeps {
-  readonly barrier: ParsingReader & Pick<Barrier, 'derive'>;
+  readonly barrier: ParsingReader & Pick<Barrier, 'derive' | 'derivationVersion'>;
   readonly transactor: Transactor;
   readonly clock: Clock;
   readonly random: Random;
@@ -75,6 +75,8 @@ export function mountContext(deps: MountContextDeps): MountContext {
     system: deps.system,
     signal: deps.signal,
     offLoop: (work, ...args) => deps.offLoop.run(work, args),
-    derive: (purpose, length) => deps.barrier.derive(`mount/${entry.uuid}/${purpose}`, length).reveal(),
+    derive: (purpose, length, version) =>
+      deps.barrier.derive(`mount/${entry.uuid}/${purpose}`, length, version).reveal(),
+    derivationVersion: () => deps.barrier.derivationVersion(),
   };
 }

@@ -16,6 +16,10 @@ class Store extends InmemBackend implements ParsingBackend {
     return bytes === undefined ? undefined : parse(bytes);
   }
 
+  derivationVersion(): number {
+    return 1;
+  }
+
   derive(): Secret<Uint8Array> {
     return new Secret(new Uint8Array(32));
   }

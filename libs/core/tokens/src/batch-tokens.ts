@@ -24,18 +24,26 @@ export type BatchRecord = Omit<TokenEntry, 'saltedId'>;
  * AES-256-GCM. The first key's ID is empty. Each text has one form: a token whose encoding is not canonical is refused.
  */
 export class BatchTokens {
-  readonly #derive: (purpose: string) => Uint8Array;
+  readonly #derive: (purpose: string, version: number) => Uint8Array;
+  readonly #derivationVersion: () => number;
+  #cachedVersion = 1;
   readonly #random: Random;
   /** By salt. */
   readonly #derived = new Map<string, KeyObject>();
-  readonly #opened = new BoundedCache<string, BatchRecord>(CACHED_MAX, byKeyLength(1024));
+  #opened = new BoundedCache<string, BatchRecord>(CACHED_MAX, byKeyLength(1024));
 
-  constructor(derive: (purpose: string) => Uint8Array, random: Random) {
+  constructor(
+    derive: (purpose: string, version: number) => Uint8Array,
+    derivationVersion: () => number,
+    random: Random,
+  ) {
+    this.#derivationVersion = derivationVersion;
     this.#derive = derive;
     this.#random = random;
   }
 
   seal(record: BatchRecord, key: BatchKey): string {
+    this.#followRotation();
     const nonce = this.#random.bytes(NONCE_BYTES);
     const cipher = createCipheriv('aes-256-gcm', this.#secretOf(key), nonce);
     cipher.setAAD(record.isDrill ? DRILL_ADDITIONAL_DATA : ADDITIONAL_DATA);
@@ -45,6 +53,7 @@ export class BatchTokens {
 
   /** Undefined for what none of the keys sealed. The result is cached: the caller checks that it is still valid. */
   open(token: string, keys: BatchKeyring, isDrill: boolean): BatchRecord | undefined {
+    this.#followRotation();
     const known = this.#opened.get(token);
     if (known) return known;
     const text = token.slice(BATCH_PREFIX.length);
@@ -62,10 +71,19 @@ export class BatchTokens {
     return record;
   }
 
+  /** Only the newest derivation key counts: whoever has an older one could forge a token, and backdate it. */
+  #followRotation(): void {
+    if (this.#cachedVersion === this.#derivationVersion()) return;
+    this.#cachedVersion = this.#derivationVersion();
+    this.#derived.clear();
+    this.#opened = new BoundedCache<string, BatchRecord>(CACHED_MAX, byKeyLength(1024));
+  }
+
   #secretOf({ salt }: BatchKey): KeyObject {
     let secret = this.#derived.get(salt);
     if (!secret) {
-      secret = usingThenWipe(this.#derive(salt ? `token/batch/${salt}` : 'token/batch'), (key) => createSecretKey(key));
+      const purpose = salt ? `token/batch/${salt}` : 'token/batch';
+      secret = usingThenWipe(this.#derive(purpose, this.#cachedVersion), (key) => createSecretKey(key));
       this.#derived.set(salt, secret);
     }
     return secret;

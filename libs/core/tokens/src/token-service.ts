@@ -73,7 +73,8 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   /** Keys of the cluster (`Barrier.derive`). */
-  readonly derive: (purpose: string, length: number) => Secret<Uint8Array>;
+  readonly derive: (purpose: string, length: number, version?: number) => Secret<Uint8Array>;
+  readonly derivationVersion: () => number;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases &
     LeasesByToken;
@@ -136,9 +137,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
 
   constructor(deps: TokenServiceDeps) {
     this.#deps = deps;
-    const derive = (purpose: string): Uint8Array => deps.derive(purpose, DERIVED_KEY_BYTES).reveal();
+    const derive = (purpose: string, version?: number): Uint8Array =>
+      deps.derive(purpose, DERIVED_KEY_BYTES, version).reveal();
     const keys = [derive('token/salt'), derive('token/accessor-salt')] as const;
-    this.#keyed = { salts: new Salts(keys[0], keys[1]), batch: new BatchTokens(derive, deps.random) };
+    const batch = new BatchTokens(derive, deps.derivationVersion, deps.random);
+    this.#keyed = { salts: new Salts(keys[0], keys[1]), batch };
     // OpenSSL has copied them.
     for (const key of keys) wipe(key);
     this.#revoked = deps.othersWrite ? new RevokedTokens(deps.log) : undefined;

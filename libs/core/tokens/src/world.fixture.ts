@@ -155,6 +155,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
   const tokens = new TokenService({
     backend: store,
     transactor,
+    derivationVersion: () => 1,
     derive: (purpose, length) => new Secret(new Uint8Array(hkdfSync('sha256', 'key', '', purpose, length))),
     clusterId: () => 'first',
     raftClusterId: () => site.id,

@@ -356,6 +356,35 @@ describe('a value for another state of the cluster', () => {
     ]);
   };
 
+  it('keeps the versions of the derivation key through restores and a rekey, on every node', async () => {
+    const keysOf = (node: AesGcmBarrier): string[] =>
+      node.derivationTimesMs().map((_, index) =>
+        node
+          .derive('a', 32, index + 1)
+          .reveal()
+          .join(),
+      );
+    const { barrier: standby } = makeNode(backend);
+    await standby.unseal(rootKey);
+    const [first] = keysOf(barrier);
+    const states = [stored()];
+    for (let time = 0; time < 2; time++) {
+      await barrier.rotate({ withDerivationKey: true });
+      states.push(stored());
+    }
+    const keys = keysOf(barrier);
+    expect([new Set(keys).size, keys[0], barrier.derive('a', 32).reveal().join()]).toEqual([3, first, first]);
+    const next = new Secret(systemRandom.bytes(32));
+    await barrier.changeRootKey(next);
+    for (const state of states) {
+      await restore(state);
+      await barrier.rotate();
+      await barrier.unseal(next);
+      expect([keysOf(barrier), keysOf(standby)]).toEqual([keys, keys]);
+    }
+    expect(() => barrier.derive('a', 32, 4)).toThrow('no version 4');
+  });
+
   it('is read there, whatever became of the keys since', async () => {
     const earlier = stored();
     await barrier.rotate();

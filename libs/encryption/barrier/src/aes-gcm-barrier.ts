@@ -17,7 +17,7 @@ import type {
 } from '@coffer/storage';
 import { KEY_USAGE_KEY, RESTORED_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
-import type { Barrier, KeyStatus, ValueWrap } from './barrier.ts';
+import type { Barrier, KeyStatus, RotateOptions, ValueWrap } from './barrier.ts';
 import { ABSENT } from './cached-value.ts';
 import type { CachedValue } from './cached-value.ts';
 import { isWrappedEnvelope, plaintextLength } from './envelope.ts';
@@ -135,8 +135,8 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
     this.#generation++;
   }
 
-  rotate(): Promise<KeyStatus> {
-    return this.#keys.rotate();
+  rotate(options?: RotateOptions): Promise<KeyStatus> {
+    return this.#keys.rotate(options);
   }
 
   /**
@@ -190,7 +190,7 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
   }
 
   /**
-   * The keyring of a snapshot in plaintext. The caller wipes it.
+   * The keyring with which to restore a snapshot, in plaintext. The caller wipes it.
    *
    * @returns undefined if no key of this barrier decrypts it
    * @throws BarrierError `sealed`
@@ -241,8 +241,17 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
     }
   }
 
-  derive(purpose: string, length: number): Secret<Uint8Array> {
-    return this.#keys.derive(purpose, length);
+  derive(purpose: string, length: number, version?: number): Secret<Uint8Array> {
+    return this.#keys.derive(purpose, length, version);
+  }
+
+  derivationVersion(): number {
+    return this.#keys.open().keyring.derivation.length + 1;
+  }
+
+  derivationTimesMs(): readonly number[] {
+    const { keyring } = this.#keys.open();
+    return [keyring.key(1) ?? keyring.newest, ...keyring.derivation].map(({ installedMs }) => installedMs);
   }
 
   // ---- reading

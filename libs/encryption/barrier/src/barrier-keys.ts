@@ -1,6 +1,6 @@
 /** Where the keyring lies, encrypted by the root key. */
 export const KEYRING_KEY = 'core/keyring';
-/** The key of `derive`, of its own so that rotation does not change what was derived. Encrypted by the keyring. */
+/** Version 1 of the key of `derive`, which never changes. Encrypted by the keyring, which holds later versions. */
 export const DERIVATION_KEY = 'core/derivation-key';
 /** How often the newest key was used; see `KeyUsage`. Encrypted by the keyring. */
 export const KEY_USAGE_KEY = 'core/key-usage';

@@ -12,6 +12,11 @@ export interface KeyStatus {
   readonly encryptions: number;
 }
 
+export interface RotateOptions {
+  /** Also adds a version of the derivation key. It needs the new term, by which secondaries notice a new keyring. */
+  readonly withDerivationKey: boolean;
+}
+
 /**
  * Encryption between the core and the physical store: values are AES-256-GCM with the storage path as additional data,
  * under a keyring whose keys have terms. It has the form of a `Backend`, in plaintext: everything above sees plaintext,
@@ -43,15 +48,19 @@ export interface Barrier extends Backend {
   /** Forgets and overwrites all keys. Reads and writes fail with `sealed` from now on. */
   seal(): void;
   /** Adds a key for the next term and uses it for what is written from now on. Returns the new status. */
-  rotate(): Promise<KeyStatus>;
+  rotate(options?: RotateOptions): Promise<KeyStatus>;
   keyStatus(): KeyStatus;
   /** Encrypts the keyring anew, under another root key. */
   changeRootKey(rootKey: Secret<Uint8Array>): Promise<void>;
   /**
    * HMAC-SHA-256 keys and such that belong to the cluster and not to a mount: derived from the keyring by HKDF (RFC
-   * 5869).
+   * 5869). The default, version 1, is for indexes of stored data. What authenticates or encrypts uses the newest.
    */
-  derive(purpose: string, length: number): Secret<Uint8Array>;
+  derive(purpose: string, length: number, version?: number): Secret<Uint8Array>;
+  /** The newest version of the derivation key. */
+  derivationVersion(): number;
+  /** When each version was created, beginning with version 1. */
+  derivationTimesMs(): readonly number[];
 }
 
 /** A second encryption of some values, below that of the barrier. */

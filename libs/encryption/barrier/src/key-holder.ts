@@ -5,7 +5,7 @@ import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, Backend, HaCoordinator, WriteOp } from '@coffer/storage';
 import { DERIVATION_KEY, KEYRING_KEY, KEY_USAGE_KEY, RESTORED_KEY, ROOT_KEY_COPY_KEY } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
-import type { KeyStatus } from './barrier.ts';
+import type { KeyStatus, RotateOptions } from './barrier.ts';
 import { openEnvelope, termOf } from './envelope.ts';
 import { KeyUsage } from './key-usage.ts';
 import { KEY_BYTES, Keyring } from './keyring.ts';
@@ -162,12 +162,13 @@ export class KeyHolder {
     this.#opened = undefined;
   }
 
-  rotate(): Promise<KeyStatus> {
+  rotate(options?: RotateOptions): Promise<KeyStatus> {
     return this.#turns.take(async () => {
       const { clock, random } = this.#deps;
       const { keyring, rootKey } = this.open();
       const term = keyring.newest.term + 1;
-      const next = keyring.with({ term, key: random.bytes(KEY_BYTES), installedMs: clock.nowMs() });
+      const derivationKey = options?.withDerivationKey ? random.bytes(KEY_BYTES) : undefined;
+      const next = keyring.with({ term, key: random.bytes(KEY_BYTES), installedMs: clock.nowMs() }, derivationKey);
       await this.#write([keyringOp(next, rootKey, random), { kind: 'delete', key: RESTORED_KEY }]);
       // It came back by the feed already where reading is synchronous.
       if (this.open().keyring.newest.term < term) this.#useKeyring(next);
@@ -267,8 +268,10 @@ export class KeyHolder {
     }
   }
 
-  derive(purpose: string, length: number): Secret<Uint8Array> {
-    const { derivationKey } = this.open();
+  derive(purpose: string, length: number, version = 1): Secret<Uint8Array> {
+    const opened = this.open();
+    const derivationKey = version === 1 ? opened.derivationKey : opened.keyring.derivation[version - 2]?.key;
+    if (!derivationKey) throw new BarrierError('wrong-key', `the derivation key has no version ${String(version)}`);
     return new Secret(
       new Uint8Array(hkdfSync('sha256', derivationKey, new Uint8Array(0), `coffer/${purpose}`, length)),
     );
@@ -277,7 +280,7 @@ export class KeyHolder {
   /** See `AesGcmBarrier.exportKeyringOf`. */
   exportKeyringOf(state: StoredKeys): Uint8Array | undefined {
     const keyring = this.#keyringOf(state);
-    const serialized = keyring?.serialize();
+    const serialized = keyring?.serializeForRestore(this.open().keyring);
     keyring?.wipe();
     return serialized;
   }

@@ -89,3 +89,18 @@ describe('the count of encryptions', () => {
       expect(() => new KeyUsage(1).learn(new TextEncoder().encode(stored))).toThrow(corrupt);
   });
 });
+
+describe('the derivation keys of a keyring', () => {
+  const keyOf = (term: number, fill: number) => ({ term, key: new Uint8Array(32).fill(fill), installedMs: 0 });
+  const rotated = (): Keyring => new Keyring([keyOf(1, 1)]).with(keyOf(2, 2), new Uint8Array(32).fill(3));
+
+  it.each(['wipe', 'wipeAllBut'] as const)('are overwritten by %s', (method) => {
+    const keyring = rotated();
+    keyring[method](rotated());
+    expect(keyring.derivation).toEqual([keyOf(2, 0)]);
+  });
+
+  it("stay out of another cluster's snapshot", () => {
+    expect(Keyring.parse(new Keyring([keyOf(1, 9)]).serializeForRestore(rotated())).derivation).toEqual([]);
+  });
+});

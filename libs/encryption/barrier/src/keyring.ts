@@ -18,6 +18,8 @@ interface StoredKeyring {
   readonly keys: readonly { readonly term: number; readonly key: string; readonly installedMs: number }[];
   /** Releases before 0.4.0 ignore these; no stored value needs them. */
   readonly retired?: StoredKeyring['keys'];
+  /** Since data format 7. */
+  readonly derivation?: StoredKeyring['keys'];
 }
 
 /** The data keys by term; the newest encrypts, all decrypt. Immutable but for `wipe`. */
@@ -29,9 +31,12 @@ export class Keyring {
   readonly newest: DataKey;
   /** Keys that a restore or a failback rolled back. They only open the snapshots that were saved under them. */
   readonly #retired: readonly DataKey[];
+  /** The derivation key's versions from 2 on, each with the term that it came with. Version 1 has its own record. */
+  readonly derivation: readonly DataKey[];
 
   /** @throws AssertionFailure without keys */
-  constructor(keys: readonly DataKey[], retired: readonly DataKey[] = []) {
+  constructor(keys: readonly DataKey[], retired: readonly DataKey[] = [], derivation: readonly DataKey[] = []) {
+    this.derivation = derivation;
     this.#retired = retired;
     this.#keys = new Map(keys.map((key) => [key.term, key]));
     const newest = [...this.#keys.values()].sort((a, b) => b.term - a.term)[0];
@@ -63,8 +68,9 @@ export class Keyring {
     return made;
   }
 
-  with(key: DataKey): Keyring {
-    return new Keyring([...this.#keys.values(), key], this.#retired.map(copyOf));
+  with(key: DataKey, derivationKey?: Uint8Array): Keyring {
+    const derivation = this.derivation.map(copyOf).concat(derivationKey ? { ...key, key: derivationKey } : []);
+    return new Keyring([...this.#keys.values(), key], this.#retired.map(copyOf), derivation);
   }
 
   /** Every key that has had a term: the current one, then retired ones. */
@@ -78,7 +84,15 @@ export class Keyring {
       this.candidates(term).some((own) => equalInConstantTime(own.key, key));
     const all = [...former.#keys.values(), ...former.#retired];
     const lacking = all.some(has) ? all.filter((key) => !has(key)) : [];
-    return new Keyring([...this.#keys.values()].map(copyOf), [...this.#retired, ...lacking].map(copyOf));
+    const retired = [...this.#retired, ...lacking].map(copyOf);
+    return new Keyring([...this.#keys.values()].map(copyOf), retired, this.derivation.map(copyOf));
+  }
+
+  /** Adds the later derivation keys of the same cluster, so that a restore does not bring back a leaked one. */
+  serializeForRestore(present: Keyring): Uint8Array {
+    const isNew = ({ key }: DataKey): boolean => !this.derivation.some((own) => equalInConstantTime(own.key, key));
+    const later = this.sharedTerm(present) > 0 ? present.derivation.filter(isNew) : [];
+    return new Keyring([...this.#keys.values()], this.#retired, [...this.derivation, ...later]).serialize();
   }
 
   /** Whether it has every key of another keyring. */
@@ -97,7 +111,8 @@ export class Keyring {
 
   serialize(): Uint8Array {
     const [keys, retired] = [[...this.#keys.values()].map(storedKey), this.#retired.map(storedKey)];
-    const stored: StoredKeyring = { version: 1, keys, ...(retired.length > 0 && { retired }) };
+    const rotated = this.derivation.length > 0 && { derivation: this.derivation.map(storedKey) };
+    const stored: StoredKeyring = { version: 1, keys, ...(retired.length > 0 && { retired }), ...rotated };
     return new TextEncoder().encode(JSON.stringify(stored));
   }
 
@@ -112,12 +127,12 @@ export class Keyring {
     }
     if (stored?.version !== 1 || !Array.isArray(stored.keys) || stored.keys.length === 0)
       throw new BarrierError('corrupt', 'the keyring has an unknown format');
-    return new Keyring(stored.keys.map(dataKey), stored.retired?.map(dataKey));
+    return new Keyring(stored.keys.map(dataKey), stored.retired?.map(dataKey), stored.derivation?.map(dataKey));
   }
 
   /** Overwrites the keys. */
   wipe(): void {
-    for (const { key } of [...this.#keys.values(), ...this.#retired]) wipe(key);
+    for (const { key } of [...this.#keys.values(), ...this.#retired, ...this.derivation]) wipe(key);
     this.#cipherKeys.clear();
     this.#wiped = true;
   }
@@ -125,7 +140,7 @@ export class Keyring {
   /** Overwrites the keys, apart from those that another keyring shares with it. */
   wipeAllBut(other: Keyring): void {
     for (const { term, key } of this.#keys.values()) if (other.key(term)?.key !== key) wipe(key);
-    for (const { key } of this.#retired) wipe(key);
+    for (const { key } of [...this.#retired, ...this.derivation]) wipe(key);
     this.#cipherKeys.clear();
     this.#wiped = true;
   }

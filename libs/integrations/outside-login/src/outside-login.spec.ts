@@ -20,11 +20,20 @@ describe('a question for a request', () => {
 });
 
 describe('a sealed password', () => {
-  const seal = (key: string): PasswordSeal =>
+  const seal = (key: string, newest = 1): PasswordSeal =>
     new PasswordSeal({
       random: { bytes: (count: number) => randomBytes(count) } as never,
-      derive: (purpose) => createHash('sha256').update(`${key}${purpose}`).digest(),
+      derive: (...args) =>
+        createHash('sha256')
+          .update(key + args.join())
+          .digest(),
+      derivationVersion: () => newest,
     });
+
+  it('gets the newest derivation key, and still opens after a rotation', () => {
+    for (const version of [1, 2]) expect(seal('a', 3).open(seal('a', version).seal('pw', []), [])).toBe('pw');
+    expect(() => seal('a').open(seal('a', 2).seal('pw', []).replace(':2', ''), [])).toThrow('log in again');
+  });
 
   it('is opened by its mount alone, as a whole, and for the server that has proven it', () => {
     const server = ['ldap://a', 'tls12'];

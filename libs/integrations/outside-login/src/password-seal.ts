@@ -15,20 +15,24 @@ const ANOTHER_SERVER = 'the configured authentication server has changed since t
  * configuration would have them sent to a server of his own.
  */
 export class PasswordSeal {
-  readonly #mount: Pick<MountContext, 'random'>;
-  readonly #key: KeyObject;
+  readonly #mount: Pick<MountContext, 'random' | 'derive' | 'derivationVersion'>;
 
-  constructor(mount: Pick<MountContext, 'random' | 'derive'>) {
+  constructor(mount: Pick<MountContext, 'random' | 'derive' | 'derivationVersion'>) {
     this.#mount = mount;
-    this.#key = secretKeyOf(mount.derive('login-passwords', 32));
+  }
+
+  #key(version: number): KeyObject {
+    return secretKeyOf(this.#mount.derive('login-passwords', 32, version));
   }
 
   /** @param server where it is, and all by which it is judged to be the right one */
   seal(password: string, server: readonly string[]): string {
     const nonce = this.#mount.random.bytes(NONCE_BYTES);
-    const cipher = createCipheriv(ALGORITHM, this.#key, nonce).setAAD(Buffer.from(JSON.stringify(server)));
+    const version = this.#mount.derivationVersion?.() ?? 1;
+    const cipher = createCipheriv(ALGORITHM, this.#key(version), nonce).setAAD(Buffer.from(JSON.stringify(server)));
     const sealed = Buffer.concat([cipher.update(password, 'utf8'), cipher.final()]);
-    return Buffer.concat([nonce, cipher.getAuthTag(), sealed]).toString('base64');
+    const text = Buffer.concat([nonce, cipher.getAuthTag(), sealed]).toString('base64');
+    return version === 1 ? text : `${text}:${String(version)}`;
   }
 
   /**
@@ -36,8 +40,9 @@ export class PasswordSeal {
    * @throws RequestError `bad-request` for what this mount has not sealed, or has for another server
    */
   open(text: string, server: readonly string[]): string {
-    const bytes = Buffer.from(text, 'base64');
-    const decipher = createDecipheriv(ALGORITHM, this.#key, bytes.subarray(0, NONCE_BYTES), {
+    const [sealed = '', version = '1'] = text.split(':');
+    const bytes = Buffer.from(sealed, 'base64');
+    const decipher = createDecipheriv(ALGORITHM, this.#key(Number(version)), bytes.subarray(0, NONCE_BYTES), {
       authTagLength: TAG_BYTES,
     });
     try {

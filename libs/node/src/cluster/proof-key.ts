@@ -11,15 +11,27 @@ const KEY_BYTES = 32;
  */
 export class ProofKey {
   #key: Uint8Array | undefined;
+  #newestKey: Uint8Array | undefined;
+  #barrier: AesGcmBarrier | undefined;
 
   /** @throws BarrierError `sealed` */
   take(barrier: AesGcmBarrier): void {
+    this.drop();
     this.#key = barrier.derive('storage/proof', KEY_BYTES).reveal();
+    this.#newestKey = barrier.derive('storage/proof', KEY_BYTES, barrier.derivationVersion()).reveal();
+    this.#barrier = barrier;
   }
 
   drop(): void {
     wipe(this.#key);
-    this.#key = undefined;
+    wipe(this.#newestKey);
+    this.#key = this.#newestKey = this.#barrier = undefined;
+  }
+
+  /** As `of`, under the newest derivation key. Older programs cannot check this after a rotation. */
+  ofNewest(text: string): string | undefined {
+    if (this.#barrier?.sealed === false) this.take(this.#barrier);
+    return this.#newestKey && createHmac('sha256', this.#newestKey).update(text).digest('base64');
   }
 
   /** The same for the same text on every node; undefined while this one is sealed. */

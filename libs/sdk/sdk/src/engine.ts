@@ -182,8 +182,10 @@ export interface MountContext {
    * @throws what the function throws
    */
   offLoop<A extends readonly unknown[], T>(work: OffLoopWork<A, T>, ...args: A): Promise<T>;
-  /** A key bound to this mount, derived from the barrier (for HMACs of ids). */
-  derive(purpose: string, length: number): Uint8Array;
+  /** A key bound to this mount, derived from the barrier (for HMACs of ids). Without `version`, it never changes. */
+  derive(purpose: string, length: number, version?: number): Uint8Array;
+  /** The newest `version` for `derive`, which rises when the derivation key is rotated. 1 in an external plugin. */
+  derivationVersion?(): number;
 }
 
 /**

@@ -11,6 +11,7 @@ import { titledTable } from '../../output/table.ts';
 import { leaderOf, printSeal } from '../status.ts';
 import { textsIn } from '../../texts-in.ts';
 import { batchTokenKey } from './batch-token-key.ts';
+import { derivationKey } from './derivation-key.ts';
 import { checkCommands } from './operator-check.ts';
 import { clockCommands } from './operator-clock.ts';
 
@@ -376,6 +377,7 @@ export const operatorCommands: readonly Command[] = [
   stepDown,
   keyStatus,
   batchTokenKey,
+  derivationKey,
   ...checkCommands,
   ...clockCommands,
   rotate,

@@ -28,7 +28,7 @@ export class ChainRegistration {
   readonly #deps: ChainRegistrationDeps;
   readonly #store: CoverageStore;
   readonly #devices: () => readonly OpenDevice[];
-  readonly #sinceMs: number;
+  #sinceMs: number;
   readonly #turns = new SerialQueue();
   readonly #stopped = new AbortController();
   #queued: Promise<void> | undefined;
@@ -49,6 +49,11 @@ export class ChainRegistration {
 
   stop(): void {
     this.#stopped.abort();
+  }
+
+  /** The next `sync` records the end of the chains that this node no longer writes. */
+  endFormerChains(): void {
+    this.#sinceMs = this.#deps.clock.nowMs();
   }
 
   /** What a request has to wait for before it is served, if anything. Never rejects. */

@@ -9,7 +9,7 @@ const PERIODS_MAX = 50;
 
 /** What a node reports of itself. */
 export interface NodeChains extends Pick<ChainRecord, 'site' | 'nodeId' | 'address'> {
-  /** When it was unsealed. */
+  /** When it was unsealed, or changed to a new key. */
   readonly sinceMs: number;
   /** Those that have entries. */
   readonly chains: readonly Pick<ChainRecord, 'id' | 'device' | 'startMs'>[];

@@ -2,7 +2,7 @@ import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AuditCoverage } from '@coffer/core-api';
-import { Secret, systemRandom } from '@coffer/kernel';
+import { systemRandom } from '@coffer/kernel';
 import { inertJson } from '../audit-line.ts';
 import { JSON_FIELD } from '../chain/chain-field.ts';
 import { ChainKey } from '../chain/chain-key.ts';
@@ -41,8 +41,7 @@ export const timeAt = (second: number): string => new Date(Date.UTC(2026, 0, 1, 
 export async function logFolder() {
   const folder = await mkdtemp(join(tmpdir(), 'coffer-audit-search-'));
   const path = (name: string): string => join(folder, name);
-  const chainKey = (): Secret<Uint8Array> => new Secret(new Uint8Array(32));
-  const chain = new HashChain(new ChainKey(chainKey().reveal()), JSON_FIELD, systemRandom, 0);
+  const chain = new HashChain(new ChainKey(new Uint8Array(32)), JSON_FIELD, systemRandom, 0);
   const coverage: AuditCoverage = {
     ...emptyCoverage({ id: '' }, 0),
     devices: [{ path: 'file/', id: '', sinceMs: Date.parse(timeAt(0)), reason: 'enabled' }],
@@ -50,7 +49,7 @@ export async function logFolder() {
   return {
     /** The part of `AuditLogs` that describes the chain of the appended entries. */
     chained: {
-      chainKey,
+      chainKeys: () => [{ key: new Uint8Array(32), validUntilMs: Infinity }],
       head: () => Promise.resolve(chain.head.seq === 0 ? undefined : chain.head),
       coverage: () => Promise.resolve(coverage),
     },

@@ -109,10 +109,10 @@ export class NodeStreams {
     const head = await audit.head(call.device);
     const paths = await audit.files(call.device);
     if (!paths) throw new Error(`the audit device ${call.device} is not open`);
-    const key = audit.chainKey().reveal();
+    const keys = audit.chainKeys();
     await fileReads
-      .run(streamingLogs, [call.id, { type: 'open', paths, query: call.query, key }])
-      .finally(() => wipe(key));
+      .run(streamingLogs, [call.id, { type: 'open', paths, query: call.query, keys }])
+      .finally(() => keys.forEach(({ key }) => wipe(key)));
     return { head, unsealedMs: this.#unsealedMs, page: await next((await audit.files(call.device)) ?? []) };
   }
 }

@@ -1,9 +1,9 @@
 import { fstatSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { UsageSelector } from '@coffer/core-api';
-import { usingThenWipe } from '@coffer/kernel';
+import type { ChainKeyVersion, UsageSelector } from '@coffer/core-api';
 import { offLoopWork } from '@coffer/sdk';
-import { ChainKey } from '../chain/chain-key.ts';
+import { chainKeysOf } from '../chain/chain-key.ts';
+import type { ChainKey } from '../chain/chain-key.ts';
 import { UsageTally } from '../usage/usage-tally.ts';
 import type { TallyRow } from '../usage/usage-tally.ts';
 import { LineChecker, noEvidence, timeOfLine } from '../verify/line-checker.ts';
@@ -41,7 +41,12 @@ export interface StreamPage {
 
 /** `next` with `paths` adds the files that rotation has renamed since `open` was given its list. */
 export type StreamStep =
-  | { readonly type: 'open'; readonly paths: readonly string[]; readonly query: StreamQuery; readonly key: Uint8Array }
+  | {
+      readonly type: 'open';
+      readonly paths: readonly string[];
+      readonly query: StreamQuery;
+      readonly keys: readonly ChainKeyVersion[];
+    }
   | { readonly type: 'next'; readonly paths: readonly string[]; readonly workMs: number }
   | { readonly type: 'close' };
 
@@ -52,7 +57,7 @@ const STREAMS_MAX = 32;
 class LogStream {
   readonly snapshot = new LogSnapshot();
   readonly #query: StreamQuery;
-  readonly #key: ChainKey;
+  readonly #keys: readonly ChainKey[];
   readonly #preview: LinePreview | undefined;
   readonly #tally: UsageTally | undefined;
   readonly #evidence = noEvidence();
@@ -61,9 +66,9 @@ class LogStream {
   #bytes = 0;
   #reachedMs: number | undefined;
 
-  constructor(query: StreamQuery, key: ChainKey) {
+  constructor(query: StreamQuery, keys: readonly ChainKey[]) {
     this.#query = query;
-    this.#key = key;
+    this.#keys = keys;
     this.#tally = query.usage && new UsageTally(query.usage);
     this.#preview = query.filter && new LinePreview(query.filter);
   }
@@ -92,7 +97,7 @@ class LogStream {
   async *#readAll(): AsyncGenerator<void, void> {
     const { filter, sinceMs, untilMs } = this.#query;
     const checkerOf = (file: string): LineChecker =>
-      new LineChecker(this.#key, { file, line: 1, allowsHeaders: false }, this.#evidence);
+      new LineChecker(this.#keys, { file, line: 1, allowsHeaders: false }, this.#evidence);
     for (const [path, code] of this.snapshot.unreadable) checkerOf(basename(path)).fail(code);
     for (const file of this.snapshot.filesOf(sinceMs, untilMs)) {
       let checker = checkerOf(basename(file.path));
@@ -149,10 +154,7 @@ const streams = new SuspendedReads<LogStream>(STREAMS_MAX);
  * @returns a page for `next`, unless the stream has expired
  */
 export async function streamLogs(id: string, step: StreamStep): Promise<StreamPage | undefined> {
-  const stream =
-    step.type === 'open'
-      ? usingThenWipe(step.key, (key) => new LogStream(step.query, new ChainKey(key)))
-      : streams.take(id);
+  const stream = step.type === 'open' ? new LogStream(step.query, chainKeysOf(step.keys)) : streams.take(id);
   if (!stream) return undefined;
   let continues = false;
   try {

@@ -1,6 +1,6 @@
-import { usingThenWipe } from '@coffer/kernel';
+import type { ChainKeyVersion } from '@coffer/core-api';
 import { offLoopWork } from '@coffer/sdk';
-import { ChainKey } from '../chain/chain-key.ts';
+import { chainKeysOf } from '../chain/chain-key.ts';
 import { forwardLines } from '../search/forward-lines.ts';
 import { LineChecker, noEvidence, timeOfLine } from './line-checker.ts';
 import type { Evidence } from './line-checker.ts';
@@ -14,11 +14,13 @@ export interface FilePart {
   readonly blocks: readonly string[];
 }
 
-/** @param keyBytes is wiped */
-export async function checkLines(keyBytes: Uint8Array, { file, line, blocks }: FilePart): Promise<Evidence> {
+/** @param keys are wiped */
+export async function checkLines(
+  keys: readonly ChainKeyVersion[],
+  { file, line, blocks }: FilePart,
+): Promise<Evidence> {
   const evidence = noEvidence();
-  const key = usingThenWipe(keyBytes, (bytes) => new ChainKey(bytes));
-  const checker = new LineChecker(key, { file, line, allowsHeaders: true }, evidence);
+  const checker = new LineChecker(chainKeysOf(keys), { file, line, allowsHeaders: true }, evidence);
   for await (const lines of forwardLines(blocks.map((block) => Buffer.from(block, 'base64'))))
     for (const { bytes } of lines) checker.check(bytes, timeOfLine(bytes));
   return evidence;

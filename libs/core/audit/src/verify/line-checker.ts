@@ -1,6 +1,7 @@
 import { chainFieldOf, isAuthentic } from '../chain/chain-field.ts';
 import type { ChainField } from '../chain/chain-field.ts';
 import type { ChainKey } from '../chain/chain-key.ts';
+import { parsed } from '../search/log-entry.ts';
 
 /** Lines of one file. Times are in milliseconds since 1970, and undefined where the lines have none. */
 export interface LineRange {
@@ -21,7 +22,7 @@ export interface Segment extends LineRange {
 /** Consecutive lines that are not authentic, with the times of the authentic ones around them. */
 export interface BadLines extends LineRange {
   /** `unchained`: an entry without the field. `foreign`: of another key. `unreadable`: the rest of the file. */
-  readonly type: 'altered' | 'unchained' | 'foreign' | 'damaged' | 'unreadable';
+  readonly type: 'altered' | 'unchained' | 'foreign' | 'replaced-key' | 'damaged' | 'unreadable';
   readonly followsChain: boolean;
   /** What an altered line claims to be. */
   readonly field?: ChainField | undefined;
@@ -63,6 +64,15 @@ export function timeOfLine(line: Buffer): number | undefined {
 const isEntry = (line: Buffer): boolean =>
   line.at(-1) === JSON_END ? line.includes('{"') : line.at(-1) === JSONX_END && line.includes('<json:');
 
+/** A forger could hide the time from `timeOfLine`, so the one that a JSON parser finds counts too. */
+function isDatedInTime({ validUntilMs }: ChainKey, line: Buffer, timeMs: number | undefined): boolean {
+  if (validUntilMs === Infinity) return true;
+  const entry = line.at(-1) === JSON_END ? parsed(line.toString('utf8', line.indexOf('{'))) : undefined;
+  if (!entry) return timeMs !== undefined && timeMs <= validUntilMs;
+  // A device can exclude the time.
+  return entry.time === undefined || Math.max(Date.parse(entry.time), timeMs ?? 0) <= validUntilMs;
+}
+
 function widen(range: LineRange, timeMs: number | undefined): void {
   if (timeMs === undefined) return;
   range.fromMs = Math.min(range.fromMs ?? Infinity, timeMs);
@@ -79,7 +89,7 @@ export interface CheckedFile {
 
 /** Checks the lines of one file, in order. */
 export class LineChecker {
-  readonly #key: ChainKey;
+  readonly #keys: readonly ChainKey[];
   readonly #source: CheckedFile;
   readonly #evidence: Evidence;
   /** By chain: nodes may share a file. */
@@ -88,8 +98,8 @@ export class LineChecker {
   #bad: BadLines | undefined;
   #latest: Segment | undefined;
 
-  constructor(key: ChainKey, source: CheckedFile, evidence: Evidence) {
-    this.#key = key;
+  constructor(keys: readonly ChainKey[], source: CheckedFile, evidence: Evidence) {
+    this.#keys = keys;
     this.#source = source;
     this.#evidence = evidence;
     this.#line = source.line - 1;
@@ -99,9 +109,11 @@ export class LineChecker {
   check(bytes: Buffer, timeMs: number | undefined): void {
     this.#line++;
     const field = chainFieldOf(bytes);
+    const key = this.#keys.findLast(({ id }) => field?.id.startsWith(id));
     if (!field) this.#reject(isEntry(bytes) ? 'unchained' : 'damaged', timeMs);
-    else if (!field.id.startsWith(this.#key.id)) this.#reject('foreign', timeMs);
-    else if (isAuthentic(this.#key, bytes, field) || this.#hasHeader(bytes, field)) this.#accept(field, timeMs);
+    else if (!key) this.#reject('foreign', timeMs);
+    else if (!isDatedInTime(key, bytes, timeMs)) this.#reject('replaced-key', timeMs);
+    else if (isAuthentic(key, bytes, field) || this.#hasHeader(key, bytes, field)) this.#accept(field, timeMs);
     else this.#reject('altered', timeMs, field);
   }
 
@@ -112,9 +124,9 @@ export class LineChecker {
   }
 
   /** A syslog tag looks like a device's prefix, so the line is tried with and without it. */
-  #hasHeader(bytes: Buffer, field: ChainField): boolean {
+  #hasHeader(key: ChainKey, bytes: Buffer, field: ChainField): boolean {
     const match = this.#source.allowsHeaders && HEADER.exec(bytes.toString('latin1', 0, HEADER_BYTES_MAX));
-    if (!match || !match.slice(0, 2).some(({ length }) => isAuthentic(this.#key, bytes, field, length))) return false;
+    if (!match || !match.slice(0, 2).some(({ length }) => isAuthentic(key, bytes, field, length))) return false;
     this.#evidence.headers++;
     return true;
   }

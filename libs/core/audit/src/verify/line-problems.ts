@@ -25,6 +25,8 @@ export function badLineProblem(bad: Located<BadLines>, hasOriginal: boolean, cha
       return problemAt(bad, 'inserted', 'inserted or damaged: not a whole audit entry');
     case 'foreign':
       return problemAt(bad, 'unverifiable', "unverifiable: written under another cluster's key, or altered");
+    case 'replaced-key':
+      return problemAt(bad, 'unverifiable', 'unverifiable: written under a derivation key after its rotation');
     case 'unreadable':
       return problemAt(bad, 'unreadable', `the audit file cannot be read from here on (${bad.code ?? ''})`);
     case 'unchained':

@@ -93,8 +93,9 @@ export class LogVerifier {
       if (run.lastPart === partId) return;
       const [verification, another] = run.verifications.values();
       if (another) throw badRequest('device is required: several audit devices write to files');
-      const key = this.#deps.audit.chainKey().reveal();
-      verification?.add(await this.#deps.fileReads.run(checkingLines, [key, part], client).finally(() => wipe(key)));
+      const keys = this.#deps.audit.chainKeys();
+      const checked = this.#deps.fileReads.run(checkingLines, [keys, part], client);
+      verification?.add(await checked.finally(() => keys.forEach(({ key }) => wipe(key))));
       run.lastPart = partId;
     });
   }

@@ -172,7 +172,7 @@ async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined
     change: 'rotated',
     impact: 'access',
     details: { retired_versions: retired },
-    remedy: 'If the key was rotated or retired to invalidate batch tokens, do that again.',
+    remedy: 'If the key was rotated or retired to invalidate batch tokens, or with the derivation key, do that again.',
   };
 }
 

@@ -24,7 +24,8 @@ const CHANGED = 'the object has changed since it was read, so nothing was writte
  * and not the stored record, so that it reveals nothing of a field that reads omit, such as a password.
  */
 async function etagOf({ services, route, request }: ServingRun, response: Response | undefined): Promise<string> {
-  const hmac = usingThenWipe(services.barrier.derive('etag', KEY_BYTES).reveal(), (key) => createHmac('sha256', key));
+  const secret = services.barrier.derive('etag', KEY_BYTES, services.barrier.derivationVersion());
+  const hmac = usingThenWipe(secret.reveal(), (key) => createHmac('sha256', key));
   const place = [request.namespace.id, route.mount.entry.uuid, route.relativePath];
   const content = jsonChunks([...place, response?.status ?? 200, response?.data ?? null], '');
   await forEachSharing(content, (chunk) => void hmac.update(chunk));

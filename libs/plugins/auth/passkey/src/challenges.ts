@@ -15,12 +15,14 @@ const GOOD_MS = 10 * 60_000;
  * that this mount made it: strangers begin logins, and nothing is kept of these.
  */
 export class Challenges {
-  readonly #mount: Pick<MountContext, 'clock' | 'random'>;
-  readonly #key: KeyObject;
+  readonly #mount: Pick<MountContext, 'clock' | 'random' | 'derive' | 'derivationVersion'>;
 
-  constructor(mount: Pick<MountContext, 'clock' | 'random' | 'derive'>) {
+  constructor(mount: Pick<MountContext, 'clock' | 'random' | 'derive' | 'derivationVersion'>) {
     this.#mount = mount;
-    this.#key = secretKeyOf(mount.derive('passkey-challenges', 32));
+  }
+
+  get #key(): KeyObject {
+    return secretKeyOf(this.#mount.derive('passkey-challenges', 32, this.#mount.derivationVersion?.()));
   }
 
   /** @param purpose what alone it can be used for */

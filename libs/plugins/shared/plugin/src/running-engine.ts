@@ -119,6 +119,7 @@ export class RunningEngine {
         list: (prefix, page) => store.list(prefix, page),
         keys: (range) => store.keys(range),
         derive: (purpose, length) => new Secret(new Uint8Array(hkdfSync('sha256', key, '', purpose, length))),
+        derivationVersion: () => 1,
       },
       transactor: this.#transactor,
       offLoop: IN_THIS_THREAD,

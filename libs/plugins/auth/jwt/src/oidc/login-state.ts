@@ -39,11 +39,13 @@ const TAG_BYTES = 16;
  */
 export class LoginStates {
   readonly #mount: MountContext;
-  readonly #key: KeyObject;
 
   constructor(mount: MountContext) {
     this.#mount = mount;
-    this.#key = secretKeyOf(mount.derive('oidc-state', 32));
+  }
+
+  get #key(): KeyObject {
+    return secretKeyOf(this.#mount.derive('oidc-state', 32, this.#mount.derivationVersion?.()));
   }
 
   /** @returns the login, and its state for the provider */

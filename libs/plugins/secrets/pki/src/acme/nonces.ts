@@ -26,7 +26,6 @@ const PROOF_BYTES = 16;
  */
 export class Nonces {
   readonly #mount: MountContext;
-  readonly #key: KeyObject;
   /** With the requests that used them: a handler may run again. The older half goes when the newer one is full. */
   #used = new Map<string, string>();
   #usedBefore = new Map<string, string>();
@@ -37,7 +36,10 @@ export class Nonces {
 
   constructor(mount: MountContext) {
     this.#mount = mount;
-    this.#key = secretKeyOf(mount.derive('acme-nonce', 32));
+  }
+
+  get #key(): KeyObject {
+    return secretKeyOf(this.#mount.derive('acme-nonce', 32, this.#mount.derivationVersion?.()));
   }
 
   /** @param epoch as it is stored */
