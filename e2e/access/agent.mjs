@@ -4,8 +4,9 @@ import { read } from './client.mjs';
 
 const ISSUER = 'https://id.example.com';
 const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+export const PUBLIC_KEY = publicKey.export({ type: 'spki', format: 'pem' });
 
-function signed(claims) {
+export function signed(claims) {
   const parts = [{ alg: 'ES256', kid: 'k' }, claims].map((part) =>
     Buffer.from(JSON.stringify(part)).toString('base64url'),
   );
@@ -21,7 +22,7 @@ function signed(claims) {
  */
 export async function registerAgent(root, namespace) {
   const profile = `${namespace}sys/config/oauth-resource-server/idp`;
-  const keys = [{ key_id: 'k', pem: publicKey.export({ type: 'spki', format: 'pem' }) }];
+  const keys = [{ key_id: 'k', pem: PUBLIC_KEY }];
   await root.write(profile, { issuer_id: ISSUER, use_jwks: false, public_keys: keys, no_default_policy: true });
   const dataAt = async (path) => (await root.must(read(path))).data;
   const namespaceId = namespace ? (await dataAt(namespace.replace(/(\w+)\/$/, 'sys/namespaces/$1'))).id : 'root';

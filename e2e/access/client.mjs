@@ -6,7 +6,7 @@ import { isList } from './model/rules.mjs';
 /**
  * @import {Request} from './model/rules.mjs'
  * @typedef {{status: number, headers: object, bytes: Buffer, text: string, body: any}} Response
- * @typedef {Request & {headers?: object, upload?: Buffer, isEndless?: boolean}} HttpRequest
+ * @typedef {Request & {headers?: object, upload?: Buffer, isEndless?: boolean, from?: string}} HttpRequest
  */
 
 const agent = new Agent({ keepAlive: true, timeout: 4000 });
@@ -35,6 +35,7 @@ export class Client {
     const sent = httpRequest(`${this.url}${prefix}${path}${query.size > 0 ? `?${query}` : ''}`, {
       agent,
       method,
+      localAddress: request.from,
       headers: {
         'x-coffer-approval': 'check',
         ...(this.token && { 'x-vault-token': this.token }),

@@ -86,7 +86,9 @@ export function drawRule(random, path, operation, kind) {
   return { ...RESTRICTIONS[second](random), ...rule };
 }
 
-const CIDRS = { inside: ['127.0.0.0/8'], outside: ['192.0.2.0/24'] };
+/** A loopback address that requests have only if they ask for it. */
+export const SECOND_ADDRESS = '127.0.0.2';
+const CIDRS = { inside: ['127.0.0.0/8'], second: [`${SECOND_ADDRESS}/32`], outside: ['192.0.2.0/24'] };
 const json = JSON.stringify;
 const block = (map) => map && `{ ${Object.entries(map).map(([name, list]) => `"${name}" = ${json(list)}`)} }`;
 

@@ -390,6 +390,7 @@ tasks:
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
   in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
+  in-process/access/review: { tier: core, seconds: 35, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
