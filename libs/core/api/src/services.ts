@@ -185,7 +185,7 @@ export interface Wrapping {
    * @returns undefined for a token that stands for a request
    */
   responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined>;
-  /** Who obtained a wrapping token. */
+  /** The request and the client that obtained a wrapping token. */
   originOf(reader: Pick<Transaction, 'getParsed'>, saltedId: string): Promise<WrappingOrigin | undefined>;
   /** Keeps a request until others have approved it. Who unwraps the token then has it done. */
   hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo>;

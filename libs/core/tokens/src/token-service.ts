@@ -77,7 +77,7 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly derivationVersion: () => number;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases &
-    LeasesByToken;
+    Pick<LeasesByToken, 'ofToken'>;
   readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'linkedIds' | 'policiesOf'>;
