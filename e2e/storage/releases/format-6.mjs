@@ -101,7 +101,9 @@ const sync = {
   async check(cluster, { copy, destination }) {
     assert.partialDeepStrictEqual((await cluster.must('GET', DESTINATION)).data, destination);
     const { data } = await cluster.must('GET', `${DESTINATION}/associations`);
-    assert.partialDeepStrictEqual(Object.values(data.associated_secrets), [{ secret_name: 'a', external_name: copy }]);
+    assert.partialDeepStrictEqual(Object.values(data.associated_secrets), [
+      { secret_name: 'a', external_name: copy, owner: destination.owner ? {} : null },
+    ]);
   },
 };
 

@@ -4,7 +4,7 @@ import type { Access } from './authorization.ts';
 import type { CoreRequestContext } from './core-context.ts';
 import type { PolicyHolder, TokenEntry } from './tokens.ts';
 
-/** Who set up something that goes on sending without a token. Responses have only `shownOwner`. */
+/** The client that set up something that goes on sending without a token. Responses have only `shownOwner`. */
 export interface Owner extends PolicyHolder {
   readonly name: string;
   readonly sinceMs: number;

@@ -64,7 +64,7 @@ export interface Destination {
   /** Begins the owner tag of its copies. The same again if the destination is deleted and created again. */
   readonly owner: string;
   readonly settings: Settings;
-  /** Who chose the account. Read it with `configuredBy`. */
+  /** The client that chose the account. Read it with `configuredBy`. */
   readonly configured?: { readonly by: Owner | undefined; readonly revision: string };
   /** Keys that `custom_tags` had before. */
   readonly removedTags: readonly string[];

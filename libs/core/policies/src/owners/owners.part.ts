@@ -4,7 +4,7 @@ import { ownerOf } from './owner-of.ts';
 import { OwnerRights } from './owner-rights.ts';
 import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
 
-/** Who set up sync and webhooks, and whether they still may. */
+/** Records the owners of sync and webhooks, and checks that they still have the right. */
 export const owners = definePart({
   name: 'owners',
   needs: ['authorizer', 'identity', 'mounts', 'router', 'tokens'],
