@@ -31,6 +31,8 @@ export function saysEnough({ path, expected, actual }) {
   return phrasesIn(expected).every((phrase) => phrasesIn(actual).includes(phrase));
 }
 
-/** Whether the difference is only that Coffer warns of policies that do not exist, which Vault accepts silently. */
-export const warnsOfUnknownPolicies = ({ path, expected }, body) =>
-  path === 'warnings' && !expected && body.warnings?.every((text) => /^policy ".*" does not exist, so/.test(text));
+const OWN_WARNING = /^(policy ".*" does not exist, so|disabling an entity does not end)/;
+
+/** Whether the difference is only that Coffer warns of something that Vault accepts silently. */
+export const isOwnWarning = ({ path, expected }, body) =>
+  path === 'warnings' && !expected && body.warnings?.every((text) => OWN_WARNING.test(text));
