@@ -301,6 +301,10 @@ tasks:
   specs/access-review: { tier: core, seconds: 15, specs: [apps/server/src/access/access-review.spec.ts] }
   specs/corrupt-records: { tier: rotating, seconds: 12, specs: [apps/server/src/corrupt-records.spec.ts] }
   specs/owners: { tier: core, seconds: 12, specs: [apps/server/src/sync/owners.spec.ts] }
+  specs/logins:
+    tier: core
+    seconds: 15
+    specs: [apps/server/src/client-names.spec.ts, apps/server/src/login-warnings.spec.ts]
   specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
@@ -463,6 +467,7 @@ tasks:
   auth/consent-page: { tier: rotating, seconds: 23, needs: [chromium, netns, oathtool] }
   auth/kerberos-login: { tier: rotating, seconds: 9, needs: [curl, kerberos, slapd] }
   auth/kubernetes-login: { tier: rotating, seconds: 35, needs: [kubernetes] }
+  auth/login-warnings: { tier: core, seconds: 12 }
   auth/openid-client: { tier: rotating, seconds: 10 }
   auth/openid-recipes: { tier: rotating, seconds: 11, needs: [curl] }
   auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }

@@ -80,3 +80,11 @@ it('searches a child namespace only for a caller who may review it', async () =>
   expect(client).toMatchObject({ name: 'team/userpass/ann', namespace: { path: 'team/' }, entityId: undefined });
   await expect(find(`team/${ann}`)).rejects.toThrow('no user, role');
 });
+
+it('finds the entity of an LDAP user whose alias is a DN', async () => {
+  await done('sys/auth/ldap', { type: 'ldap' });
+  await done('auth/ldap/users/joe');
+  const { id } = await done('identity/entity', { name: 'Joe Doe' });
+  await alias('ldap', 'cn=joe', id);
+  expect(await find('ldap/Joe')).toMatchObject({ name: 'ldap/joe', entityId: id });
+});

@@ -234,6 +234,8 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  */
 // `keyPrefixes` takes two clusters: e2e/replication/waits.test.mjs probes it.
 // So does `lostWrites`: e2e/replication/lost-writes.test.mjs.
+// `loginGrants` takes users and their tokens: login-warnings.spec.ts probes it.
+// `clientNameKey` takes a deleted role: client-names.spec.ts probes it.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
 // `warningsKeepStatus` takes two types: warnings.spec.ts probes it.
@@ -243,6 +245,8 @@ const TYPE_PROBES: Readonly<
   Record<
     Exclude<
       keyof EngineType,
+      | 'loginGrants'
+      | 'clientNameKey'
       | 'loginRole'
       | 'expiringIssuers'
       | 'keyPrefixes'

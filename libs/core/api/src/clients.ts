@@ -1,6 +1,7 @@
-import type { LoginGrant, NamespaceRef } from '@coffer/sdk';
-import type { MountEntry } from './mount-table.ts';
+import type { JsonObject, LoginGrant, NamespaceRef } from '@coffer/sdk';
+import type { MountEntry, Route } from './mount-table.ts';
 import type { Principal } from './authorization.ts';
+import type { DependentsCaller } from './dependents.ts';
 
 export interface MountGrant {
   readonly mount: MountEntry;
@@ -39,4 +40,10 @@ export interface Clients {
    * @throws RequestError `bad-request` if nothing has the name, or with the candidates if several clients have it
    */
   find(caller: Principal, namespace: NamespaceRef, name: string): Promise<NamedClient>;
+  /**
+   * Call it before a request that may change a user or role. Neither it nor its result rejects.
+   *
+   * @returns what gives the warnings once the change is committed
+   */
+  watch(caller: DependentsCaller, route: Route, values: JsonObject): Promise<() => Promise<readonly string[]>>;
 }

@@ -1,9 +1,16 @@
 /* What depends on the target of a destructive operation. Operations declare targets, and parts name dependents. */
 import { schema } from '@coffer/sdk';
-import type { Infer, NamespaceRef, Removal, Request } from '@coffer/sdk';
+import type { Infer, LoginGrant, NamespaceRef, Removal, Request } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import type { CoreRequestContext } from './core-context.ts';
 import type { LiveMount, MountEntry, Route } from './mount-table.ts';
+
+/** A user or role of an auth method, as it was before the operation. */
+export interface WithdrawnGrant {
+  readonly grant: LoginGrant;
+  /** Undefined if it is deleted. */
+  readonly lostPolicies?: readonly string[] | undefined;
+}
 
 /** What an operation deletes, moves or replaces. */
 export type RemovalTarget = { readonly namespace: NamespaceRef } & (
@@ -13,7 +20,12 @@ export type RemovalTarget = { readonly namespace: NamespaceRef } & (
   | { readonly kind: 'group'; readonly name: string; readonly id?: string }
   | { readonly kind: 'mount'; readonly entry: MountEntry; readonly movesTo?: NamespaceRef }
   /** `path` is that of the request, within the namespace. */
-  | ({ readonly kind: 'objects'; readonly mount: LiveMount; readonly path?: string } & Removal)
+  | ({
+      readonly kind: 'objects';
+      readonly mount: LiveMount;
+      readonly path?: string;
+      readonly withdrawn?: WithdrawnGrant;
+    } & Removal)
   /** Those of a sync destination, or only that of one secret. */
   | {
       readonly kind: 'associations';
@@ -58,13 +70,17 @@ export type DependentsReport = Infer<typeof DEPENDENTS_REPORT>;
 export interface Consequence extends Pick<Infer<typeof DEPENDENTS>, 'type' | 'effect'> {
   /** Begins the message: `revokes leases`. Callers who may not see the dependents get it too. */
   readonly text: string;
+  /** Ends the message, for the same callers. */
+  readonly remedy?: string | undefined;
 }
 
 export interface Dependent {
   readonly consequence: Consequence;
   readonly name: string;
-  /** How many the name stands for. Default: 1. */
+  /** How many the name stands for. Default: 1. With 0, they cannot be counted, and the name is ignored. */
   readonly count?: number;
+  /** Why there may be more. */
+  readonly unknown?: string | undefined;
   /** Whether the route that lists it would show it to the caller. */
   readonly isVisible: boolean;
 }

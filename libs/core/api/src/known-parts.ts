@@ -6,7 +6,7 @@ import type { Clients } from './clients.ts';
 import type { Dependents } from './dependents.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
-import type { BatchTokenLeases, LeaseManager, LeasesByToken, SessionTermination } from './leases.ts';
+import type { BatchTokenLeases, LeaseManager, LeasesByToken, SessionTermination, TokensByPath } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { OwnedObjects, Owners } from './owners.ts';
@@ -39,7 +39,7 @@ export interface KnownParts {
   readonly policies: PolicyStore;
   readonly quotas: Quotas;
   readonly mounts: Mounts;
-  readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases & SessionTermination;
+  readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases & TokensByPath & SessionTermination;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
   readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer & TokenRoles;

@@ -80,6 +80,12 @@ export interface SessionTermination {
   markBatchLeasesOfEntity(entityId: string): Promise<void>;
 }
 
+/** Finds service tokens by the path that issued them. */
+export interface TokensByPath {
+  /** Their salted IDs, in one read of keys. @param prefix ends with `/` */
+  tokensBelow(namespace: NamespaceRef, prefix: string, limit: number): Promise<readonly string[]>;
+}
+
 /** Finds the leases of secrets by the token whose end revokes them. */
 export interface LeasesByToken {
   ofToken(saltedTokenId: string): AsyncIterable<LeaseEntry>;

@@ -18,6 +18,7 @@ import {
   BATCH_OWNER_KEYS,
   DUE_INDEX,
   dueKey,
+  endOf,
   failingOf,
   idKey,
   irrevocableOf,
@@ -415,6 +416,12 @@ export class LeaseService implements LeaseManager {
         const lease = await backend.getParsed(idKey(namespaceId, id), parseLease);
         if (lease) yield lease;
       }
+  }
+
+  async tokensBelow(namespace: NamespaceRef, prefix: string, limit: number): Promise<readonly string[]> {
+    const from = leasesOf(namespace.id) + prefix;
+    const keys = await this.#deps.backend.keys({ from, to: endOf(from), limit });
+    return keys.map((key) => key.slice(key.lastIndexOf('/h') + 2));
   }
 
   /** Leases that could not be revoked in many attempts. @param isDeep also those of namespaces below */

@@ -4,6 +4,7 @@ import type {
   AuditBroker,
   Authorizer,
   ClusterPauses,
+  Clients,
   Dependents,
   Identity,
   LeaseManager,
@@ -40,6 +41,7 @@ export interface CoreServices {
   readonly activity: Pick<Activity, 'used'>;
   readonly policies: PolicyStore;
   readonly leases: LeaseManager;
+  readonly clients: Pick<Clients, 'watch'>;
   readonly dependents: Dependents;
   readonly identity: Identity;
   readonly wrapping: Wrapping;

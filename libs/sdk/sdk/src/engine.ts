@@ -284,6 +284,8 @@ export interface EngineType<E = unknown> {
    * @param path of a request within the mount: only the grant that it writes or deletes, if any
    */
   loginGrants?(engine: E, view: ReadableView, path?: string): AsyncIterable<LoginGrant>;
+  /** Auth methods whose aliases are not named as operators know a client: the alias metadata that has that name. */
+  readonly clientNameKey?: string;
   /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
   loginAlias?(
     engine: E,

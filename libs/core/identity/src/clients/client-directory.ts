@@ -7,8 +7,12 @@ import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
 import { clientsNamed } from './client-names.ts';
+import { watchGrant } from './grant-warnings.ts';
 
-export type ClientsDeps = PartDeps<never, 'mounts' | 'namespaces' | 'router'>;
+export type ClientsDeps = PartDeps<
+  never,
+  'dependents' | 'leases' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens'
+>;
 
 const maySearch = (principal: Principal, namespace: NamespaceRef): boolean =>
   mayRequest({ principal }, { namespace, path: 'sys/access/of', operation: 'read', sudo: true }) ||
@@ -44,6 +48,10 @@ export class ClientDirectory implements Clients {
         }
     }
     return { grants, unknown };
+  }
+
+  watch(...request: Parameters<Clients['watch']>): ReturnType<Clients['watch']> {
+    return watchGrant(this.deps, ...request);
   }
 
   async find(caller: Principal, namespace: NamespaceRef, name: string): Promise<NamedClient> {

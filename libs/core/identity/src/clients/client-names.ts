@@ -8,7 +8,6 @@ import type {
   Router,
 } from '@coffer/core-api';
 import { isRoleAlias } from '@coffer/core-authorizer';
-import { hasSecretAliasNames } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
 import { entitiesByAlias, entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
@@ -49,8 +48,8 @@ function hasName({ router }: Deps, mount: LiveMount, grant: LoginGrant, name: st
 }
 
 /** An AppRole's alias is named by its role ID, and an LDAP user's often by a DN. Their logins record the usual name. */
-async function ownersByMetadata({ barrier }: Deps, { entry }: LiveMount, name: string): Promise<StoredEntity[]> {
-  const key = hasSecretAliasNames(entry.accessor) ? 'role_name' : entry.type === 'ldap' && 'name';
+async function ownersByMetadata({ barrier }: Deps, { entry, type }: LiveMount, name: string): Promise<StoredEntity[]> {
+  const key = type.clientNameKey;
   if (!key || name === '') return [];
   const ids = await entityAliases.someOfMount(barrier, entry.namespace.id, entry.accessor, ALIASES_MAX);
   const isNamed = ({ mountAccessor, metadata }: StoredAlias): boolean =>

@@ -16,19 +16,21 @@ export class DependentGroup {
   }
 
   add({ name, count = 1, isVisible }: Dependent): void {
+    if (count === 0) return;
     if (isVisible) this.#counts.set(name, (this.#counts.get(name) ?? 0) + count);
     else this.#hasHidden = true;
   }
 
   describe(): DependentsReport['dependents'][number] {
-    const { type, effect, text } = this.#consequence;
+    const { type, effect, text, remedy } = this.#consequence;
     const names = [...this.#counts.keys()].sort();
     const count = [...this.#counts.values()].reduce((sum, each) => sum + each, 0);
     const rest = this.#hasHidden ? ', and others that your policies do not let you list' : '';
-    const message =
+    const summary =
       count === 0
-        ? `This request ${text}. Your policies do not let you list them.`
+        ? `This request ${text}.${this.#hasHidden ? ' Your policies do not let you list them.' : ''}`
         : `This request ${text} (${String(count)}): ${listed(names)}${rest}.`;
+    const message = remedy ? `${summary} ${remedy}` : summary;
     return { type, effect, count, names: names.slice(0, NAMES_MAX), hidden: this.#hasHidden, message };
   }
 }

@@ -8,9 +8,9 @@ import type {
   Route,
 } from '@coffer/core-api';
 import type { PartDeps } from '@coffer/core-define-part';
-import { ReadOnlyMountView } from '@coffer/core-records';
+import { ReadOnlyMountView, grantAt } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
-import { RequestError, coerceFields } from '@coffer/sdk';
+import { RequestError, coerceFields, foldName } from '@coffer/sdk';
 import type { NamespaceRef, Removal, Request } from '@coffer/sdk';
 import { DependentGroup } from './dependent-group.ts';
 
@@ -51,6 +51,7 @@ export class DependentsService implements Dependents {
             const group = groups.get(dependent.consequence) ?? new DependentGroup(dependent.consequence);
             groups.set(dependent.consequence, group);
             group.add({ ...dependent, isVisible: isOpen && dependent.isVisible });
+            if (dependent.unknown) unknown ||= `${MAY_BE_MORE}: ${dependent.unknown}.`;
             found += dependent.count ?? 1;
             await loopShare();
           }
@@ -81,16 +82,20 @@ export class DependentsService implements Dependents {
 
   /** @returns undefined if the route does not declare them @throws RequestError for invalid fields */
   async targetsOf(
-    { mount, path, captures, relativePath }: Route,
+    route: Route,
     request: Pick<Request, 'namespace' | 'operation' | 'data'>,
     isPreview: boolean,
   ): Promise<readonly RemovalTarget[] | undefined> {
+    const { mount, path, captures, relativePath } = route;
     const [{ namespace, operation, data }, { barrier, clock, isLegacy }] = [request, this.deps];
     if (!path || !['update', 'patch', 'delete'].includes(operation)) return undefined;
     const { values } = coerceFields(path.fields, captures, data, true, isLegacy);
     const own = { kind: 'objects', namespace, mount, path: mount.prefix + relativePath } as const;
     const removes = path.operations[operation]?.removes;
     if (!removes) {
+      const grant = operation === 'delete' ? await grantAt(barrier, route, values) : undefined;
+      // A longer path resets one field.
+      if (grant && foldName(grant.path) === foldName(relativePath)) return [{ ...own, withdrawn: { grant } }];
       const written = path.preview?.(values, request);
       return written && [{ ...own, secrets: [written.name], values: 'replaced' }];
     }

@@ -8,7 +8,7 @@ import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
 import { completeResponse } from '../serve/complete-response.ts';
 import { HeldWrite } from '../serve/held-write.ts';
-import { removalWarnings } from '../serve/removal-warnings.ts';
+import { removalWarnings, watchGrant } from '../serve/removal-warnings.ts';
 import { watchLimits } from '../serve/omitted-limits.ts';
 import { contextFor } from '../serve/request-context.ts';
 import { noteKept } from './home.ts';
@@ -35,12 +35,15 @@ export async function serve(run: ServingRun): Promise<Answered> {
   try {
     if (mount.entry.external) await idempotency.beforePluginCall(run);
     if (run.declared.removes) run.removalWarnings = await removalWarnings(run);
+    const watching = watchGrant(run);
+    const grantWarnings = watching && (await watching);
     const { outcome, hasWritten } = await commit(run, visit);
     run.isCommitted = true;
     reauthorization.afterCommit();
     if (leadership.isPending) await leadership.afterCommit(hasWritten);
     const work = outcome.response?.afterCommit;
-    return work ? await afterCommit(run, outcome, work) : outcome;
+    const answered = work ? await afterCommit(run, outcome, work) : outcome;
+    return grantWarnings ? { ...answered, warnings: [...answered.warnings, ...(await grantWarnings())] } : answered;
   } finally {
     reauthorization.end();
     visit.leave();

@@ -1,4 +1,4 @@
-import { definePath, foldName, lostAccessRecord, returns } from '@coffer/sdk';
+import { definePath, foldName, lostAccessRecord, returns, storedGrants } from '@coffer/sdk';
 import type { EngineType, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import { createPaths } from './create.path.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -7,6 +7,7 @@ import { lookupPaths } from './lookup.path.ts';
 import { renewPaths } from './renew.path.ts';
 import { revokeBatchPath } from './revoke-batch.path.ts';
 import { revokePaths } from './revoke.path.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
@@ -65,5 +66,12 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
     ],
     create: () => null,
     aliasName: foldName,
+    // Only for the warnings of a change. Nobody logs in with a token role, so without a path none is listed.
+    loginGrants: (_, view, path = '') =>
+      storedGrants(view, path, { type: 'role', records: roles, folder: 'roles/' }, (role, name) => ({
+        parameters: role.parameters,
+        policies: role.allowedPolicies,
+        loginPath: `create/${name}`,
+      })),
   };
 }

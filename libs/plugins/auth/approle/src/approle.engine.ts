@@ -1,13 +1,5 @@
 import { RequestError, requireSameBounds, storedGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginGrant,
-  LoginRenewal,
-  LoginToRenew,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
@@ -27,6 +19,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
   };
   readonly lostWrites = lostWrites;
   readonly renewsLocally = true;
+  readonly clientNameKey = 'role_name';
   readonly warningsKeepStatus = true;
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];
 
@@ -48,17 +41,17 @@ export class AppRoleMethod implements EngineType<AppRole> {
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
     if (!role) throw new RequestError('bad-request', 'the role that issued the token no longer exists');
     requireSameBounds(auth, boundsOf(role));
-    return { parameters: role.parameters };
+    return { parameters: role.parameters, ...(role.renewalChecksPolicies && { policies: role.parameters.policies }) };
   }
 
-  loginGrants(_: AppRole, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  readonly loginGrants: Required<EngineType<AppRole>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: roles, folder: 'role/' } as const;
     return storedGrants(view, path?.split('/', 2).join('/'), source, ({ name, roleId, parameters }) => {
       const metadata = { role_name: name };
       const alias = { name: roleId, metadata };
       return { parameters, alias, aliasMetadata: metadata, internal: metadata, hasCredentials: true };
     });
-  }
+  };
 
   /** Whether there is such a role or not: who tries ids is locked out alike. */
   loginAlias(_: AppRole, data: Readonly<Record<string, unknown>>): string | undefined {

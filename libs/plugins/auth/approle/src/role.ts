@@ -12,6 +12,8 @@ export interface Role {
   /** 0: without limit. */
   readonly secretIdNumUses: number;
   readonly secretIdTtlSeconds: number;
+  /** A token is not renewed once the role's policies differ from its own. Since data format 7. */
+  readonly renewalChecksPolicies?: true | undefined;
   readonly parameters: TokenParameters;
   /** See `deprecatedFields`. */
   readonly older?: readonly string[];

@@ -39,6 +39,10 @@ const roleFields = {
   }),
   secret_id_num_uses: field.int('Number of times that a secret ID may be used; 0 means unlimited.'),
   secret_id_ttl: field.duration('TTL of secret IDs; 0 means that they never expire.'),
+  check_policies_on_renewal: field.bool(
+    'Reject the renewal of a token whose policies differ from those of the role. Defaults to false.',
+    { sinceFormat: 7 },
+  ),
   policies: field.commaStrings('Deprecated: use token_policies.', {
     deprecated: true,
     newerName: 'token_policies',
@@ -102,6 +106,7 @@ function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefin
     secretIdBoundCidrs: cidrs === undefined ? base.secretIdBoundCidrs : checkCidrs(cidrs),
     secretIdNumUses: fields.secret_id_num_uses ?? base.secretIdNumUses,
     secretIdTtlSeconds: fields.secret_id_ttl ?? base.secretIdTtlSeconds,
+    renewalChecksPolicies: (fields.check_policies_on_renewal ?? base.renewalChecksPolicies) || undefined,
     parameters: applyTokenFields(
       {
         ...fields,
@@ -124,6 +129,7 @@ const describe = (role: Role) => ({
   secret_id_bound_cidrs: role.secretIdBoundCidrs,
   secret_id_num_uses: role.secretIdNumUses,
   secret_id_ttl: role.secretIdTtlSeconds,
+  ...(role.renewalChecksPolicies && { check_policies_on_renewal: true }),
   ...describeTokenParameters(role.parameters),
   ...describeOlder(role.parameters, NEWER, role.older),
 });

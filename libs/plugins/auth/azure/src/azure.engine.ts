@@ -1,15 +1,7 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
 import { badRequest, lostAccessRecord, requireSameBounds, roleGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginGrant,
-  LoginRenewal,
-  LoginToRenew,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
 import { AzureMount } from './azure-mount.ts';
@@ -71,7 +63,6 @@ export class AzureMethod implements EngineType<AzureMount> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  loginGrants(_: AzureMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return roleGrants(view, path, roles);
-  }
+  readonly loginGrants: Required<EngineType<AzureMount>>['loginGrants'] = (_, view, path) =>
+    roleGrants(view, path, roles);
 }

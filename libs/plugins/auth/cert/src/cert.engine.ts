@@ -1,13 +1,5 @@
 import { lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginGrant,
-  LoginRenewal,
-  LoginToRenew,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
@@ -71,9 +63,9 @@ export class CertMethod implements EngineType<CertLogins> {
     return path === 'login' && typeof name === 'string' && (await entries.has(view, name)) ? name : undefined;
   }
 
-  loginGrants(_: CertLogins, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  readonly loginGrants: Required<EngineType<CertLogins>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: entries, folder: 'certs/' } as const;
     const unknown = 'the holders of the certificates that this role trusts are unknown';
     return storedGrants(view, path, source, ({ parameters }, name) => ({ parameters, internal: { name }, unknown }));
-  }
+  };
 }

@@ -2,7 +2,6 @@ import { RequestError, lostAccessRecord, requireSameBounds, roleGrants } from '@
 import type {
   EngineType,
   ImportedLogin,
-  LoginGrant,
   LoginRenewal,
   LoginToRenew,
   MountContext,
@@ -81,12 +80,11 @@ export class JwtMethod implements EngineType<JwtMount> {
     return name && (await roles.has(view, name)) ? name : undefined;
   }
 
-  loginGrants(_: JwtMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return roleGrants(view, path, roles, ({ templatesPolicies }, role) => ({
+  readonly loginGrants: Required<EngineType<JwtMount>>['loginGrants'] = (_, view, path) =>
+    roleGrants(view, path, roles, ({ templatesPolicies }, role) => ({
       aliasMetadata: { role },
       ...(templatesPolicies && {
         unknown: 'claims decide who can log in with this role, and fill in its policy names',
       }),
     }));
-  }
 }

@@ -1,13 +1,5 @@
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginAuth,
-  LoginGrant,
-  LoginRenewal,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
 import type { Environment } from '@coffer/kubernetes-api';
@@ -55,7 +47,6 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  loginGrants(_: Kubernetes, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return roleGrants(view, path, roles);
-  }
+  readonly loginGrants: Required<EngineType<Kubernetes>>['loginGrants'] = (_, view, path) =>
+    roleGrants(view, path, roles);
 }

@@ -32,6 +32,7 @@ export class LdapMethod implements EngineType<Ldap> {
   };
   readonly lostWrites = lostWrites;
   readonly loginGrants = loginGrants;
+  readonly clientNameKey = 'name';
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];

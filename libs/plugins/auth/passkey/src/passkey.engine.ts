@@ -1,13 +1,5 @@
 import { badRequest, foldName, lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginAuth,
-  LoginGrant,
-  LoginRenewal,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { enrolmentPath } from './enrolment.path.ts';
@@ -66,11 +58,10 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     return foldName(name);
   }
 
-  loginGrants(_: PasskeyMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return storedGrants(view, path, { type: 'user', records: users, folder: 'users/' }, ({ parameters }, name) => ({
+  readonly loginGrants: Required<EngineType<PasskeyMount>>['loginGrants'] = (_, view, path) =>
+    storedGrants(view, path, { type: 'user', records: users, folder: 'users/' }, ({ parameters }, name) => ({
       parameters,
       alias: { name },
       hasCredentials: true,
     }));
-  }
 }

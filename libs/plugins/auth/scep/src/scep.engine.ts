@@ -1,5 +1,5 @@
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { EngineType, JsonObject, LoginGrant, MountContext, ReadableView } from '@coffer/sdk';
+import type { EngineType, JsonObject, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
@@ -23,12 +23,11 @@ export class ScepMethod implements EngineType<MountContext> {
     return typeof name === 'string' && name !== '' && (await roles.has(view, name)) ? name : undefined;
   }
 
-  loginGrants(_: MountContext, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return roleGrants(view, path, roles, ({ parameters }, name) => ({
+  readonly loginGrants: Required<EngineType<MountContext>>['loginGrants'] = (_, view, path) =>
+    roleGrants(view, path, roles, ({ parameters }, name) => ({
       parameters: { ...parameters, type: 'batch' },
       alias: { name },
       internal: undefined,
       hasCredentials: true,
     }));
-  }
 }

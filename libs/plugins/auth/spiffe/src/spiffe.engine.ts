@@ -1,14 +1,6 @@
 import type { SpiffeId } from '@coffer/jwt-keys';
 import { badRequest, lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginAuth,
-  LoginGrant,
-  LoginRenewal,
-  MountContext,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configOf } from './config.ts';
@@ -66,7 +58,6 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  loginGrants(_: SpiffeMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
-    return roleGrants(view, path, roles, (role, name) => ({ aliasMetadata: { ...role.aliasMetadata, role: name } }));
-  }
+  readonly loginGrants: Required<EngineType<SpiffeMount>>['loginGrants'] = (_, view, path) =>
+    roleGrants(view, path, roles, (role, name) => ({ aliasMetadata: { ...role.aliasMetadata, role: name } }));
 }

@@ -1,14 +1,5 @@
 import { lostAccessRecord, lostVersions, storedGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginGrant,
-  LoginRenewal,
-  LoginToRenew,
-  LostObject,
-  LostRecord,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
@@ -50,7 +41,7 @@ export class UserpassMethod implements EngineType<null> {
     return user && { parameters: user.parameters, policies: user.parameters.policies };
   }
 
-  loginGrants(_: null, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+  readonly loginGrants: Required<EngineType<null>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'user', records: users, folder: 'users/' } as const;
     return storedGrants(view, path?.split('/', 2).join('/'), source, ({ parameters }, name) => ({
       parameters,
@@ -58,7 +49,7 @@ export class UserpassMethod implements EngineType<null> {
       loginPath: `login/${name}`,
       hasCredentials: true,
     }));
-  }
+  };
 
   aliasName(name: string): string {
     return userKey(name);
