@@ -8,7 +8,7 @@ import type { PathRule } from '../rule.ts';
 import { TRACE } from '../trial/trace.ts';
 import type { TracedAccess, TracedDecision } from '../trial/trace.ts';
 import type { Client } from './client.ts';
-import type { ReviewedCapability } from './review-schema.ts';
+import type { ReviewedCapability, RowGrant } from './review-schema.ts';
 import { ruleConditions } from './row-conditions.ts';
 import type { Condition } from './row-conditions.ts';
 import type { Simulation } from './simulation.ts';
@@ -23,12 +23,17 @@ export interface Granted {
   readonly conditions: readonly Condition[];
 }
 
+/** What gives a client a policy. */
+export type Source = Pick<RowGrant, 'source' | 'group' | 'via'>;
+
 const NO_ROUTES: Principal['router'] = { route: () => undefined };
 
 /** Asks the access decision what one client could do, from any address and with any parameters. */
 export class ClientAccess {
   readonly client: Client;
   readonly principal: Principal;
+  /** Shared by its rows. */
+  readonly sources = new Map<AppliedPolicy, readonly Source[]>();
   readonly #simulation: Simulation;
   readonly #mfa: StepUpMfa;
   #policies: readonly AppliedPolicy[] | undefined;

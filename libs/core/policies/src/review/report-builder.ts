@@ -6,7 +6,7 @@ import { RequestError, policyNames } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedPolicy } from '../compiled-acl.ts';
 import { ClientAccess } from './client-access.ts';
-import type { Granted } from './client-access.ts';
+import type { Granted, Source } from './client-access.ts';
 import { identityPaths, mayShow } from './client.ts';
 import type { Client } from './client.ts';
 import type { Escalation } from './escalations.ts';
@@ -18,8 +18,6 @@ import type { Simulation, SimulationDeps } from './simulation.ts';
 import type { Target } from './targets.ts';
 
 export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'mfa' | 'mounts' | 'sync'>;
-
-type Source = Pick<RowGrant, 'source' | 'group' | 'via'>;
 
 const ROOT_GRANT: RowGrant = { source: 'token', group: '', via: [], policy: 'root', namespace: '', line: 0, rule: '*' };
 const HIDDEN = '(hidden)';
@@ -122,7 +120,9 @@ export class ReportBuilder {
     const grants = access.isRoot ? [ROOT_GRANT] : [];
     for (const [{ path, line = 0 }, policy] of rules) {
       const rule = this.showsPolicy(policy) ? { line, rule: path } : { line: 0, rule: HIDDEN };
-      for (const source of await this.#sourcesOf(access.client, policy))
+      const sources = access.sources.get(policy) ?? (await this.#sourcesOf(access.client, policy));
+      access.sources.set(policy, sources);
+      for (const source of sources)
         grants.push({ ...source, policy: policy.name, namespace: policy.namespacePath, ...rule });
     }
     const general = [...clientConditions(access.client), ...(await this.#lock(target))];

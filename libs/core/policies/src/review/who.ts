@@ -40,7 +40,7 @@ async function* clientsOf({ clients, delegations }: Inventory, filter: PolicyFil
   }
 }
 
-/** Who can use a path: the clients of its namespace and of the ancestors that the caller may review. */
+/** Finds the clients that can use a path, in its namespace and in the ancestors that the caller may review. */
 export async function who(report: ReportBuilder, path: string): Promise<WhoReport> {
   const { namespaces, barrier, mounts, router } = report.deps;
   const targets = await askedTargets(report, path);
