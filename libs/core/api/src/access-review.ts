@@ -8,6 +8,7 @@ export interface ListedGroup {
   readonly name: string;
   readonly type: 'internal' | 'external';
   readonly policies: readonly string[] | null;
+  readonly alias?: { readonly mountAccessor: string };
   readonly parentIds: readonly string[] | null;
 }
 
@@ -29,7 +30,11 @@ export interface SimulatedIdentity extends Pick<Identity, 'resolve' | 'entityOf'
     alias: Pick<EntityView['aliases'][number], 'mountAccessor' | 'name' | 'customMetadata'>,
   ): Promise<{ readonly entityId: string; readonly storedId: string }>;
   /** @returns the entity ID for the token of a new member of these groups */
-  member(namespace: NamespaceRef, groupIds: readonly string[]): string;
+  member(
+    namespace: NamespaceRef,
+    groupIds: readonly string[],
+    alias?: Record<'mountAccessor' | 'name', string>,
+  ): string;
   /** What gives an entity its policies. An inherited group comes after one of its subgroups. */
   sourcesOf(entityId: string): Promise<{
     readonly policies: readonly string[];

@@ -57,7 +57,11 @@ export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
       const entityId = add(namespace, { ...user, disabled, aliases: [...(user?.aliases ?? []), alias] });
       return { entityId, storedId: user?.id ?? '' };
     },
-    member: (namespace, groupIds) => add(namespace, { groupIds }),
+    member: (namespace, groupIds, alias) =>
+      add(namespace, {
+        groupIds,
+        aliases: alias ? [{ ...NEW_RECORD, ...alias, customMetadata: null, local: false }] : [],
+      }),
     async sourcesOf(entityId) {
       const entity = entityId && (simulated.get(entityId) ?? (await entityOfToken(reader, entityId)));
       return entity ? { ...(await membershipOf(reader, entity)), policies: entity.policies } : NO_GROUPS;

@@ -128,7 +128,12 @@ export class Inventory {
     const { identity } = this.#simulation;
     for await (const group of identity.groups(this.namespace)) {
       await loopShare();
-      const token = this.#token(identity.member(this.namespace, [group.id]), []);
+      // A member of an external group has logged in there. Without that alias, a templated deny would cover too much.
+      const mountAccessor = group.alias?.mountAccessor ?? '';
+      const entityId = identity.member(this.namespace, [group.id], group.alias && { mountAccessor, name: ANY_LOGIN });
+      const keys = Object.keys(this.#roles.get(mountAccessor)?.[0]?.grant.aliasMetadata ?? {});
+      const metadata = Object.fromEntries(keys.map((key) => [key, ANY_LOGIN]));
+      const token = withLogin(this.#token(entityId, []), mountAccessor, metadata);
       const unknown = group.type === 'external' ? 'its members are known only as of their last login' : undefined;
       this.#add({ type: 'group', name: `group/${group.name}`, token, objects: identityPaths('group', group), unknown });
     }
@@ -150,19 +155,20 @@ export class Inventory {
         if (!(await identity.resolve(token)).isDisabled)
           this.delegations.get(accessor)?.agents.push({ ...client, token: ceiling });
       }
-      const logins = entity.aliases.filter((alias) => this.#addAlias(own, alias));
+      const logins = entity.aliases.filter((alias) => this.#addAlias(this.#entityClient(entity, [alias]), alias));
       if (logins.length === 0 && !(agent && trusted.length > 0))
         this.#add({ ...own, precondition: 'only with a token: no user or role is known to log in as this entity' });
     }
   }
 
-  #entityClient(entity: EntityView): Client {
+  /** @param logins the aliases that may name it */
+  #entityClient(entity: EntityView, logins = entity.aliases): Client {
     const { id, name, aliases } = entity;
     const hasRoleId = aliases.some((alias) => isRoleAlias(alias) && name.includes(alias.name));
     const fields = { entityId: id, token: this.#token(id, []), objects: identityPaths('entity', entity), tokens: [] };
-    const [known] = /^entity_[\da-f-]+$/.test(name) ? publicAliasNames(entity) : [];
+    const [known] = /^entity_[\da-f-]+$/.test(name) ? publicAliasNames({ ...entity, aliases: logins }) : [];
     // A generated name says nothing to people.
-    const accessor = aliases.find((alias) => alias.name === known)?.mountAccessor;
+    const accessor = logins.find((alias) => alias.name === known)?.mountAccessor;
     const mount = accessor && this.#simulation.deps.router.byAccessor(accessor);
     const shown = mount && known ? mount.entry.path + known : `entity/${hasRoleId ? id : name}`;
     return { ...fields, type: 'entity', name: shown };
