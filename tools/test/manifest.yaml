@@ -304,7 +304,7 @@ tasks:
   specs/logins:
     tier: core
     seconds: 15
-    specs: [apps/server/src/client-names.spec.ts, apps/server/src/login-warnings.spec.ts]
+    specs: [apps/server/src/find-clients.spec.ts, apps/server/src/login-warnings.spec.ts]
   specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating

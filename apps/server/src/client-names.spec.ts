@@ -1,90 +1,147 @@
-import type { NamedClient } from '@coffer/core-api';
-import { Secret } from '@coffer/kernel';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { askedNode } from './asked-node.fixture.ts';
+import { TestServer } from './access/test-server.fixture.ts';
+import type { Call } from './access/test-server.fixture.ts';
 
-const { node, done, tokenWith, close } = await askedNode();
-afterAll(close);
+const headers = { 'x-coffer-details': 'true' };
+const SECRET = 'team/kv/data/a';
+const POLICY = `path "kv/*" { capabilities = ["create", "read", "update"] }
+path "auth/token/create*" { capabilities = ["update"] }`;
+const POSE = { role_name: 'shop', username: 'ann', client_name: 'ann (userpass)' };
 
-async function find(name: string, token = 'root'): Promise<NamedClient> {
-  const services = node.services();
-  const entry = await services?.tokens.lookup(new Secret(token));
-  if (!services || !entry) throw new Error('the token is not valid');
-  return services.clients.find(await services.authorizer.resolve(entry, {}), ROOT_NAMESPACE, name);
+let server: TestServer;
+let worker: string;
+let ann: string;
+
+const tokenOf = async (path: string, body: object, token = ''): Promise<string> =>
+  (await server.write(`team/auth/${path}`, body, token)).auth.client_token;
+const nameOf = async (token: string): Promise<string | undefined> =>
+  (await server.must({ path: 'team/auth/token/lookup-self', token, headers })).data.client_name;
+const namesIn = (rows: unknown): readonly string[] =>
+  [...new Set((rows as { client_name: string }[]).map((row) => row.client_name))].sort();
+
+async function appRole(name: string, type: string): Promise<string> {
+  const role = `team/auth/approle/role/${name}`;
+  await server.write(role, { role_id: `${name}-id`, token_policies: 'app', token_type: type });
+  const { data } = await server.write(`${role}/secret-id`, { metadata: JSON.stringify(POSE) });
+  return tokenOf('approle/login', { role_id: `${name}-id`, secret_id: data.secret_id });
 }
 
-const pathsOf = ({ grants }: NamedClient): string[] => grants.map(({ mount, grant }) => mount.path + grant.path);
-const user = (path: string): Promise<unknown> => done(path, { password: 'correct horse' });
-
-async function alias(mount: string, name: string, entity: unknown): Promise<void> {
-  const { accessor } = await done(`sys/auth/${mount}`, {}, 'read');
-  await done('identity/entity-alias', { name, canonical_id: entity, mount_accessor: accessor });
-}
-
-await done('sys/namespaces/team');
-for (const path of ['sys/auth/userpass', 'sys/auth/eu/staff', 'team/sys/auth/userpass'])
-  await done(path, { type: 'userpass' });
-for (const type of ['approle', 'oidc']) await done(`sys/auth/${type}`, { type });
-for (const path of ['auth/userpass', 'auth/eu/staff', 'team/auth/userpass']) await user(`${path}/users/ann`);
-const ann = String((await done('identity/entity', { name: 'Ann Lee' })).id);
-await alias('userpass', 'ann', ann);
-await alias('eu/staff', 'ann', ann);
-await alias('oidc', 'Ann@example.com', ann);
-
-it.each([
-  ['userpass/ANN', 'userpass/ann'],
-  ['auth/userpass/ann', 'userpass/ann'],
-  ['auth/userpass/users/ann', 'userpass/users/ann'],
-  ['eu/staff/ann', 'eu/staff/ann'],
-  ['oidc/Ann@example.com', 'oidc/Ann@example.com'],
-  ['Ann@example.com', 'oidc/Ann@example.com'],
-  ['entity/ann lee', 'entity/Ann Lee'],
-  ['Ann Lee', 'entity/Ann Lee'],
-])('finds the entity and all its users by %s', async (typed, name) => {
-  const client = await find(typed);
-  expect(client).toMatchObject({ name, entityId: ann });
-  expect(pathsOf(client).sort()).toEqual(['eu/staff/users/ann', 'userpass/users/ann']);
+beforeAll(async () => {
+  server = await TestServer.start();
+  await server.write('sys/namespaces/team');
+  await server.write('team/sys/mounts/kv', { type: 'kv-v2' });
+  await server.write('team/sys/policies/acl/app', { policy: POLICY });
+  for (const type of ['approle', 'userpass']) await server.write(`team/sys/auth/${type}`, { type });
+  await server.write('team/auth/userpass/users/ann', { password: 'right', token_policies: 'app' });
+  ann = await tokenOf('userpass/login/ann', { password: 'right' });
+  worker = await appRole('worker', 'service');
+  for (const token of [ann, worker, worker]) await server.write(SECRET, { data: { key: 'value' } }, token);
+  for (const token of [worker, await appRole('shop', 'batch')]) await server.must({ path: SECRET, token });
 });
 
-it('takes an entity ID, and a bare name that one entity has twice', async () => {
-  for (const name of [ann, 'ann']) expect((await find(name)).entityId).toBe(ann);
+afterAll(() => server.stop());
+
+describe('client names', () => {
+  it('are in readers, previews, searches and incident reports', async () => {
+    const { readers } = (await server.write('team/sys/internal/audit/secret-readers', { path: 'kv/a' })).data;
+    expect(namesIn(readers)).toEqual(['shop (AppRole)', 'worker (AppRole)']);
+    const edit = { policy: 'path "other" { capabilities = ["read"] }' };
+    const { holders } = (await server.write('team/sys/policies/trial/acl/app', edit)).data;
+    expect(namesIn(holders)).toEqual(['ann (userpass)', 'worker (AppRole)']);
+    const { entries } = (await server.write('team/sys/internal/audit/search', { client_name: 'shop (AppRole)' })).data;
+    expect(namesIn(entries)).toEqual(['shop (AppRole)']);
+    const { tokens } = (await server.write('team/sys/incidents/report', { token: worker })).data;
+    expect(namesIn(tokens)).toEqual(['worker (AppRole)']);
+  });
+
+  it('are in the versions of a secret', async () => {
+    expect((await server.must({ path: 'team/kv/metadata/a', headers })).data.versions).toMatchObject({
+      1: { created_by: { client_name: 'ann (userpass)', actor: 'team-auth-userpass-ann' } },
+      3: { created_by: { client_name: 'worker (AppRole)', actor: 'team-auth-approle' } },
+    });
+  });
+
+  it.each(['kv/metadata/a', 'auth/token/lookup-self'])('are in %s only on request', async (path) => {
+    expect(JSON.stringify(await server.must({ path: `team/${path}`, token: ann }))).not.toContain('client_name');
+  });
+
+  it.each(['create', 'create-orphan'])('keep the login through %s, whatever the creator chooses', async (path) => {
+    const child = await tokenOf(`token/${path}`, { display_name: 'ann (userpass)', meta: POSE }, worker);
+    expect(await nameOf(child)).toBe('token-ann--userpass from worker (AppRole)');
+    expect(await nameOf(await tokenOf('token/create', { type: 'batch' }, child))).toBe('token from worker (AppRole)');
+  });
 });
 
-it.each(['oidc/ann@example.com', 'userpass/', 'entity/', 'no/such', '/', '..', 'a\n\0', 'team/'])(
-  'finds nobody by %j',
-  async (name) => {
-    await expect(find(name)).rejects.toThrow('no user, role, alias or entity has this name');
-  },
-);
+describe('a role ID', () => {
+  const preview = async (policy: string) => (await server.write('team/sys/policies/trial/acl/app', { policy })).data;
 
-it('lists the candidates of an ambiguous name', async () => {
-  await user('auth/userpass/users/bob');
-  await done('identity/entity', { name: 'bob' });
-  await expect(find('bob')).rejects.toThrow('use one of entity/bob, userpass/bob');
-  expect((await find('userpass/bob')).entityId).toBeUndefined();
+  it('does not name a holder in a preview', async () => {
+    expect(JSON.stringify(await preview('path "other" { capabilities = ["read"] }'))).not.toContain('worker-id');
+  });
+
+  it('cannot be guessed by its prefix through a template in a preview', async () => {
+    const { accessor } = (await server.must({ path: 'team/sys/auth/approle' })).data;
+    const guess = async (prefix: string): Promise<string> =>
+      JSON.stringify(
+        await preview(`path "+/{{identity.entity.aliases.${String(accessor)}.name}}" { capabilities = ["read"] }
+          path "~any~/${prefix}*" { capabilities = ["delete"] }`),
+      ).replaceAll(`/${prefix}*`, '');
+    expect(await guess('w')).toBe(await guess('x'));
+    expect(await guess('w')).toContain('role ID');
+  });
+
+  it('stays hidden in an alias that an operator made before the first login', async () => {
+    const { accessor } = (await server.must({ path: 'team/sys/auth/approle' })).data;
+    const alias = { name: 'unused-id', mount_accessor: accessor };
+    const { canonical_id: entity_id } = (await server.write('team/identity/entity-alias', alias)).data;
+    const { method_id } = (await server.write('team/identity/mfa/method/totp', { issuer: 'a' })).data;
+    const { url } = (await server.write('team/identity/mfa/method/totp/admin-generate', { method_id, entity_id })).data;
+    expect(url).not.toContain('unused-id');
+  });
+
+  it('does not label a TOTP key', async () => {
+    const { method_id } = (await server.write('team/identity/mfa/method/totp', { issuer: 'a' })).data;
+    const { entity_id } = (await server.must({ path: 'team/auth/token/lookup-self', token: worker })).data;
+    const { url } = (await server.write('team/identity/mfa/method/totp/admin-generate', { method_id, entity_id })).data;
+    expect(url).not.toContain('worker-id');
+  });
 });
 
-it('finds an AppRole by its name, also once deleted, and never by its role ID', async () => {
-  await done('auth/approle/role/ci', { role_id: 'the-id', bind_secret_id: false, token_bound_cidrs: '127.0.0.1' });
-  const { entity_id: entityId } = await done('auth/approle/login', { role_id: 'the-id' });
-  expect(await find('approle/CI')).toMatchObject({ name: 'approle/ci', entityId });
-  for (const name of ['the-id', 'approle/the-id']) await expect(find(name)).rejects.toThrow('no user, role');
-  await done('auth/approle/role/ci', {}, 'delete');
-  expect(await find('approle/ci')).toMatchObject({ entityId, grants: [] });
-});
+describe('details', () => {
+  const post = async (call: Call): Promise<object> =>
+    JSON.parse((await server.call({ method: 'POST', ...call })).text) as object;
 
-it('searches a child namespace only for a caller who may review it', async () => {
-  const rule = (path: string): Promise<string> => tokenWith(`path "${path}" { capabilities = ["read", "sudo"] }`);
-  await expect(find('team/userpass/ann', await rule('sys/access/of'))).rejects.toThrow('no user, role');
-  const client = await find('team/userpass/ann', await rule('team/sys/access/of'));
-  expect(client).toMatchObject({ name: 'team/userpass/ann', namespace: { path: 'team/' }, entityId: undefined });
-  await expect(find(`team/${ann}`)).rejects.toThrow('no user, role');
-});
+  it.each([
+    [SECRET, { data: {}, options: { cas: 0 } }, [{ type: 'cas-mismatch' }]],
+    ['team/auth/userpass/login/ann', { password: 'wrong' }, [{ type: 'wrong-password' }]],
+    ['team/auth/userpass/login/nobody', { password: 'wrong' }, [{ type: 'wrong-password' }]],
+    ['sys/policies/acl/bad', { policy: '\n}' }, [{ type: 'policy-syntax', line: 2, column: 1 }]],
+    ['nowhere', {}, []],
+  ])('describe an error of %s, only on request', async (path, body, details) => {
+    const plain = await post({ path, body });
+    expect(Object.keys(plain)).toEqual(['errors']);
+    expect(await post({ path, body, headers })).toMatchObject({ ...plain, details });
+  });
 
-it('finds the entity of an LDAP user whose alias is a DN', async () => {
-  await done('sys/auth/ldap', { type: 'ldap' });
-  await done('auth/ldap/users/joe');
-  const { id } = await done('identity/entity', { name: 'Joe Doe' });
-  await alias('ldap', 'cn=joe', id);
-  expect(await find('ldap/Joe')).toMatchObject({ name: 'ldap/joe', entityId: id });
+  it('say whether an approval counts, only on request', async () => {
+    const policy = `path "sys/control-group/authorize" { capabilities = ["update"] }
+      path "kv/data/held" {
+        capabilities = ["read"]
+        control_group = { factor "f" { identity { group_names = ["leads"] } } }
+      }`;
+    await server.write('team/sys/policies/acl/app', { policy: `${POLICY}\n${policy}` });
+    const { entity_id: id } = (await server.must({ path: 'team/auth/token/lookup-self', token: ann })).data;
+    await server.write('team/identity/group', { name: 'leads', member_entity_ids: [id] });
+    const { accessor } = (await server.must({ path: 'team/kv/data/held', token: worker })).wrap_info;
+    const call = { path: 'team/sys/control-group/authorize', body: { accessor } };
+    expect(await post({ ...call, token: ann, headers })).toHaveProperty('data', { approved: true, counted: true });
+    expect(await post({ ...call, token: worker, headers })).toHaveProperty('data', { approved: true, counted: false });
+    expect(await post({ ...call, token: ann })).toHaveProperty('data', { approved: true });
+  });
+
+  it('describe a warning, only on request', async () => {
+    await server.write('sys/mounts/pki', { type: 'pki' });
+    const call = { path: 'pki/root/generate/internal', body: { common_name: 'a', key_type: 'ec', max_path_length: 0 } };
+    expect(await post({ ...call, headers })).toMatchObject({ details: [{ type: 'path-length-zero' }] });
+    expect(await post(call)).not.toHaveProperty('details');
+  });
 });
