@@ -149,7 +149,7 @@ export class Population {
     this.groups.push(id);
     this.#addNamed('external group', 'group/eng', async () => {
       const role = { ...(await this.#read('auth/jwt/role/ci')), token_policies: [], policies: [] };
-      await this.#write('auth/jwt/role/bare', role);
+      await this.#write('auth/jwt/role/bare', { ...role, token_type: 'service' });
       return this.#logInByJwt('bare', 'new-member', ['eng']);
     });
   }
