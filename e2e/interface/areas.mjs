@@ -4,6 +4,7 @@
  * - `screens` and `fill(ask, folder)`: as `SCREENS` and `fillScreens` of screens.mjs
  * - `prepare(write)`, `requests(responses)` and `testedElsewhere`: as `BEFORE`, `asked` and `ELSEWHERE` of api.test.mjs
  */
+import access from './areas/access.mjs';
 import account from './areas/account.mjs';
 import admin from './areas/admin.mjs';
 import identity from './areas/identity.mjs';
@@ -14,4 +15,4 @@ import setup from './areas/setup.mjs';
 import sync from './areas/sync.mjs';
 import tools from './areas/tools.mjs';
 
-export const AREAS = [account, identity, setup, admin, incident, overview, replication, sync, tools];
+export const AREAS = [access, account, identity, setup, admin, incident, overview, replication, sync, tools];

@@ -586,6 +586,7 @@ tasks:
   engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }
   engines/standby-encryption: { tier: rotating, seconds: 8, needs: [root] }
 
+  interface/access: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }
   interface/any-json: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/api: { tier: core, seconds: 32 }

@@ -2,6 +2,7 @@ import { createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-r
 import { adoptUrlNamespace, namespaceRewrite } from './api/namespace.ts';
 import type { AuditQuestion } from './audit/audit-log.ts';
 import { root, text, under } from './root-route.tsx';
+import { accessRoutes } from './screens/access/routes.ts';
 import { adminRoutes } from './screens/admin/routes.ts';
 import { identityRoutes } from './screens/identity/routes.ts';
 import { incidentRoutes } from './screens/incident/routes.ts';
@@ -124,6 +125,7 @@ const routes = root.addChildren([
     component: lazyRouteComponent(() => import('./screens/engines/engine.tsx'), 'Engine'),
   }),
   ...identityRoutes,
+  ...accessRoutes,
   ...setupRoutes,
   ...toolRoutes,
   ...adminRoutes,

@@ -1,4 +1,5 @@
 import type { Command, CommandGroup } from '../command.ts';
+import { accessReviewCommands } from './access-review.ts';
 import { agentCommands } from './agent.ts';
 import { approvalCommands } from './approval.ts';
 import { debugCommands } from './debug.ts';
@@ -83,6 +84,7 @@ export const COMMANDS: readonly Command[] = [
   ...unwrapCommands,
   ...approvalCommands,
   ...leaseCommands,
+  ...accessReviewCommands,
   ...auditCommands,
   ...incidentCommands,
   accessRemove,

@@ -86,7 +86,8 @@ export async function call(method: Method, path: string, options: CallOptions): 
   const target = options.namespace ?? namespace();
   const subject = `${query?.list ? 'list' : OPERATIONS[method]} ${target && `${target}/`}${path}`;
   const isDryRun =
-    (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true && path === 'sys/secrets/move';
+    (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true &&
+    ['sys/secrets/move', 'sys/access/remove'].includes(path);
   if (!isDryRun) await confirmConsequence(`${method} ${template}`, subject);
   return sendAuthorized({
     key: JSON.stringify([method, target, url, content, options.headers]),

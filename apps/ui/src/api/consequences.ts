@@ -54,7 +54,7 @@ const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
   ],
   [/^POST identity\/entity\/merge$/, harmful('Merge', 'Merged entities cannot be separated again.')],
   [
-    /^POST (?:sys\/incidents\/respond$|.+\/(?:revoke(?:-[a-z-]+)?|retire)(?:\/|$))/,
+    /^POST (?:sys\/incidents\/respond$|sys\/access\/remove$|.+\/(?:revoke(?:-[a-z-]+)?|retire)(?:\/|$))/,
     harmful('Revoke', 'Clients that use the credentials lose access. This cannot be undone.'),
   ],
   [/^POST .+\/(?:(?:admin-)?destroy|batch-delete|trim)(?:\/|$)/, harmful('Destroy', 'The data cannot be recovered.')],

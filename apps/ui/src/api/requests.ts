@@ -42,6 +42,17 @@ export interface Requests {
   'GET identity/group/id/{id}': { id: string };
   'GET identity/group/id/{id}/access': { id: string };
   'GET identity/oidc/client/{name}': { name: string };
+  'GET sys/access/of': {
+    name?: string;
+    path?: string;
+    capability?: 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'subscribe' | 'sudo';
+    format?: 'json' | 'csv';
+  };
+  'GET sys/access/who': {
+    path?: string;
+    capability?: 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'subscribe' | 'sudo';
+    format?: 'json' | 'csv';
+  };
   'GET sys/audit': Record<string, never>;
   'GET sys/auth': Record<string, never>;
   'GET sys/checks': Record<string, never>;
@@ -344,6 +355,14 @@ export interface Requests {
     metadata?: Readonly<Record<string, string>>;
     entity_id?: string;
     mount_accessor?: string;
+  };
+  'POST sys/access/remove': {
+    name: string;
+    dry_run?: boolean;
+    fingerprint?: string;
+    include_services?: boolean;
+    confirm_self?: boolean;
+    start_time?: string;
   };
   'POST sys/audit/{path}': {
     path: string;

@@ -28,6 +28,8 @@ export interface CodeMirrorProps {
   readonly marks?: readonly Mark[];
   /** Lines that stand out, counted from 0. */
   readonly fresh?: ReadonlySet<number>;
+  /** The line to scroll to, counted from 1. */
+  readonly line?: number;
   /** What can follow a text, with how much of it that replaces. `isAsked`: somebody pressed Ctrl Space. */
   readonly complete?: (
     before: string,
@@ -58,7 +60,7 @@ async function completed({ complete }: CodeMirrorProps, context: CompletionConte
  * through. What is typed lies in it and with its owner, and goes with it.
  */
 export default function CodeMirror(props: CodeMirrorProps): ReactElement {
-  const { label, language, text, change, marks, fresh } = props;
+  const { label, language, text, change, marks, fresh, line = 0 } = props;
   const place = useRef<HTMLDivElement>(null);
   const editor = useRef<EditorView>(undefined);
   const lines = useRef(new Compartment());
@@ -122,6 +124,12 @@ export default function CodeMirror(props: CodeMirrorProps): ReactElement {
       ),
     );
   }, [marks, label, language, isReadOnly]);
+
+  useEffect(() => {
+    const view = editor.current;
+    if (!view || !Number.isInteger(line) || line < 1 || line > view.state.doc.lines) return;
+    view.dispatch({ effects: EditorView.scrollIntoView(view.state.doc.line(line).from, { y: 'center' }) });
+  }, [line, label, language, isReadOnly]);
 
   return <div ref={place} className="code-editor" />;
 }

@@ -7,6 +7,7 @@ import type { AnyMount } from '../engines/use-api-document.ts';
 import { chooseScheme } from '../look/scheme.ts';
 import { copy } from '../parts/copy.ts';
 import { usePolicyNames } from '../policies/policy-api.ts';
+import { OF, REMOVE, WHO, useMayUse } from '../screens/access/access-api.ts';
 import { useTools } from '../screens/tools/use-tools.ts';
 import { useListed } from '../secrets/use-listed.ts';
 import { useOpenStore } from '../secrets/use-open-store.ts';
@@ -29,6 +30,7 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
   const { may } = useCapabilities([POLICIES]);
   const { data: policies = NONE } = usePolicyNames(may(POLICIES, 'list'));
   const tools = useTools();
+  const mayReview = useMayUse(WHO, OF, REMOVE);
   const identities = useIdentityChoices(query);
   return useMemo(() => {
     const here = listed.map(({ path }) => (store?.path ?? '') + path);
@@ -36,6 +38,7 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
     const secrets = [...here, ...found.filter((path) => !known.has(path))];
     return [
       ...screens.map(({ to, name }) => ({ group: 'Go to', name, run: () => navigate({ to }) })),
+      ...(mayReview ? [{ group: 'Go to', name: 'Access review', run: () => navigate({ to: '/access' }) }] : []),
       { group: 'Actions', name: 'Lock', note: 'sign out, log out', run: lock },
       ...(tools ?? []).map(({ id, name, note }) => ({
         group: 'Actions',
@@ -69,5 +72,5 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
         run: () => navigate({ to: '/engine/$', params: { _splat: path } }),
       })),
     ];
-  }, [screens, tools, identities, listed, found, policies, engines, store, lock, navigate]);
+  }, [screens, tools, mayReview, identities, listed, found, policies, engines, store, lock, navigate]);
 }

@@ -87,7 +87,7 @@ const SCREENS: readonly Screen[] = [
     name: 'Policies',
     isShown: ({ may }) => may(PATHS.policies, 'list'),
   },
-  { group: 'Access', to: '/why', icon: 'access', name: 'Explain access' },
+  { group: 'Access', to: '/why', icon: 'access', name: 'Explain access', subpages: /^\/access\b/ },
   {
     group: 'Access',
     to: '/sessions',

@@ -33,6 +33,8 @@ export interface Responses {
   'GET identity/group/id/{id}': IdentityReadGroupIdByIdResult;
   'GET identity/group/id/{id}/access': IdentityReadGroupIdByIdAccessResult;
   'GET identity/oidc/client/{name}': IdentityReadOidcClientByNameResult;
+  'GET sys/access/of': SysReadAccessOfResult;
+  'GET sys/access/who': SysReadAccessWhoResult;
   'GET sys/audit': SysReadAuditResult;
   'GET sys/auth': SysReadMountsResult;
   'GET sys/checks': SysReadChecksResult;
@@ -1285,6 +1287,156 @@ type SysListVersionHistoryResult = Envelope & {
         }
       >
     >;
+  };
+  readonly auth: null;
+};
+
+type SysReadAccessOfResult = Envelope & {
+  readonly data: {
+    readonly name: string;
+    readonly entity_id: string;
+    readonly disabled: boolean;
+    readonly logins: readonly {
+      readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
+      readonly name: string;
+      readonly namespace: string;
+      readonly entity_id: string;
+      readonly login: string;
+      readonly token_policies: readonly string[];
+      readonly tokens: number;
+      readonly last_used?: string;
+      readonly identity_policies: readonly string[];
+    }[];
+    readonly generated_time: string;
+    readonly rows: readonly {
+      readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
+      readonly name: string;
+      readonly namespace: string;
+      readonly entity_id: string;
+      readonly login: string;
+      readonly token_policies: readonly string[];
+      readonly tokens: number;
+      readonly last_used?: string;
+      readonly path: string;
+      readonly capabilities: readonly string[];
+      readonly conditions: readonly {
+        readonly type: 'mfa' | 'approval' | 'cidr' | 'wrapping' | 'parameters' | 'expiry' | 'locked' | 'login';
+        readonly capabilities: readonly string[];
+        readonly description: string;
+      }[];
+      readonly grants: readonly {
+        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly group: string;
+        readonly via: readonly string[];
+        readonly policy: string;
+        readonly namespace: string;
+        readonly line: number;
+        readonly rule: string;
+      }[];
+    }[];
+    readonly escalations: readonly {
+      readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
+      readonly name: string;
+      readonly namespace: string;
+      readonly entity_id: string;
+      readonly login: string;
+      readonly token_policies: readonly string[];
+      readonly tokens: number;
+      readonly last_used?: string;
+      readonly path: string;
+      readonly capabilities: readonly string[];
+      readonly conditions: readonly {
+        readonly type: 'mfa' | 'approval' | 'cidr' | 'wrapping' | 'parameters' | 'expiry' | 'locked' | 'login';
+        readonly capabilities: readonly string[];
+        readonly description: string;
+      }[];
+      readonly grants: readonly {
+        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly group: string;
+        readonly via: readonly string[];
+        readonly policy: string;
+        readonly namespace: string;
+        readonly line: number;
+        readonly rule: string;
+      }[];
+      readonly how: string;
+    }[];
+    readonly unknown: readonly string[];
+  };
+  readonly auth: null;
+};
+
+type SysReadAccessWhoResult = Envelope & {
+  readonly data: {
+    readonly path: string;
+    readonly paths: readonly string[];
+    readonly generated_time: string;
+    readonly rows: readonly {
+      readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
+      readonly name: string;
+      readonly namespace: string;
+      readonly entity_id: string;
+      readonly login: string;
+      readonly token_policies: readonly string[];
+      readonly tokens: number;
+      readonly last_used?: string;
+      readonly path: string;
+      readonly capabilities: readonly string[];
+      readonly conditions: readonly {
+        readonly type: 'mfa' | 'approval' | 'cidr' | 'wrapping' | 'parameters' | 'expiry' | 'locked' | 'login';
+        readonly capabilities: readonly string[];
+        readonly description: string;
+      }[];
+      readonly grants: readonly {
+        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly group: string;
+        readonly via: readonly string[];
+        readonly policy: string;
+        readonly namespace: string;
+        readonly line: number;
+        readonly rule: string;
+      }[];
+    }[];
+    readonly escalations: readonly {
+      readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
+      readonly name: string;
+      readonly namespace: string;
+      readonly entity_id: string;
+      readonly login: string;
+      readonly token_policies: readonly string[];
+      readonly tokens: number;
+      readonly last_used?: string;
+      readonly path: string;
+      readonly capabilities: readonly string[];
+      readonly conditions: readonly {
+        readonly type: 'mfa' | 'approval' | 'cidr' | 'wrapping' | 'parameters' | 'expiry' | 'locked' | 'login';
+        readonly capabilities: readonly string[];
+        readonly description: string;
+      }[];
+      readonly grants: readonly {
+        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly group: string;
+        readonly via: readonly string[];
+        readonly policy: string;
+        readonly namespace: string;
+        readonly line: number;
+        readonly rule: string;
+      }[];
+      readonly how: string;
+    }[];
+    readonly unknown: readonly string[];
+    readonly synced_copies: readonly {
+      readonly destination: string;
+      readonly external_names: readonly string[];
+      readonly sync_status:
+        | 'PENDING'
+        | 'SYNCED'
+        | 'UNSYNCED'
+        | 'UNKNOWN'
+        | 'CLIENT_SIDE_ERROR'
+        | 'EXTERNAL_SERVICE_ERROR'
+        | 'INTERNAL_VAULT_ERROR';
+    }[];
   };
   readonly auth: null;
 };

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { RemoveLink } from '../access/access-links.tsx';
 import { REPORT } from '../incident/incident-api.ts';
 import { Aliases } from './aliases.tsx';
 import { Open } from './dialogs.tsx';
@@ -37,6 +38,7 @@ export function EntityPage({ id }: { readonly id: string }): ReactElement {
           <ToggleEntity entity={entity} />
         </Open>
       )}
+      <RemoveLink name={id} />
     </>
   );
   const summary = (

@@ -8,6 +8,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { entityTitle } from '../../words/entity.ts';
 import { moment } from '../../words/time.ts';
+import { useAccessTab } from '../access/use-access-tab.tsx';
 import { Open } from './dialogs.tsx';
 import { pairsOf } from './fields.tsx';
 import type { IdentityRecord, Kind, Permitted } from './identity-api.ts';
@@ -32,6 +33,7 @@ export function RecordPage({ kind, read, summary, actions, children }: RecordPag
   const record = query.data;
   const { may } = useCapabilities([path, listPath({ kind })]);
   const [one, many] = TITLES[kind];
+  const [tabs, showsAccess] = useAccessTab(record && kind === 'entity' ? { name: record.id } : false);
   const buttons = record && (
     <div className="row">
       {may(path, 'update') && (
@@ -62,8 +64,12 @@ export function RecordPage({ kind, read, summary, actions, children }: RecordPag
       </PageHead>
       {read.isDenied ? <Denied path={path} operation="read" /> : <Status of={read} />}
       {record === null && <p className="read">No {kind} in this namespace has this ID.</p>}
-      {record && <Details record={record} />}
-      {children}
+      {tabs}
+      {/* It stays mounted, since an MFA enrollment is shown only once. */}
+      <div hidden={showsAccess}>
+        {record && <Details record={record} />}
+        {children}
+      </div>
     </>
   );
 }

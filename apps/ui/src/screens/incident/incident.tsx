@@ -4,9 +4,9 @@ import { useQueryClient } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
 import { askData, askText } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { ExportButtons } from '../../parts/export-buttons.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { say } from '../../parts/said.tsx';
-import { saveFile } from '../../parts/save-file.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { count, listed } from '../../words/time.ts';
 import { ExposedSecrets } from './exposed-secrets.tsx';
@@ -88,16 +88,7 @@ interface ReportProps extends Shown {
 function Report({ query, report, mayRespond, replace }: ReportProps): ReactElement {
   const queries = useQueryClient();
   const [isAsking, setAsking] = useState(false);
-  const name = `incident-${report.generated_time.replaceAll(':', '')}`;
-  const exportCsv = async (): Promise<void> => {
-    say('Creating the CSV file.');
-    try {
-      // The byte order mark tells a spreadsheet that the file is UTF-8.
-      saveFile(`${name}.csv`, `\uFEFF${await askText('POST sys/incidents/report', { ...query, format: 'csv' })}`);
-    } catch (error) {
-      say(`The report was not exported. ${sentenceOf(error)}`);
-    }
-  };
+  const csv = (): Promise<string> => askText('POST sys/incidents/report', { ...query, format: 'csv' });
   const done = (result: IncidentReport): void => {
     replace(result);
     const rows = [result.tokens, result.leases, result.credentials ?? [], result.static_roles, result.secrets].flat();
@@ -118,16 +109,7 @@ function Report({ query, report, mayRespond, replace }: ReportProps): ReactEleme
             Revoke and rotate…
           </button>
         )}
-        <button
-          type="button"
-          className="button"
-          onClick={() => saveFile(`${name}.json`, `${JSON.stringify(report, null, 2)}\n`)}
-        >
-          Export JSON
-        </button>
-        <button type="button" className="button" onClick={() => void exportCsv()}>
-          Export CSV
-        </button>
+        <ExportButtons kind="incident" report={report} csv={csv} />
       </p>
       <ReportTables report={report} />
       {isAsking && <RespondQuestion query={query} preview={report} done={done} close={() => setAsking(false)} />}

@@ -30,7 +30,7 @@ const NEEDS_ACTION: ReadonlySet<string> = new Set([
 ]);
 
 /** `wide` columns are left out in a narrow window. */
-type Column<Row> = readonly [title: string, cell: (row: Row) => ReactNode, className?: 'wide' | 'status'];
+export type Column<Row> = readonly [title: string, cell: (row: Row) => ReactNode, className?: 'wide' | 'status'];
 
 const statusColumn = (pending = ''): Column<Result> => [
   'Status',
@@ -46,8 +46,8 @@ const PATH: Column<Located> = ['Path', ({ namespace, path }) => <code>{namespace
 const timeOf = (time: string | null): string => (time === null ? '–' : momentExactly(time));
 const LAST_READ: Column<{ readonly read_time: string }> = ['Last read', (row) => timeOf(row.read_time), 'wide'];
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-const typeLabel = (type: string): string => capitalized(type.replaceAll('-', ' ').replace(/ id$/, ' ID'));
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const typeLabel = (type: string): string => capitalized(type.replaceAll('-', ' ').replace(/ id$/, ' ID'));
 
 interface SectionProps<Row> {
   readonly title: string;
@@ -76,7 +76,7 @@ export function Section<Row>({ title, rows, columns }: SectionProps<Row>): React
           {rows.slice(0, shown).map((row, index) => (
             <tr key={index}>
               {columns.map(([name, cell, className]) => (
-                <td key={name} className={className}>
+                <td key={name} className={className} data-label={name}>
                   {cell(row)}
                 </td>
               ))}

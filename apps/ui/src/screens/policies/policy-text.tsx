@@ -1,6 +1,7 @@
 import { useMemo } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
+import { useLocation } from '@tanstack/react-router';
 import { ApiError } from '../../api/api-error.ts';
 import { CodeEditor } from '../../editor/code-editor.tsx';
 import { completePolicy } from '../../policies/complete-policy.ts';
@@ -22,7 +23,9 @@ interface PolicyTextProps {
 /** The text of a policy, with what the server says of it at its places. */
 export function PolicyText({ name, text, saved, change }: PolicyTextProps): ReactElement {
   const queries = useQueryClient();
-  const fresh = useMemo(() => newLines(saved, text), [saved, text]);
+  const line = Number(new URLSearchParams(useLocation().searchStr).get('line'));
+  const isLinked = Number.isInteger(line) && line > 0 && text === saved;
+  const fresh = useMemo(() => (isLinked ? new Set([line - 1]) : newLines(saved, text)), [isLinked, line, saved, text]);
   const { data, error } = useTrial(name, text, change !== undefined && text !== saved);
   const marks = useMemo(() => policyMarks(data, error), [data, error]);
   const pathsFor = (begun: string): Promise<readonly string[]> =>
@@ -40,6 +43,7 @@ export function PolicyText({ name, text, saved, change }: PolicyTextProps): Reac
       change={change}
       marks={marks}
       fresh={fresh}
+      line={line}
       complete={(before, isAsked) => completePolicy(before, isAsked, pathsFor)}
     />
   );

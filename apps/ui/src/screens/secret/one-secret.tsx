@@ -12,6 +12,7 @@ import { Wait } from '../../parts/wait.tsx';
 import { copiesOfSecret } from '../../secrets/copy-as.ts';
 import { dataPath, isGone, learnOutline } from '../../secrets/store.ts';
 import type { Outline, Place } from '../../secrets/store.ts';
+import { useAccessTab } from '../access/use-access-tab.tsx';
 import { useDialog } from '../admin/actions.tsx';
 import { ExposedMark } from '../incident/exposed-secrets.tsx';
 import { Crumbs } from '../secrets/crumbs.tsx';
@@ -28,6 +29,12 @@ import { SecretActions } from './secret-actions.tsx';
 import { SecretCopies } from './secret-copies.tsx';
 import { useSecret } from './use-secret.ts';
 import { Versions } from './versions.tsx';
+
+/** A secret's name covers all its API paths, unless the server would take that name for one of them. */
+const reviewPath = (place: Place): string =>
+  /^(config|data|(un)?delete|destroy|(detailed-)?metadata|import|subkeys)(\/|$)/.test(place.path)
+    ? dataPath(place)
+    : place.mount.path + place.path;
 
 /** A secret with its versions. No value is here before somebody asks for it. */
 export function OneSecret({ place }: { readonly place: Place }): ReactElement {
@@ -63,6 +70,8 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
     );
   }, [outline, secret.mayRead, isDeleted, learn]);
   useEditKey(mayEdit, edit);
+  const isLive = !isDeleted && !isNowhere;
+  const [tabs, showsAccess] = useAccessTab(place.mount.type === 'kv' && !isEditing && { path: reviewPath(place) });
   return (
     <>
       <Crumbs mount={place.mount.path} path={place.path} />
@@ -71,10 +80,8 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
         action={
           !isEditing && (
             <div className="row">
-              {!secret.isMissing && !isDeleted && !isNowhere && (
-                <SecretActions place={place} secret={secret} open={open} />
-              )}
-              {mayEdit && secret.mayImport && !isDeleted && !isNowhere && (
+              {!secret.isMissing && isLive && <SecretActions place={place} secret={secret} open={open} />}
+              {mayEdit && secret.mayImport && isLive && (
                 <ImportButton place={place} saved={() => setLearnt(undefined)} />
               )}
               {mayEdit && (
@@ -89,8 +96,9 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       {panel}
       <EnvironmentTabs place={place} />
       <ExposedMark path={place.mount.path + place.path} />
+      {tabs}
       {secret.error !== undefined && <Failure error={secret.error} path={dataPath(place)} retry={secret.retry} />}
-      {secret.isPending ? (
+      {showsAccess ? null : secret.isPending ? (
         <Wait />
       ) : (secret.isMissing && !isEditing) || isNowhere ? (
         <Nowhere place={place} mayMake={secret.mayMake} looked={() => setNowhere(false)} />

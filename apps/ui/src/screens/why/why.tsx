@@ -8,6 +8,7 @@ import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { listed } from '../../words/time.ts';
+import { ReviewLink } from '../access/access-links.tsx';
 import { OPERATIONS, copiesOfQuestion, operationOf, useExplained } from './explained.ts';
 import type { Asked } from './explained.ts';
 import { Verdict } from './verdict.tsx';
@@ -22,7 +23,7 @@ export function Why(): ReactElement {
   const { data, error, isLoading } = useExplained(asked);
   return (
     <>
-      <PageHead title="Explain access" />
+      <PageHead title="Explain access" action={<ReviewLink />} />
       <AskForm asked={asked} />
       {policies !== '' && (
         <p className="read">

@@ -1,0 +1,62 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { useNavigate, useSearch } from '@tanstack/react-router';
+import { PageHead } from '../../parts/page-head.tsx';
+import { RemoveLink } from './access-links.tsx';
+import { AccessReport } from './access-report.tsx';
+
+/** `/access?path=PATH` or `/access?name=NAME`. */
+export function AccessReview(): ReactElement {
+  const { path, name } = useSearch({ from: '/access' });
+  const navigate = useNavigate();
+  const queries = useQueryClient();
+  const subject = path ? { path } : name ? { name } : undefined;
+  const asked = { field: name && !path ? 'name' : 'path', value: path ?? name ?? '' };
+  const key = JSON.stringify(asked);
+  const [draft, setDraft] = useState({ key, ...asked });
+  if (draft.key !== key) setDraft({ key, ...asked });
+  const isPath = draft.field === 'path';
+  const submit = (): Promise<void> =>
+    draft.field === asked.field && draft.value.trim() === asked.value
+      ? queries.resetQueries({ queryKey: ['identity', 'access-review'] })
+      : navigate({ to: '/access', search: { [draft.field]: draft.value.trim() } });
+  return (
+    <>
+      <PageHead
+        title="Access review"
+        action={name && !path && !/^(group|token|agent)\//.test(name) && <RemoveLink name={name} />}
+      >
+        <p>Find out who can access a secret, or what a person, role or group can access.</p>
+      </PageHead>
+      <form
+        className="incident-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void submit();
+        }}
+      >
+        <label className="field">
+          Search by
+          <select value={draft.field} onChange={(event) => setDraft({ key, field: event.target.value, value: '' })}>
+            <option value="path">Path</option>
+            <option value="name">Name</option>
+          </select>
+        </label>
+        <label className="field grow">
+          {isPath ? 'Secret or API path' : 'User, role, entity or group'}
+          <input
+            required
+            value={draft.value}
+            placeholder={isPath ? 'secret/shop/prod' : 'userpass/ann, approle/ci, entity/NAME or group/NAME'}
+            autoComplete="off"
+            spellCheck={false}
+            onChange={(event) => setDraft({ ...draft, value: event.target.value })}
+          />
+        </label>
+        <button className="button primary">Review</button>
+      </form>
+      {subject && <AccessReport key={key} subject={subject} />}
+    </>
+  );
+}
