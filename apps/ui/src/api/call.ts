@@ -66,6 +66,9 @@ export async function callText(method: Method, path: string, options: CallOption
   const text = await overNetwork(response.text(), options.signal);
   options.onEtag?.(etagOf(response));
   if (method !== 'GET') noteSiteWarnings(text);
+  // The dialogs of entities, groups and aliases close on success, so they cannot show warnings themselves.
+  if (method !== 'GET' && /^identity\/(entity|group)/.test(path) && text !== '')
+    showWarnings((JSON.parse(text) as { readonly warnings?: readonly string[] | null }).warnings ?? []);
   // Only an active node of an older release holds a request unasked.
   if (options.isWrapped !== true && hasWrapInfo(text))
     throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
