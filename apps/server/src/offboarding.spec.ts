@@ -104,3 +104,27 @@ it("blocks a provider's user who never logged in, and rejects roles and ambiguou
   const entity = await done(`identity/entity/id/${String(data.entity_id)}`, {}, 'read');
   expect(entity).toMatchObject({ disabled: true, aliases: [{ name: 'gus' }] });
 });
+
+it.each(['moved', 'unlinked', 'deleted'])('fails until the former entity of a %s login is removed', async (name) => {
+  await done(`sys/auth/${name}`, { type: 'userpass' });
+  await done(`auth/${name}/users/kim`, { password: 'example', token_policies: 'all' });
+  const auth = await done(`auth/${name}/login/kim`, { password: 'example' });
+  const former = String(auth.entity_id);
+  const orphan = await create(String(auth.client_token), 'create-orphan');
+  const [alias] = (await done(`identity/entity/id/${former}`, {}, 'read')).aliases as Data[];
+  const aliasPath = `identity/entity-alias/id/${String(alias?.id)}`;
+  if (name === 'moved') await done(aliasPath, { canonical_id: (await done('identity/entity')).id });
+  else await done(name === 'deleted' ? `identity/entity/id/${former}` : aliasPath, {}, 'delete');
+  expect(JSON.stringify(await done('sys/access/of', { name: `${name}/kim` }, 'read'))).toContain(former);
+  if (name === 'deleted') await done('auth/token/revoke', { token: auth.client_token });
+  const { data } = await remove(`${name}/kim`);
+  expect([data.removed, String(data.unknown)]).toEqual([false, expect.stringContaining(`access remove ${former}`)]);
+  await remove(former);
+  expect([(await remove(`${name}/kim`)).data.removed, await validity(orphan)]).toEqual([true, [false]]);
+});
+
+it('says that it cannot find the batch tokens of a former entity', async () => {
+  await done('sys/auth/batch', { type: 'userpass' });
+  await done('auth/batch/users/lee', { password: 'example', token_type: 'batch' });
+  expect(String((await remove('batch/lee')).data.unknown)).toContain('earlier batch tokens');
+});

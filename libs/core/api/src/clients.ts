@@ -24,6 +24,8 @@ export interface NamedClient {
   readonly entityId: string | undefined;
   /** The named user or role, and all others whose `alias` belongs to the same entity. */
   readonly grants: readonly MountGrant[];
+  /** Of its logins' tokens, by `foldName`. They also find tokens from before an alias was moved or deleted. */
+  readonly displayNames: readonly string[];
   /** Why it may have more: see `NamespaceGrants`. */
   readonly unknown: readonly string[];
 }

@@ -1,7 +1,7 @@
 import { loginName } from '@coffer/kernel';
 import { RequestError, badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, TokenAuth } from '@coffer/sdk';
-import { loginTokenType } from '@coffer/core-authorizer';
+import { loginDisplayName, loginTokenType } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type {
   Identity,
@@ -89,7 +89,7 @@ export async function logIn(
     policies,
     path: from.path,
     metadata: ofToken,
-    displayName: displayName(mount, login.displayName),
+    displayName: loginDisplayName(mount, login.displayName),
     loginName: loginName(login.subject ?? login.displayName, live.entry.type, mount.path),
     type,
     ttlSeconds,
@@ -126,15 +126,6 @@ const withOrigin = (auth: TokenAuth, { parameters }: LoginAuth, entity: LoginEnt
   ...(entity?.isNew && { entityCreated: true }),
   ...(parameters.noDefaultPolicy && { noDefaultPolicy: true }),
 });
-
-/**
- * `team/ldap/` and `ann` make `team-ldap-ann`; in the namespace `ops/`, `ops-auth-team-ldap-ann`, as Vault has it.
- */
-function displayName({ path, namespace }: LoginMount, name: string): string {
-  const whole = namespace.path === '' ? path : `${namespace.path}auth/${path}`;
-  const mount = whole.replace(/\/$/, '').replaceAll('/', '-');
-  return name === '' ? mount : `${mount}-${name}`;
-}
 
 function withIssuanceWarning(warnings: readonly string[], token: TokenEntry, mount: LiveMount): readonly string[] {
   const warning = issuanceWarning(token, mount);

@@ -4,6 +4,8 @@ import { inParallel } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, SessionFinding } from '@coffer/sdk';
 
+const ANY_USER = "A dropped user has no name, so these may be other clients' sessions";
+
 /** Asks the engines of one incident about sessions that outlive their credentials. */
 export class OpenSessions {
   /** Evidence that access may remain. */
@@ -31,7 +33,8 @@ export class OpenSessions {
       if (!mount || !sessions) return;
       const leases = { path: path.slice(mount.prefix.length), wereTerminated };
       const found = await findingOf(mount, () => sessions.find(mount.engine, leases, this.#signal));
-      if (found.remaining) this.doubts.push(`earlier leases of ${name} may still have sessions: ${found.remaining}`);
+      if (found.remaining)
+        this.doubts.push(`earlier leases of ${name} may still have sessions: ${found.remaining}. ${ANY_USER}`);
       this.note(name, found);
     });
   }

@@ -35,7 +35,7 @@ function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Ste
     }
 }
 
-/** Users that they created and that still exist count as services. Any other request is left to review. */
+/** Leaves them to review. Nothing tells a service's user from a colleague's, so none is deleted. */
 async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[]): AsyncGenerator<Step> {
   const users = new Map<string, ReadonlySet<string>>();
   for (const { namespace, path, access, remedy } of unhandled) {
@@ -46,9 +46,8 @@ async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[])
       users.set(namespace.id, new Set(stored.map(({ mount, grant }) => mount.accessor + prefixOf(mount) + grant.path)));
     }
     if (isCreation && users.get(namespace.id)?.has(access.mountAccessor + path)) {
-      const detail = "they created it, but it may be a colleague's: deleting it leaves its tokens valid";
-      const request = { namespace, path, operation: 'delete' } as const;
-      yield { list: 'services', type: 'user', namespace, name: path, detail, request };
+      const detail = 'they created this user, and may know its password: change that, or remove its access too';
+      yield { list: 'remaining', type: 'user', namespace, name: path, detail };
       continue;
     }
     const advice = isChange(access) ? 'what it changed or issued may still be in effect' : remedy;

@@ -7,6 +7,7 @@ import type { IncidentDeps, IncidentService, Trace } from '../incident/incident-
 import { OpenSessions } from '../incident/open-sessions.ts';
 import { gapsOf } from '../incident/report-warnings.ts';
 import type { FamilyToken } from '../incident/token-family.ts';
+import { batchLoginNotes, formerEntityText } from './former-entities.ts';
 import { loggedSteps } from './logged-steps.ts';
 import { aliasSteps, entitySteps, loginSteps } from './login-steps.ts';
 import { ownedSteps } from './owned-steps.ts';
@@ -40,6 +41,8 @@ export class Offboarding {
   readonly #unknown: string[] = [];
   /** Unlike what is merely unknown, these rule out success. */
   readonly #doubts: string[] = [];
+  /** These objects have their own rows, so the requests that wrote them need none. */
+  readonly #ownedPaths = new Set<string>();
   #isSelf = false;
 
   constructor(incidents: IncidentService, sent: FieldValues<typeof REMOVAL_FIELDS>, context: CoreRequestContext) {
@@ -90,15 +93,17 @@ export class Offboarding {
     this.#isSelf = person.entityIds.some((id) => id === this.#context.token?.entityId);
     await tokens.load();
     const logins = [...entitySteps(person, this.#isSelf), ...tokens.approvalSteps()];
-    const others = [
-      ...(await loginSteps(this.#deps, person)),
-      ...(await ownedSteps(this.#deps, this.#context, person)),
-    ];
+    const owned = await ownedSteps(this.#deps, this.#context, person);
+    for (const { request } of owned)
+      if (request?.operation === 'delete') this.#ownedPaths.add(request.namespace.path + request.path);
+    const others = [...(await loginSteps(this.#deps, person)), ...owned];
     let ran = await this.#end(holdings, tokens.family.tokens, others, logins);
     for (let round = 1; ran > 0 && round < ROUNDS_MAX; round++) {
       await tokens.load();
       ran = await this.#end(holdings, tokens.family.tokens, []);
     }
+    this.#doubts.push(...tokens.formerEntityIds.values().map(formerEntityText));
+    this.#unknown.push(...(await batchLoginNotes(this.#deps, person)));
     if (ran > 0) this.#doubts.push('new tokens kept appearing: run the removal again');
   }
 
@@ -139,7 +144,9 @@ export class Offboarding {
     const { investigation, findings } = trace;
     this.#unknown.push(...gapsOf(investigation, findings));
     for (const lease of investigation.leases.values()) leases.add(lease, tokens.listOf(lease.token));
-    await this.#end(holdings, investigation.family.tokens, await loggedSteps(this.#deps, investigation, findings));
+    const logged = await loggedSteps(this.#deps, investigation, findings);
+    const unlisted = logged.filter(({ namespace, name }) => !this.#ownedPaths.has(namespace.path + name));
+    await this.#end(holdings, investigation.family.tokens, unlisted);
   }
 
   async #trace({ person, tokens }: Holdings): Promise<Trace | undefined> {

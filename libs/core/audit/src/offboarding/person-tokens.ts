@@ -6,6 +6,7 @@ import type { StoredToken } from '../incident/stored-tokens.ts';
 import { TokenFamily } from '../incident/token-family.ts';
 import type { FamilyToken } from '../incident/token-family.ts';
 import { TokenRevoker, revocationOf } from '../incident/token-revoker.ts';
+import { isFormerLogin } from './former-entities.ts';
 import type { Person } from './person.ts';
 import type { Step } from './removal.ts';
 
@@ -16,6 +17,7 @@ type Deps = Pick<KnownParts, 'identity' | 'leases' | 'namespaces' | 'tokens' | '
 export class PersonTokens {
   /** Those of the token store. No log is compared, so their keys need no HMAC. */
   readonly family = new TokenFamily((text) => [text]);
+  readonly formerEntityIds = new Set<string>();
   readonly #deps: Deps;
   readonly #person: Person;
   readonly #revoker: TokenRevoker;
@@ -53,6 +55,7 @@ export class PersonTokens {
     for await (const token of storedTokens(this.#deps, namespace))
       if (this.#isOwn(token.entityId)) own.push(token);
       else if (token.type === 'wrapping' || this.#isOwn(token.makerId)) others.push(token);
+      else if (await isFormerLogin(this.#deps, this.#person, token)) this.formerEntityIds.add(token.entityId);
     const walked = new Set<string>();
     for (const token of [...own, ...others]) {
       await loopShare();

@@ -30,7 +30,7 @@ async function clientOf({ clients }: Deps, context: CoreRequestContext, name: st
     const isUnknown = error instanceof RequestError && error.code === 'bad-request';
     if (!isUnknown || !ENTITY_ID.test(name) || namespaceIdOf(name) !== namespace.id) throw error;
     const unknown = ['the entity is deleted, so its users are unknown and may log in again: remove them by name'];
-    return { name, namespace, entityId: name, grants: [], unknown };
+    return { name, namespace, entityId: name, grants: [], displayNames: [], unknown };
   }
 }
 

@@ -7,7 +7,7 @@ import type {
   PartContext,
   Router,
 } from '@coffer/core-api';
-import { isRoleAlias } from '@coffer/core-authorizer';
+import { isRoleAlias, loginDisplayName } from '@coffer/core-authorizer';
 import { foldName } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
 import { entitiesByAlias, entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
@@ -93,6 +93,17 @@ async function* matches(deps: Deps, { namespace, path: name }: Located, all: Nam
   if (entity) yield { name: `entity/${entity.name}`, entity };
 }
 
+function displayNamesOf({ router }: Deps, grants: readonly MountGrant[], entity: StoredEntity | undefined): string[] {
+  const users = grants.filter(({ grant }) => grant.type === 'user');
+  const ofAliases = (entity?.aliases ?? []).flatMap(({ mountAccessor, name, metadata }) => {
+    const mount = router().byAccessor(mountAccessor);
+    // The creator of a token chooses its display name.
+    if (!mount || mount.partOfCore) return [];
+    return loginDisplayName(mount.entry, metadata?.[mount.type.clientNameKey ?? ''] ?? name);
+  });
+  return [...users.map(({ mount, grant }) => loginDisplayName(mount, grant.name)), ...ofAliases].map(foldName);
+}
+
 /** The clients of one namespace that have a name, each under a longer name that no other one has. */
 export async function clientsNamed(
   deps: Deps,
@@ -108,7 +119,8 @@ export async function clientsNamed(
       return grant !== named?.grant && entity && live && grant.alias && aliasOf(entity, live, grant.alias.name);
     });
     const grants = named ? [named, ...others] : others;
-    found.set(exactName, { name, namespace: place.namespace, entityId: entity?.id, grants, unknown: all.unknown });
+    const logins = { grants, displayNames: displayNamesOf(deps, grants, entity), unknown: all.unknown };
+    found.set(exactName, { name, namespace: place.namespace, entityId: entity?.id, ...logins });
   }
   return found;
 }
