@@ -214,7 +214,6 @@ async function servicesOf({ name, token }) {
     'sync-association': async () =>
       JSON.stringify(await read(`${DESTINATION}/associations`)).includes(`synced-${name}`),
     token: async () => (await Promise.all(tokens.map(isValid))).includes(true),
-    user: () => works('POST', `auth/userpass/login/${name}-bot`, { password: 'p' }, ''),
     webhook: () => works('GET', `sys/events/webhooks/${name}`),
   };
 }
@@ -305,7 +304,7 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
       report.secrets.map(({ name }) => name),
       ['secret/read', 'secret/synced-bob', 'database/static-creds/billing'],
     );
-    for (const path of ['ssh/sign/any', 'identity/oidc/token/app'])
+    for (const path of ['ssh/sign/any', 'identity/oidc/token/app', 'auth/userpass/users/bob-bot'])
       assert.ok(
         report.remaining.some(({ name }) => name === path),
         path,
@@ -313,6 +312,20 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
     const all = await remove('userpass/bob', '-yes', '-include-services');
     assert.equal(all.code, 0, all.text);
     assert.deepEqual(await working(services), []);
+    assert.ok(await works('GET', 'auth/userpass/users/bob-bot'));
+    assert.doesNotMatch(JSON.stringify(all.remaining), /webhooks/);
+  });
+
+  it('is preceded by a review that shows who has read a secret, if the reviewer may know', async () => {
+    await write('secret/data/reviewed', { data: { key: 'canary' } });
+    await read('secret/data/reviewed', (await user('gina', { token_type: 'batch' })).token);
+    await read('secret/data/read', (await user('hugo')).token);
+    const review = async (token) => (await cluster.cli(standby, ['access', 'who', 'secret/reviewed'], token)).stdout;
+    const text = await review(cluster.token);
+    assert.match(text, /userpass\/gina .*no live token +\d{4}-/);
+    assert.match(text, /userpass\/hugo .*! not since \d{4}-/);
+    await write('sys/policies/acl/reviewer', { policy: 'path "sys/access/who" { capabilities = ["read", "sudo"] }' });
+    assert.match(await review(await tokenFrom('auth/token/create', { policies: 'reviewer' })), /Last use +Policy/);
   });
 
   it("finishes the removal of its own caller, with the caller's database session", async () => {

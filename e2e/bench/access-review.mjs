@@ -2,7 +2,8 @@
 /**
  * `node e2e/bench/access-review.mjs [ENTITIES…]`: `sys/access/who` with 1,000 and 10,000 entities, 1,000 policies and
  * 100 groups, on one node with an audit log. Each entity has an AppRole, a token and its own combination of policies.
- * A few can read the first secret, and all can read the second. A light client reads a secret meanwhile.
+ * A few can read the first secret, all can read the second, and all can do anything with the third. A light client
+ * reads a secret meanwhile.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -13,6 +14,9 @@ const POLICIES = 1000;
 const GROUPS = 100;
 const REPORT_MS_MAX = 10_000;
 const WAIT_MS_MAX = 1000;
+
+const SHARED = `path "secret/data/shared" { capabilities = ["read"] }
+path "secret/+/open/*" { capabilities = ["create", "read", "update", "patch", "delete", "list"] }`;
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [1000, 10_000];
 assert.ok(
@@ -61,7 +65,7 @@ async function measure(root, light, path) {
   const startMs = performance.now();
   const report = must(root, 'GET', `sys/access/who?path=${path}`).finally(() => (isDone = true));
   const [{ data }] = await Promise.all([report, reading]);
-  const roles = data.rows.filter(({ type }) => type === 'role').length;
+  const roles = data.rows.filter((row) => row.type === 'role' && row.path === data.path).length;
   return { path, roles, reportMs: Math.round(performance.now() - startMs), waitMs: Math.round(waitMs) };
 }
 
@@ -73,7 +77,7 @@ try {
   await write('sys/mounts/secret', { type: 'kv-v2' });
   await write('sys/auth/approle', { type: 'approle' });
   await write('secret/data/shared', { data: { key: 'value' } });
-  await write('sys/policies/acl/shared', { policy: 'path "secret/data/shared" { capabilities = ["read"] }' });
+  await write('sys/policies/acl/shared', { policy: SHARED });
   await forEachIndex(0, POLICIES, (at) => write(`sys/policies/acl/app-${at}`, { policy: policyText(at) }));
   const light = { ...root, token: (await write('auth/token/create', { policies: ['shared'] })).auth.client_token };
   const ids = [];
@@ -83,7 +87,11 @@ try {
     const few = await measure(root, light, 'secret/app-0/db');
     const all = await measure(root, light, 'secret/shared');
     assert.deepEqual([few.roles, all.roles], [ids.filter((_, at) => policiesOf(at).includes(0)).length, entities]);
-    results.push({ entities, ...few }, { entities, ...all });
+    results.push(
+      { entities, ...few },
+      { entities, ...all },
+      { entities, ...(await measure(root, light, 'secret/open/db')) },
+    );
   }
   console.table(results);
   for (const { reportMs, waitMs } of results) {

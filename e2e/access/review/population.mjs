@@ -29,6 +29,7 @@ export class Population {
   /** What no report may contain. */
   credentials = [];
   #accessors = {};
+  #providerGroups = [];
   #mergedInto = new Map();
 
   /** @param {{root: Client, random: object, mount: string, secret: string}} cluster @param {Population} [parent] */
@@ -104,8 +105,8 @@ export class Population {
       await this.#write(`auth/jwt/role/${name}`, { ...claims, ...parameters() });
       this.#addNamed('JWT role', `jwt/${name}`, () => this.#logInByJwt(name, `new-${name}`));
     }
-    const groups = this.#some(['eng'], 1);
-    const logIn = () => this.#logInByJwt('prod', 'cy', groups);
+    this.#providerGroups = this.#some(['eng'], 1);
+    const logIn = () => this.#logInByJwt('prod', 'cy', this.#providerGroups);
     const isOfLogin = (row) => row.type === 'entity' && row.login === 'jwt/prod' && isUsual(row);
     await this.#keep(await logIn(), isOfLogin);
     this.actors.push({ kind: "provider's user", name: 'jwt/cy', select: (rows) => rows.filter(isOfLogin), logIn });
@@ -178,6 +179,12 @@ export class Population {
     const { random, entities } = this;
     const del = (path) => this.root.must(remove(this.namespace + path));
     const changes = [
+      async () => {
+        const { alias } = await this.#read('identity/group/name/eng');
+        for (const name of ['renamed', 'eng']) await this.#write('identity/group-alias', { ...alias, name });
+        // The report cannot know that the provider will name the group again.
+        this.#providerGroups = [];
+      },
       () => del('auth/userpass/users/bob'),
       () => del(`sys/policies/acl/${random.pick(POLICIES)}`),
       () => this.#write('auth/userpass/users/ann', { token_policies: this.#some(POLICIES) }),

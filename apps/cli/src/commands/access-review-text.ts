@@ -33,8 +33,19 @@ const conditionText = ({ description, capabilities }: Row['conditions'][number],
 function lastUseText({ type, last_used: time, tokens }: Client, reportTime: string): string {
   if (time === undefined && (type === 'group' || type === 'agent')) return '';
   if (time === undefined) return tokens === 0 ? '! no live token' : '! not recorded';
+  return useText(time, reportTime);
+}
+
+function lastReadText({ last_read: time, unread_since: since }: Row, reportTime: string): string {
+  if (time !== undefined) return useText(time, reportTime);
+  return since === undefined ? '' : `! not since ${dateOf(since)}`;
+}
+
+const dateOf = (time: string): string => time.slice(0, 'YYYY-MM-DD'.length);
+
+function useText(time: string, reportTime: string): string {
   const days = Math.floor((Date.parse(reportTime) - Date.parse(time)) / DAY_MS);
-  return days < UNUSED_DAYS ? time.slice(0, 'YYYY-MM-DD'.length) : `! ${String(days)} days ago`;
+  return days < UNUSED_DAYS ? dateOf(time) : `! ${String(days)} days ago`;
 }
 
 const CLIENT: readonly Column<Client>[] = [
@@ -58,7 +69,8 @@ const unknownSection = (unknown: readonly string[]): readonly string[] =>
 export function whoText(report: WhoReport, capability?: string): string {
   const direct = report.rows.filter(({ path }) => path === report.path);
   const related = report.rows.filter(({ path }) => path !== report.path);
-  const columns = [CAPABILITIES, lastUse(report.generated_time), ...RULES];
+  const lastRead: Column<Row> = ['Last read', (row) => lastReadText(row, report.generated_time)];
+  const columns = [CAPABILITIES, lastUse(report.generated_time), lastRead, ...RULES];
   return [
     section(`${accessTitle(capability)} to ${report.path}`, direct, [...CLIENT, ...columns]),
     ...(related.length > 0 ? [section('Related paths', related, [...CLIENT, PATH, ...columns])] : []),

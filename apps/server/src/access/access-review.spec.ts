@@ -89,6 +89,10 @@ describe('sys/access/who', () => {
     expect((await who()).rows).toMatchObject([{ login: 'old (AppRole)' }, { name: 'token/token-job', tokens: 2 }]);
   });
 
+  it.each(['capability', 'format'])('rejects an unknown %s rather than report nobody', async (name) => {
+    expect((await node.ask('read', 'sys/access/who', { path: DATA, [name]: 'x' })).errors).toContain(`${name}: `);
+  });
+
   it('resolves a secret and a folder to their API paths', async () => {
     await policy('cleaner', rule('kv/destroy/*', 'read update') + rule('kv/metadata/shop/*', 'list'));
     await role('cleaner', 'cleaner');
@@ -188,7 +192,7 @@ describe('sys/access/who', () => {
     const members = '\nallowed_parameters = { member_entity_ids = [] }';
     const writers = {
       'no-group': rule('identity/group/name/chess', 'update', members),
-      'no-policy': rule('sys/policies/acl/barred', 'update'),
+      'no-policy': rule('sys/policies/acl/barred', 'read delete'),
       'no-secret-id': rule('auth/approle/role/no-group/secret-id', 'update'),
       'no-sudo': rule('sys/auth/*', 'update') + rule('auth/token/create', 'update'),
       'yes-any-group': rule('identity/group/name/chess', 'update'),
@@ -201,7 +205,34 @@ describe('sys/access/who', () => {
     for (const [name, text] of Object.entries(writers)) await Promise.all([policy(name, text), role(name, name)]);
     await role('child', 'reader,barred,no-sudo');
     const expected = ['child', ...Object.keys(writers).filter((name) => name.startsWith('yes'))];
-    expect(names((await who()).escalations)).toEqual(expected.map((name) => `approle/${name}`));
+    expect([...new Set(names((await who()).escalations))]).toEqual(expected.map((name) => `approle/${name}`));
+  });
+
+  it('lists who can take over a policy writer, or delete their own deny', async () => {
+    const rules = {
+      desk: rule('auth/approle/role/lead/secret-id', 'update'),
+      entity: rule('identity/entity/id/*', 'update'),
+      lead: rule('sys/policies/acl/app-*', 'create update'),
+      undo: rule('sys/policies/acl/undo', 'delete') + rule(DATA, 'deny'),
+    };
+    for (const [name, text] of Object.entries(rules)) await Promise.all([policy(name, text), role(name, name)]);
+    await login('entity');
+    const { escalations, unknown } = await who();
+    expect(names(escalations)).toEqual(['approle/desk', 'approle/lead', 'approle/undo']);
+    expect(unknown.join()).toContain('Only common ways');
+  });
+
+  it("follows an LDAP user's stored groups, and names those that the directory may add", async () => {
+    await write('sys/auth/ldap', { type: 'ldap' });
+    await write('auth/ldap/config', { url: 'ldap://ldap.invalid', username_as_alias: true });
+    const mount_accessor = await accessorOf('ldap');
+    const { id } = await write('identity/group', { name: 'eng', type: 'external', policies: 'reader' });
+    for (const name of ['old', 'eng']) await write('identity/group-alias', { name, mount_accessor, canonical_id: id });
+    for (const name of ['ann', 'bob']) await write('identity/entity-alias', { name, mount_accessor });
+    for (const name of ['bob', 'cy']) await write(`auth/ldap/users/${name}`, { groups: 'eng' });
+    expect(names((await who()).rows)).toEqual(['group/eng', 'ldap/bob', 'ldap/cy']);
+    await write('auth/ldap/groups/devs', { policies: 'reader' });
+    expect((await report('of', { name: 'ldap/ann' })).unknown.join()).toContain('the access of ldap/groups/devs');
   });
 
   it("needs sudo, and obeys the caller's restrictions", async () => {
@@ -232,7 +263,7 @@ describe('sys/access/of', () => {
       { path: '*', capabilities: ['create', 'read', 'update', 'sudo'], grants: [{ source: 'login', policy: 'admin' }] },
       { path: DATA, capabilities: ['deny'], grants: [{ policy: 'barred' }] },
     ]);
-    expect(escalations.map(({ how }) => how)).toContain('rewrite one of its own policies');
+    expect(escalations.map(({ how }) => how)).toContain('rewrite or delete one of its own policies');
     expect((await report('of', { name: 'admin', path: DATA })).rows).toMatchObject([{ capabilities: ['deny'] }]);
   });
 

@@ -125,6 +125,9 @@ checkTest('policy-references', async (fails) => {
   await write('identity/group/name/leads');
   await fails('team/sys/policies/acl/held');
   await write('team/identity/group/name/leads');
+  await write('team/auth/token/roles/job', { allowed_policies: ['hled'] });
+  await fails('team/auth/token/roles/job');
+  await write('team/auth/token/roles/job', { allowed_policies: ['held'] });
 });
 
 checkTest('ca-expiry', async (fails) => {

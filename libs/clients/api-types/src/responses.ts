@@ -1333,6 +1333,8 @@ type SysReadAccessOfResult = Envelope & {
         readonly line: number;
         readonly rule: string;
       }[];
+      readonly last_read?: string;
+      readonly unread_since?: string;
     }[];
     readonly escalations: readonly {
       readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
@@ -1359,6 +1361,8 @@ type SysReadAccessOfResult = Envelope & {
         readonly line: number;
         readonly rule: string;
       }[];
+      readonly last_read?: string;
+      readonly unread_since?: string;
       readonly how: string;
     }[];
     readonly unknown: readonly string[];
@@ -1396,6 +1400,8 @@ type SysReadAccessWhoResult = Envelope & {
         readonly line: number;
         readonly rule: string;
       }[];
+      readonly last_read?: string;
+      readonly unread_since?: string;
     }[];
     readonly escalations: readonly {
       readonly type: 'entity' | 'user' | 'role' | 'group' | 'token' | 'agent';
@@ -1422,6 +1428,8 @@ type SysReadAccessWhoResult = Envelope & {
         readonly line: number;
         readonly rule: string;
       }[];
+      readonly last_read?: string;
+      readonly unread_since?: string;
       readonly how: string;
     }[];
     readonly unknown: readonly string[];

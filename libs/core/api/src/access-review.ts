@@ -9,6 +9,8 @@ export interface ListedGroup {
   readonly type: 'internal' | 'external';
   readonly policies: readonly string[] | null;
   readonly alias?: { readonly mountAccessor: string };
+  /** A membership that an earlier alias granted does not count. */
+  readonly aliasVersion?: number | undefined;
   readonly parentIds: readonly string[] | null;
 }
 
@@ -28,11 +30,12 @@ export interface SimulatedIdentity extends Pick<Identity, 'resolve' | 'entityOf'
   login(
     namespace: NamespaceRef,
     alias: Pick<EntityView['aliases'][number], 'mountAccessor' | 'name' | 'customMetadata'>,
+    groupAliases?: readonly string[],
   ): Promise<{ readonly entityId: string; readonly storedId: string }>;
   /** @returns the entity ID for the token of a new member of these groups */
   member(
     namespace: NamespaceRef,
-    groupIds: readonly string[],
+    groups: readonly ListedGroup[],
     alias?: Record<'mountAccessor' | 'name', string>,
   ): string;
   /** What gives an entity its policies. An inherited group comes after one of its subgroups. */

@@ -18,7 +18,10 @@ export const USAGE_COVERAGE = {
   gaps: schema.strings('Why the report is incomplete.'),
 };
 
-export type UsagePeriod = FieldValues<typeof USAGE_FIELDS>;
+export type UsagePeriod = FieldValues<typeof USAGE_FIELDS> & {
+  /** Ends the search earlier than the request's deadline would. */
+  readonly searchMsMax?: number;
+};
 export type UsageCoverage = Infer<typeof USAGE_COVERAGE>;
 
 /** Which requests count. Plain data: it goes to other threads and nodes. */

@@ -1,9 +1,10 @@
-import type { SimulatedIdentity } from '@coffer/core-api';
+import type { ListedGroup, SimulatedIdentity } from '@coffer/core-api';
+import { mapInSlices } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { accessorOf, agents, ceilingOf, issuerProfiles } from './agents/records.ts';
 import { entitiesById, entityOfToken, entityRegister } from './entities.ts';
 import { saidTo, viewIn, viewOf } from './entity-view.ts';
-import { groupRegister, groupsById } from './group/groups.ts';
+import { groupByAlias, groupRegister, groupsById } from './group/groups.ts';
 import { NO_GROUPS, membershipOf } from './group/membership.ts';
 import type { IdentityService } from './identity-service.ts';
 import type { StoredEntity } from './records.ts';
@@ -14,6 +15,17 @@ const PAGE = 200;
 const GENERATED = '~generated~';
 const NEW_RECORD = { id: GENERATED, name: GENERATED, metadata: null, createdMs: 0, updatedMs: 0 };
 const NEW_ENTITY = { ...NEW_RECORD, policies: [], disabled: false, aliases: [], groupIds: [], version: 0 };
+
+const joined = (entity: StoredEntity | undefined, groups: readonly ListedGroup[]): Partial<StoredEntity> => ({
+  ...entity,
+  groupIds: [...new Set([...(entity?.groupIds ?? []), ...groups.map(({ id }) => id)])],
+  aliasVersions: {
+    ...entity?.aliasVersions,
+    ...Object.fromEntries(
+      groups.flatMap(({ id, aliasVersion }) => (aliasVersion ? [[id, aliasVersion] as const] : [])),
+    ),
+  },
+});
 
 /** See `SimulatedIdentity`. */
 export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
@@ -47,19 +59,31 @@ export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
         .map(([, one]) => ({ accessor: accessorOf(id, one.id), policies: one.hasNoDefaultPolicy ? [] : ['default'] })),
       agents: (await agents.all(reader, id)).map(([, agent]) => ({ ...agent, ceiling: ceilingOf(agent) })),
     }),
-    async login(namespace, claim) {
+    async login(namespace, claim, groupAliases = []) {
       const { mountAccessor, name } = claim;
       const known = await service.findAlias(reader, namespace.id, mountAccessor, name);
-      if (known) return { entityId: known.entity.id, storedId: known.entity.id };
+      const found = await mapInSlices(groupAliases, (one) => groupByAlias(reader, namespace.id, mountAccessor, one));
+      const groups = found.filter((group) => group !== undefined);
+      if (known) {
+        const { entity } = known;
+        return {
+          entityId: groups.length > 0 ? add(namespace, joined(entity, groups)) : entity.id,
+          storedId: entity.id,
+        };
+      }
       const alias = { ...NEW_RECORD, ...claim, name: service.spelled(mountAccessor, name), local: false };
       const user = await service.userWithoutAlias(reader, mountAccessor, name, namespace);
       const disabled = user?.disabled === true || (await isFormerLogin(reader, namespace.id, alias));
-      const entityId = add(namespace, { ...user, disabled, aliases: [...(user?.aliases ?? []), alias] });
+      const entityId = add(namespace, {
+        ...joined(user, groups),
+        disabled,
+        aliases: [...(user?.aliases ?? []), alias],
+      });
       return { entityId, storedId: user?.id ?? '' };
     },
-    member: (namespace, groupIds, alias) =>
+    member: (namespace, groups, alias) =>
       add(namespace, {
-        groupIds,
+        ...joined(undefined, groups),
         aliases: alias ? [{ ...NEW_RECORD, ...alias, customMetadata: null, local: false }] : [],
       }),
     async sourcesOf(entityId) {

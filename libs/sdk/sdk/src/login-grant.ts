@@ -20,6 +20,8 @@ export interface LoginGrant {
   readonly parameters: TokenParameters;
   /** Set if all its logins have this alias. The name can be a credential, such as a role ID: never show it. */
   readonly alias?: AliasClaim | undefined;
+  /** Those of `LoginAuth.groupAliases` that do not depend on the provider. */
+  readonly groupAliases?: readonly string[] | undefined;
   /** The alias metadata that its logins record: `{ role: 'ci' }`. */
   readonly aliasMetadata?: Readonly<Record<string, string>> | undefined;
   /** The members of `LoginAuth.internal` that tell its tokens from others: `{ role: 'ci' }`. */

@@ -50,6 +50,8 @@ const capabilitiesCell = (row: Row): ReactElement => (
         {description}
       </small>
     ))}
+    {row.last_read && <small title={moment(row.last_read)}>Last read {ago(row.last_read)}</small>}
+    {row.unread_since && <small className="warn">Not read since {moment(row.unread_since)}</small>}
   </>
 );
 

@@ -81,7 +81,8 @@ export class UsageService implements AuditUsage {
     );
     const found = new UsageGroups();
     const endMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
-    const stopMs = clock.monotonicMs() + (deadlineMs - clock.monotonicMs()) * SEARCH_SHARE;
+    const searchMs = Math.min((deadlineMs - clock.monotonicMs()) * SEARCH_SHARE, period.searchMsMax ?? Infinity);
+    const stopMs = clock.monotonicMs() + searchMs;
     const wanted = { ...selector, mayLackData: Boolean(device.options.exclude) };
     const isDone = await trail.tally(wanted, stopMs, (nodeId, row) => found.add(nodeId, row));
     const all = found.sorted();

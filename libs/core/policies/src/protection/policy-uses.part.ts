@@ -7,7 +7,7 @@ import type { PolicyUseDeps } from './policy-uses.ts';
 export const policyUses = definePart({
   name: 'policyUses',
   needs: ['policies', 'identity', 'router'],
-  uses: ['clients', 'mfa', 'mounts', 'namespaces'],
+  uses: ['clients', 'mfa', 'mounts', 'namespaces', 'tokens'],
   create: (deps): PolicyUseDeps => deps,
   conditions: policyChecks,
   dependents: policyDependents,

@@ -10,7 +10,10 @@ import type { ParsedPolicy } from '../parse-policy.ts';
 import { recordKey } from '../policy-service.ts';
 import { referencesIn } from './policy-warnings.ts';
 
-export type PolicyUseDeps = PartDeps<'policies' | 'identity' | 'router', 'clients' | 'mfa' | 'mounts' | 'namespaces'>;
+export type PolicyUseDeps = PartDeps<
+  'policies' | 'identity' | 'router',
+  'clients' | 'mfa' | 'mounts' | 'namespaces' | 'tokens'
+>;
 
 interface PolicyAssignment {
   /** The holder's API path in its namespace. */
@@ -35,7 +38,7 @@ export async function* storedPolicies(deps: PolicyUseDeps, namespace: NamespaceR
 
 /** Auth roles and users, agents, groups and entities. A string says why there may be more. */
 export async function* assignments(
-  { mounts, clients, identity }: PolicyUseDeps,
+  { mounts, clients, identity, tokens }: PolicyUseDeps,
   namespace: NamespaceRef,
 ): AsyncGenerator<PolicyAssignment | string> {
   // Listing the grants loads the namespace, which one without auth methods is spared.
@@ -56,13 +59,15 @@ export async function* assignments(
       claim ? policiesOf((await all.login(namespace, claim)).entityId) : [];
     yield { path: `auth/${mount.path}${grant.path}`, policies: policyNames(grant.policies), inherited };
   }
+  for await (const { name, policiesFor } of tokens().roleGrants(namespace))
+    yield { path: `auth/token/roles/${name}`, policies: policiesFor([]) ?? [] };
   for (const { name, ceiling } of (await all.agents(namespace)).agents)
     yield { path: `identity/agent-registry/registration/display-name/${name}`, policies: ceiling };
-  for await (const { id, name, policies } of all.groups(namespace))
+  for await (const group of all.groups(namespace))
     yield {
-      path: `identity/group/name/${name}`,
-      policies: policies ?? [],
-      inherited: () => policiesOf(all.member(namespace, [id])),
+      path: `identity/group/name/${group.name}`,
+      policies: group.policies ?? [],
+      inherited: () => policiesOf(all.member(namespace, [group])),
     };
   for await (const { id, name } of all.entities(namespace))
     yield {

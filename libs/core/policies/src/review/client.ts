@@ -23,6 +23,8 @@ export interface Client {
   /** What it takes to get the token, if that is not certain. */
   readonly precondition?: string;
   readonly unknown?: string | undefined;
+  /** The roles and groups of its auth method. Only the provider knows which of them apply to it. */
+  readonly sharedLogins?: readonly { readonly client: Client }[];
   /** Other token policies that it can get. Each list is reported only where it adds a capability. */
   readonly alternatives?: readonly (readonly string[])[];
 }

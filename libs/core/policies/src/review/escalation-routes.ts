@@ -21,7 +21,8 @@ export interface EscalationRoute {
 
 /** By a route's pattern, with `:` for a parameter, and without the path of an auth mount. */
 const ROUTES: readonly (readonly [RegExp, Scope, string])[] = [
-  [/^sys\/(policy|policies\/(rollback\/)?acl)\/:$/, 'policy', 'rewrite one of its own policies'],
+  [/^sys\/(policy|policies\/(rollback\/)?acl)\/:$/, 'policy', 'rewrite or delete one of its own policies'],
+  [/^sys\/(policy|policies\/acl)\/:$/, 'all', 'write a policy, for whoever has it or can get it'],
   [/^sys\/auth\/:$/, 'all', 'enable an auth method'],
   [/^sys\/config\/oauth-resource-server\/:$/, 'all', 'trust another issuer of agent tokens'],
   [/^sys\/(raw\/:|storage\/raft\/snapshot(-force)?)$/, 'all', 'change the storage directly'],
@@ -49,11 +50,11 @@ const ROUTES: readonly (readonly [RegExp, Scope, string])[] = [
 function routesOf(namespace: NamespaceRef, { prefix, type }: LiveMount): readonly EscalationRoute[] {
   return type.paths.flatMap((declared) => {
     const pattern = declared.pattern.replaceAll(/:[^/]+/g, ':');
-    const found = ROUTES.find(([regex]) => regex.test((prefix.startsWith('auth/') ? 'auth/' : prefix) + pattern));
+    const found = ROUTES.filter(([regex]) => regex.test((prefix.startsWith('auth/') ? 'auth/' : prefix) + pattern));
     const isServed = namespace.path === '' || !declared.rootNamespaceOnly;
-    if (!found || !isServed) return [];
+    if (!isServed) return [];
     const [start = '', after] = pattern.split(':');
-    return { namespace, declared, before: prefix + start, after, scope: found[1], how: found[2] };
+    return found.map(([, scope, how]) => ({ namespace, declared, before: prefix + start, after, scope, how }));
   });
 }
 

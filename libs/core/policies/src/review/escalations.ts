@@ -21,6 +21,10 @@ export interface Escalation {
 type Candidate = readonly [route: EscalationRoute, name: string];
 
 const WRITES = ['create', 'update', 'patch'] as const;
+/** Deleting a policy lifts its restrictions. */
+const POLICY_WRITES = [...WRITES, 'delete'] as const;
+const PARTIAL =
+  'Only common ways to grant oneself access are listed. Credentials that a client can read are not followed.';
 const NEW_NAME = '~any~';
 /** Objects that are tried for one rule of one client. */
 const OBJECTS_MAX = 200;
@@ -61,7 +65,7 @@ export class Escalations {
     this.#router = router;
     this.#routes = namespaces.flatMap((namespace) => escalationRoutes(router, namespace));
     this.#mounts = namespaces.flatMap(({ path }) => ['sys/', 'identity/', 'auth/'].map((mount) => path + mount));
-    this.#unknown = unknown;
+    this.#unknown = unknown.add(PARTIAL);
   }
 
   /** Notes a client whose access is worth taking over. */
@@ -75,7 +79,7 @@ export class Escalations {
 
   /** @param pattern the rule's path, with its namespace */
   candidates({ capabilities }: PathRule, pattern: string): readonly Candidate[] {
-    if (!WRITES.some((one) => capabilities.has(one))) return [];
+    if (!POLICY_WRITES.some((one) => capabilities.has(one))) return [];
     const start = pattern.replace(/[+*].*/s, '');
     if (!this.#mounts.some((mount) => mount.startsWith(start) || start.startsWith(mount))) return [];
     const found = this.#candidates.get(pattern) ?? this.#routes.flatMap((route) => candidateAt(route, pattern));
@@ -101,7 +105,8 @@ export class Escalations {
       const own = namespace.id === client.token.namespace.id ? client.token.policies : [];
       return new Set([...policies.filter((one) => one.namespaceId === namespace.id).map(({ name }) => name), ...own]);
     }
-    if (scope === 'entity') return new Set(namespace.id === client.token.namespace.id ? entityNames : []);
+    const ownEntity = before.endsWith('/id/') ? entityNames.slice(0, 1) : entityNames.slice(1);
+    if (scope === 'entity') return new Set(namespace.id === client.token.namespace.id ? ownEntity : []);
     const folder = before.replace('auth/token/create/', 'auth/token/roles/').replace('scim/v2/Groups', 'group/id');
     return this.#objects.get(namespace.path + folder) ?? new Set();
   }
@@ -117,7 +122,8 @@ export class Escalations {
       const target = targetAt(this.#router, { namespace, path: before + object + after });
       // A name with a slash can lead to another route.
       const isSame = this.#router.route(namespace, target.path)?.path?.pattern === route.declared.pattern;
-      const capabilities = WRITES.filter((one) => isSame && target.capabilities.includes(one));
+      const writes = scope === 'policy' ? POLICY_WRITES : WRITES;
+      const capabilities = writes.filter((one) => isSame && target.capabilities.includes(one));
       const granted = await access.at({ ...target, capabilities }, scope === 'sudo');
       return { target: { ...target, pattern: namespace.path + before + shown + after }, granted, how };
     };

@@ -97,11 +97,12 @@ export class Inventory {
   async #addGrant({ mount, grant }: MountGrant): Promise<void> {
     await loopShare();
     const { type, alias, parameters, aliasMetadata } = grant;
-    const { entityId, storedId } = await this.#simulation.identity.login(this.namespace, {
+    const claim = {
       mountAccessor: mount.accessor,
       name: alias?.name ?? ANY_LOGIN,
       customMetadata: parameters.aliasMetadata ?? {},
-    });
+    };
+    const { entityId, storedId } = await this.#simulation.identity.login(this.namespace, claim, grant.groupAliases);
     const policies = policyNames(parameters.noDefaultPolicy ? grant.policies : [...grant.policies, 'default']);
     // Such a login is refused.
     if (policies.includes('root')) return;
@@ -130,7 +131,7 @@ export class Inventory {
       await loopShare();
       // A member of an external group has logged in there. Without that alias, a templated deny would cover too much.
       const mountAccessor = group.alias?.mountAccessor ?? '';
-      const entityId = identity.member(this.namespace, [group.id], group.alias && { mountAccessor, name: ANY_LOGIN });
+      const entityId = identity.member(this.namespace, [group], group.alias && { mountAccessor, name: ANY_LOGIN });
       const keys = Object.keys(this.#roles.get(mountAccessor)?.[0]?.grant.aliasMetadata ?? {});
       const metadata = Object.fromEntries(keys.map((key) => [key, ANY_LOGIN]));
       const token = withLogin(this.#token(entityId, []), mountAccessor, metadata);
@@ -189,6 +190,7 @@ export class Inventory {
       login: role?.name ?? mountPath,
       token: withLogin(token, mountAccessor, metadata),
       objects: [...entity.objects, ...(role?.objects ?? [])],
+      sharedLogins: roles,
       // Another role may lack a deny of the one that it used last.
       alternatives: role && roles.length > 1 ? [['default']] : [],
     });

@@ -1,5 +1,5 @@
-import { assert, loopShare } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
+import { assert, loopShare, shortList } from '@coffer/kernel';
+import { RequestError, foldName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { ANY_TEXT } from '../reach.ts';
 import { ROLE_ID } from '../trial/policy-edit.ts';
@@ -15,6 +15,8 @@ import type { OfReport } from './review-schema.ts';
 import { askedTargets, requireReview } from './review-scope.ts';
 import { targetAt } from './targets.ts';
 import type { Target } from './targets.ts';
+
+const NAMES_MAX = 20;
 
 interface Found {
   readonly name: string;
@@ -51,18 +53,23 @@ async function find(report: ReportBuilder, sent: string): Promise<Found> {
       inventory: own,
       clients: agentId ? clientsOfEntity(own, agentId) : others,
     };
-  const { name, namespace, entityId, grants } = await report.deps.clients().find(principal, request.namespace, sent);
+  const named = await report.deps.clients().find(principal, request.namespace, sent);
+  const { name, namespace, entityId, grants } = named;
   requireReview(report, namespace);
   const inventory = namespace.id === request.namespace.id ? own : await report.inventory(namespace);
+  const former = inventory.clients.filter(
+    (one) =>
+      one.type === 'token' && one.entityId !== entityId && named.displayNames.includes(foldName(one.token.displayName)),
+  );
   if (entityId) {
     const hasRoleId = (await report.simulation.identity.entityOf({ entityId }, namespace))?.name === ROLE_ID;
     const shown = hasRoleId ? name.replace(/(?<=(^|\/)entity\/).*/s, entityId) : name;
-    return { name: shown, entityId, inventory, clients: clientsOfEntity(inventory, entityId) };
+    return { name: shown, entityId, inventory, clients: [...clientsOfEntity(inventory, entityId), ...former] };
   }
   const paths = grants.map(grantPath);
   const logins = inventory.clients.filter(({ objects: [path = ''] }) => paths.includes(path));
   const tokens = inventory.clients.filter(({ origin }) => logins.some((login) => login.name === origin));
-  return { name, entityId: '', inventory, clients: [...logins, ...tokens] };
+  return { name, entityId: '', inventory, clients: [...new Set([...logins, ...tokens, ...former])] };
 }
 
 /** The path of each rule in force. Between two of them, the one with priority applies, as in a policy. */
@@ -86,6 +93,15 @@ async function patternsOf(report: ReportBuilder, access: ClientAccess): Promise<
     targets.push(targetAt(router, located));
   }
   return targets;
+}
+
+function noteSharedLogins(report: ReportBuilder, { name, login, sharedLogins = [] }: Client): void {
+  const others = sharedLogins.filter(({ client }) => client.name !== login && report.showsClient(client));
+  const names = shortList(
+    others.map(({ client }) => client.name),
+    NAMES_MAX,
+  );
+  if (others.length > 0) report.unknown.add(`${name}: its provider can also give it the access of ${names}.`);
 }
 
 /** What a client can reach, by each of its ways to authenticate. */
@@ -112,6 +128,7 @@ export async function accessOf(report: ReportBuilder, sent: string, path: string
   const logins: OfReport['logins'][number][] = [];
   for (const client of shown) {
     const access = await report.accessOf(client);
+    noteSharedLogins(report, client);
     logins.push({ ...(await report.fieldsOf(client)), identity_policies: access.principal.entity.policies });
     if ((await filter.of(client)).mayEscalate)
       await addEscalations(report, escalations, access, await targetsFor(access));

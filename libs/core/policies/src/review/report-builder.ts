@@ -17,7 +17,7 @@ import type { Condition } from './row-conditions.ts';
 import type { Simulation, SimulationDeps } from './simulation.ts';
 import type { Target } from './targets.ts';
 
-export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'mfa' | 'mounts' | 'sync'>;
+export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'auditUsage' | 'mfa' | 'mounts' | 'sync'>;
 
 const ROOT_GRANT: RowGrant = { source: 'token', group: '', via: [], policy: 'root', namespace: '', line: 0, rule: '*' };
 const HIDDEN = '(hidden)';

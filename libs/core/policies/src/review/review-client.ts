@@ -49,7 +49,7 @@ async function addTokenEscalation(
   report: ReportBuilder,
   access: ClientAccess,
   targets: readonly Target[],
-): Promise<void> {
+): Promise<boolean> {
   const { client } = access;
   const { token } = client;
   for (const route of token.type === 'batch' ? [] : ['create', 'create-orphan']) {
@@ -62,22 +62,25 @@ async function addTokenEscalation(
       for (const one of targets) {
         await loopShare();
         const gained = await child.at(one);
-        if (report.isWanted(gained) && adds(await access.at(one), gained))
-          return report.addEscalation(access, { target, granted, how: `create a token with only "${name}"` });
+        if (!report.isWanted(gained) || !adds(await access.at(one), gained)) continue;
+        await report.addEscalation(access, { target, granted, how: `create a token with only "${name}"` });
+        return true;
       }
     }
   }
+  return false;
 }
 
+/** @returns whether the client has a write that widens its access */
 export async function addEscalations(
   report: ReportBuilder,
   escalations: Escalations,
   access: ClientAccess,
   targets: readonly Target[],
-): Promise<void> {
+): Promise<boolean> {
   const { token } = access.client;
   const entity = await report.simulation.identity.entityOf(token, token.namespace);
-  for (const found of await escalations.of(access, entity ? [entity.id, entity.name] : []))
-    await report.addEscalation(access, found);
-  await addTokenEscalation(report, access, targets);
+  const all = await escalations.of(access, entity ? [entity.id, entity.name] : []);
+  for (const found of all) await report.addEscalation(access, found);
+  return (await addTokenEscalation(report, access, targets)) || all.length > 0;
 }

@@ -3,7 +3,7 @@ import type { OfReport, Row, RowGrant, WhoReport } from './review-schema.ts';
 
 const COLUMNS = [
   ...['record', 'type', 'name', 'namespace', 'entity_id', 'login', 'path', 'capabilities', 'conditions', 'grants'],
-  ...['tokens', 'last_used', 'detail'],
+  ...['tokens', 'last_used', 'last_read', 'unread_since', 'detail'],
 ] as const;
 
 const line = (cells: Partial<Record<(typeof COLUMNS)[number], string | number | undefined>>): string =>

@@ -54,6 +54,12 @@ const ROW = {
   capabilities: schema.strings('What the client may do there, or `deny`.'),
   conditions: schema.array('What its requests must meet.', CONDITION),
   grants: schema.array('The rules that decide.', GRANT),
+  last_read: schema
+    .string('For `who` on a KV secret: its last read by the client in the audit logs (RFC 3339).')
+    .optional(),
+  unread_since: schema
+    .string('Set instead if the audit logs are complete since then, and have no such read.')
+    .optional(),
 };
 
 const REPORT = {

@@ -9,7 +9,7 @@ import type { AccessReview } from './review.path.ts';
 export const accessReview = definePart({
   name: 'accessReview',
   needs: ['authorizer', 'identity', 'namespaces', 'router', 'tokens'],
-  uses: ['activity', 'clients', 'mfa', 'mounts', 'sync'],
+  uses: ['activity', 'auditUsage', 'clients', 'mfa', 'mounts', 'sync'],
   create: (deps): AccessReview => {
     const error = overloaded('another access review is in progress; try again');
     return { deps, reports: new Semaphore({ ...EXPENSIVE_WAITING, clock: deps.clock, error }) };

@@ -1,12 +1,12 @@
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import type { Semaphore } from '@coffer/kernel';
-import { definePath, returns } from '@coffer/sdk';
+import { badRequest, definePath, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RawResponse, RequestContext } from '@coffer/sdk';
 import { accessOf } from './of.ts';
 import { ReportBuilder } from './report-builder.ts';
 import type { ReviewDeps } from './report-builder.ts';
 import { reviewCsv } from './review-csv.ts';
-import { OF_FIELDS, OF_REPORT, WHO_FIELDS, WHO_REPORT } from './review-schema.ts';
+import { OF_FIELDS, OF_REPORT, REVIEWED, WHO_FIELDS, WHO_REPORT } from './review-schema.ts';
 import type { OfReport, WhoReport } from './review-schema.ts';
 import { simulate } from './simulation.ts';
 import { who } from './who.ts';
@@ -23,6 +23,9 @@ async function respond<T extends WhoReport | OfReport>(
   context: RequestContext,
   make: (report: ReportBuilder) => Promise<T>,
 ): Promise<{ readonly data: T } | { readonly raw: RawResponse }> {
+  if (capability !== undefined && !REVIEWED.some((one) => one === capability))
+    throw badRequest(`capability: expected one of ${REVIEWED.join(', ')}`);
+  if (format !== 'json' && format !== 'csv') throw badRequest('format: expected "json" or "csv"');
   const [tenant = ''] = context.request.namespace.path.split('/');
   const work = (): Promise<T> =>
     simulate(deps, path, (simulation) => make(new ReportBuilder(deps, simulation, coreContext(context), capability)));

@@ -6,6 +6,7 @@ import type { Client } from './client.ts';
 import { Escalations } from './escalations.ts';
 import { delegated } from './inventory.ts';
 import type { Inventory } from './inventory.ts';
+import { withLastReads } from './last-reads.ts';
 import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
@@ -51,7 +52,7 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
   for (const home of homes) await mounts().awaken(home);
   const escalations = new Escalations(router, homes, report.unknown);
   const filter = new PolicyFilter(report, escalations, targets);
-  const writers: Client[] = [];
+  const writers = new Set<Client>();
   for (const home of homes)
     for await (const client of clientsOf(await report.inventory(home), filter)) {
       const { mayMatch, mayEscalate } = await filter.of(client);
@@ -61,10 +62,19 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
         report.showsClient(client)
       )
         escalations.add(client);
-      if (mayEscalate) writers.push(client);
+      if (mayEscalate) writers.add(client);
     }
-  for (const client of writers) await addEscalations(report, escalations, await report.accessOf(client), targets);
+  // Taking over a client that is on this list is a way in, too.
+  for (let before = Infinity; writers.size < before;) {
+    before = writers.size;
+    for (const client of writers) {
+      if (!(await addEscalations(report, escalations, await report.accessOf(client), targets))) continue;
+      writers.delete(client);
+      if (report.showsClient(client)) escalations.add(client);
+    }
+  }
   const copies = await copiesOf(report, targets[0]);
   const paths = targets.map((target) => report.relative(target));
-  return { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
+  const data = { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
+  return withLastReads(report, targets[0], data);
 }

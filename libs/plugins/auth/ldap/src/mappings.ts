@@ -97,11 +97,12 @@ export async function* loginGrants(_: unknown, view: ReadableView, path?: string
   yield* storedGrants(view, path, { type: 'group', records: groups, folder: 'groups/', ...keys }, ({ policies }) =>
     mappedGrant(parameters, policies),
   );
-  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (_user, name) => {
+  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (user, name) => {
     const aliasName = predictAliasName(config, name);
     return {
       ...mappedGrant(parameters, (await mappedTo(view, config, name, [])).policies),
       alias: aliasName === undefined ? undefined : { name: aliasName, metadata: { name } },
+      groupAliases: user.groups,
       aliasMetadata: { name },
       internal: { username: name },
     };

@@ -136,8 +136,9 @@ export async function* loginGrants(_: unknown, view: ReadableView, path?: string
   yield* storedGrants(view, path, { type: 'group', records: groups, folder: 'groups/', ...keys }, ({ policies }) =>
     mappedGrant(parameters, policies),
   );
-  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (_user, name) => ({
+  yield* storedGrants(view, path, { type: 'user', records: users, folder: 'users/', ...keys }, async (user, name) => ({
     ...mappedGrant(parameters, (await mappedTo(view, name, [])).policies),
     alias: { name },
+    groupAliases: user.groups,
   }));
 }

@@ -1,0 +1,50 @@
+import type { UsageScan } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
+import { isoTime, mapSharing } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { ReportBuilder } from './report-builder.ts';
+import type { Row, WhoReport } from './review-schema.ts';
+import { secretName } from './targets.ts';
+import type { Target } from './targets.ts';
+
+/** The newest entries come first. A large log must not delay the review, and has its own report. */
+const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 2000 };
+
+/** How the audit log knows the client. It does not tell which group, shared role or agent a read came through. */
+function readerOf({ type, name, entity_id: entityId }: Row): string | undefined {
+  if (type === 'agent') return undefined;
+  return entityId || (type === 'token' ? name : undefined);
+}
+
+async function merged(data: WhoReport, { groups, coverage }: UsageScan): Promise<WhoReport> {
+  const lastReads = new Map<string, number>();
+  for (const { client, operation, lastMs } of groups.toReversed())
+    if (client && operation === 'read') lastReads.set(client.entityId || `token/${client.displayName}`, lastMs);
+  const rows = await mapSharing(data.rows, (row) => {
+    const reader = readerOf(row);
+    if (reader === undefined || row.path !== data.path || !row.capabilities.includes('read')) return row;
+    const lastMs = lastReads.get(reader);
+    if (lastMs !== undefined) return { ...row, last_read: isoTime(lastMs) };
+    return coverage.complete ? { ...row, unread_since: coverage.start_time } : row;
+  });
+  const gap = coverage.complete ? [] : ['Some reads of the secret may be missing: see "coffer kv readers".'];
+  return { ...data, rows, unknown: [...data.unknown, ...gap] };
+}
+
+/** Adds when each client last read a KV secret, if the caller may ask the audit logs for its readers. */
+export async function withLastReads(report: ReportBuilder, target: Target, data: WhoReport): Promise<WhoReport> {
+  const { namespace, path, pattern } = target;
+  const mount = report.deps.router.mount(namespace, path);
+  const name = mount?.type.secrets && pattern === namespace.path + path && secretName(mount, path);
+  if (!mount || !name) return data;
+  const readers = { path: 'sys/internal/audit/secret-readers', data: { path: mount.prefix + name } };
+  if (!permits(report.caller, { ...readers, namespace, operation: 'update', sudo: true })) return data;
+  const paths = [path.slice(mount.prefix.length)];
+  const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
+  try {
+    return await report.deps.auditUsage().report(report.caller, PERIOD, selector, (scan) => merged(data, scan));
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    return { ...data, unknown: [...data.unknown, `Reads of the secret are unknown: ${error.message || error.code}.`] };
+  }
+}
