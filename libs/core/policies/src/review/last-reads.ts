@@ -16,7 +16,8 @@ function readerOf({ type, name, entity_id: entityId }: Row): string | undefined 
   return entityId || (type === 'token' ? name : undefined);
 }
 
-async function merged(data: WhoReport, { groups, coverage }: UsageScan): Promise<WhoReport> {
+/** Adds when each client last read the secret. */
+export async function withLastReads(data: WhoReport, { groups, coverage }: UsageScan): Promise<WhoReport> {
   const lastReads = new Map<string, number>();
   for (const { client, operation, lastMs } of groups.toReversed())
     if (client && operation === 'read') lastReads.set(client.entityId || `token/${client.displayName}`, lastMs);
@@ -31,20 +32,21 @@ async function merged(data: WhoReport, { groups, coverage }: UsageScan): Promise
   return { ...data, rows, unknown: [...data.unknown, ...gap] };
 }
 
-/** Adds when each client last read a KV secret, if the caller may ask the audit logs for its readers. */
-export async function withLastReads(report: ReportBuilder, target: Target, data: WhoReport): Promise<WhoReport> {
+/** The recorded reads of a KV secret, if the caller may ask the audit logs for its readers. */
+export async function searchReads(report: ReportBuilder, target: Target): Promise<UsageScan | undefined> {
   const { namespace, path, pattern } = target;
   const mount = report.deps.router.mount(namespace, path);
   const name = mount?.type.secrets && pattern === namespace.path + path && secretName(mount, path);
-  if (!mount || !name) return data;
+  if (!mount || !name) return undefined;
   const readers = { path: 'sys/internal/audit/secret-readers', data: { path: mount.prefix + name } };
-  if (!permits(report.caller, { ...readers, namespace, operation: 'update', sudo: true })) return data;
+  if (!permits(report.caller, { ...readers, namespace, operation: 'update', sudo: true })) return undefined;
   const paths = [path.slice(mount.prefix.length)];
   const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
   try {
-    return await report.deps.auditUsage().report(report.caller, PERIOD, selector, (scan) => merged(data, scan));
+    return await report.deps.auditUsage().report(report.caller, PERIOD, selector, (scan) => Promise.resolve(scan));
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    return { ...data, unknown: [...data.unknown, `Reads of the secret are unknown: ${error.message || error.code}.`] };
+    report.unknown.add(`Reads of the secret are unknown: ${error.message || error.code}.`);
+    return undefined;
   }
 }

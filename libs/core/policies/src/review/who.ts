@@ -6,7 +6,7 @@ import type { Client } from './client.ts';
 import { Escalations } from './escalations.ts';
 import { delegated } from './inventory.ts';
 import type { Inventory } from './inventory.ts';
-import { withLastReads } from './last-reads.ts';
+import { searchReads, withLastReads } from './last-reads.ts';
 import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
@@ -42,9 +42,8 @@ async function* clientsOf({ clients, delegations }: Inventory, filter: PolicyFil
 }
 
 /** Finds the clients that can use a path, in its namespace and in the ancestors that the caller may review. */
-export async function who(report: ReportBuilder, path: string): Promise<WhoReport> {
+async function addClients(report: ReportBuilder, targets: readonly [Target, ...Target[]]): Promise<void> {
   const { namespaces, barrier, mounts, router } = report.deps;
-  const targets = await askedTargets(report, path);
   const lineage = [ROOT_NAMESPACE, ...(await namespaces.lineage(barrier, targets[0].namespace.id))];
   const homes = lineage.filter((namespace) => report.mayReview(namespace));
   if (homes.length < lineage.length)
@@ -73,8 +72,13 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
       if (report.showsClient(client)) escalations.add(client);
     }
   }
+}
+
+export async function who(report: ReportBuilder, path: string): Promise<WhoReport> {
+  const targets = await askedTargets(report, path);
+  const [reads] = await Promise.all([searchReads(report, targets[0]), addClients(report, targets)]);
   const copies = await copiesOf(report, targets[0]);
   const paths = targets.map((target) => report.relative(target));
   const data = { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
-  return withLastReads(report, targets[0], data);
+  return reads ? withLastReads(data, reads) : data;
 }
