@@ -4,11 +4,11 @@ import { isoTime, mapSharing } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ReportBuilder } from './report-builder.ts';
 import type { Row, WhoReport } from './review-schema.ts';
-import { secretName } from './targets.ts';
+import { secretName, targetsOf } from './targets.ts';
 import type { Target } from './targets.ts';
 
-/** The newest entries come first. A large log must not delay the review, and has its own report. */
-const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 2000 };
+/** A large log must not delay the review, and has its own report. */
+const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 6000 };
 
 /** How the audit log knows the client. It does not tell which group, shared role or agent a read came through. */
 function readerOf({ type, name, entity_id: entityId }: Row): string | undefined {
@@ -19,8 +19,11 @@ function readerOf({ type, name, entity_id: entityId }: Row): string | undefined 
 /** Adds when each client last read the secret. */
 export async function withLastReads(data: WhoReport, { groups, coverage }: UsageScan): Promise<WhoReport> {
   const lastReads = new Map<string, number>();
+  // A search that ran out of time may have seen an old read, and not the later ones.
+  const fromMs = coverage.complete ? 0 : Date.parse(coverage.start_time);
   for (const { client, operation, lastMs } of groups.toReversed())
-    if (client && operation === 'read') lastReads.set(client.entityId || `token/${client.displayName}`, lastMs);
+    if (client && operation === 'read' && lastMs >= fromMs)
+      lastReads.set(client.entityId || `token/${client.displayName}`, lastMs);
   const rows = await mapSharing(data.rows, (row) => {
     const reader = readerOf(row);
     if (reader === undefined || row.path !== data.path || !row.capabilities.includes('read')) return row;
@@ -40,7 +43,9 @@ export async function searchReads(report: ReportBuilder, target: Target): Promis
   if (!mount || !name) return undefined;
   const readers = { path: 'sys/internal/audit/secret-readers', data: { path: mount.prefix + name } };
   if (!permits(report.caller, { ...readers, namespace, operation: 'update', sudo: true })) return undefined;
-  const paths = [path.slice(mount.prefix.length)];
+  // Before an upgrade from KV version 1, the secret was read at its name.
+  const [named] = targetsOf(report.deps.router, { namespace, path: mount.prefix + name }, new Set());
+  const paths = [path.slice(mount.prefix.length), ...(named.path === path ? [name] : [])];
   const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
   try {
     return await report.deps.auditUsage().report(report.caller, PERIOD, selector, (scan) => Promise.resolve(scan));

@@ -16,7 +16,11 @@ export const WHO_FIELDS = {
 };
 
 export const OF_FIELDS = {
-  name: field.string('MOUNT/NAME of a user or role, entity/NAME, group/NAME, or an entity ID.', { required: true }),
+  name: field.string('MOUNT/NAME of a user or role, entity/NAME, group/NAME, or an entity ID.', {
+    required: true,
+    spelling: 'folded',
+    asWritten: true,
+  }),
   path: field.string('Decide only this secret or API path. Default: each path pattern of the policies.'),
   ...COMMON_FIELDS,
 };
