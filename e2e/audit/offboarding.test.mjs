@@ -8,6 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import pg from 'pg';
 import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
 import { registerAgent } from '../access/agent.mjs';
+import { enroll } from '../access/totp.mjs';
 import { Cluster } from '../harness/cluster.mjs';
 import { commandWithOwnLogs, logsOf, noMounts, untilEachNodeAudits } from '../harness/own-logs.mjs';
 import { eventually, root } from '../harness/program.mjs';
@@ -317,15 +318,48 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
   });
 
   it('is preceded by a review that shows who has read a secret, if the reviewer may know', async () => {
-    await write('secret/data/reviewed', { data: { key: 'canary' } });
-    await read('secret/data/reviewed', (await user('gina', { token_type: 'batch' })).token);
+    await write('sys/mounts/old', { type: 'kv' });
+    await write('old/reviewed', { key: 'canary' });
+    await read('old/reviewed', (await user('gina', { token_type: 'batch' })).token);
+    await write('sys/mounts/old/tune', { options: { version: '2' } });
+    await eventually('the upgrade', () => works('GET', 'old/data/reviewed'));
     await read('secret/data/read', (await user('hugo')).token);
-    const review = async (token) => (await cluster.cli(standby, ['access', 'who', 'secret/reviewed'], token)).stdout;
-    const text = await review(cluster.token);
+    const review = async (token) => (await cluster.cli(standby, ['access', 'who', 'old/reviewed'], token)).stdout;
+    // The search has a time limit, and says if it was reached.
+    const text = await eventually('a whole search', async () => {
+      const printed = await review(cluster.token);
+      return !printed.includes('may be missing') && printed;
+    });
     assert.match(text, /userpass\/gina .*no live token +\d{4}-/);
+    assert.match(text, /token\/root .* \d{4}-\S+ +\d{4}-/);
     assert.match(text, /userpass\/hugo .*! not since \d{4}-/);
     await write('sys/policies/acl/reviewer', { policy: 'path "sys/access/who" { capabilities = ["read", "sudo"] }' });
     assert.match(await review(await tokenFrom('auth/token/create', { policies: 'reviewer' })), /Last use +Policy/);
+  });
+
+  it('runs after an approval', async () => {
+    await write('sys/policies/acl/held', { policy: GUARD.replace('secret/data/guarded', 'sys/access/remove') });
+    const lead = await user('lead');
+    await write('identity/group/name/leads', { member_entity_ids: [lead.id] });
+    const { token } = await user('requester', { policies: 'operator,held' });
+    const person = await user('ida');
+    const held = (await write('sys/access/remove', { name: person.id, dry_run: false }, token)).wrap_info;
+    await write('sys/control-group/authorize', { accessor: held.accessor }, lead.token);
+    const { data } = await write('sys/wrapping/unwrap', {}, held.token);
+    assert.deepEqual([data.removed, await isValid(person.token)], [true, false]);
+  });
+
+  it('asks for the MFA of its actions before it starts, and once', async () => {
+    await write('sys/mfa/method/totp/phone', { issuer: 'test' });
+    const policy = 'path "auth/token/revoke-accessor" { capabilities = ["update"]\n mfa_methods = ["phone"] }';
+    await write('sys/policies/acl/mfa', { policy });
+    const { id, token } = await user('jo', { policies: 'operator,mfa' });
+    const code = await enroll({ root: { write }, home: '', caller: { entity: id } }, 'phone');
+    const person = await user('kai');
+    for (let count = 0; count < 3; count++) await write('auth/token/create-orphan', {}, person.token);
+    const send = (headers) => ask('POST', 'sys/access/remove', { name: person.id, dry_run: false }, token, headers);
+    assert.deepEqual([(await send()).status, await isValid(person.token)], [403, true]);
+    assert.equal((await send({ 'X-Vault-MFA': code })).body.data.removed, true);
   });
 
   it("finishes the removal of its own caller, with the caller's database session", async () => {

@@ -1,3 +1,4 @@
+import { eventually } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
@@ -127,4 +128,31 @@ it('says that it cannot find the batch tokens of a former entity', async () => {
   await done('sys/auth/batch', { type: 'userpass' });
   await done('auth/batch/users/lee', { password: 'example', token_type: 'batch' });
   expect(String((await remove('batch/lee')).data.unknown)).toContain('earlier batch tokens');
+});
+
+it("names a former entity after a move of the auth method, and not another login's entity", async () => {
+  const logIn = async (mount: string, name: string): Promise<Data> => {
+    await done(`sys/auth/${mount}`, { type: 'userpass' });
+    await done(`auth/${mount}/users/${name}`, { password: 'example', token_policies: 'all' });
+    return done(`auth/${mount}/login/${name}`, { password: 'example' });
+  };
+  const other = await logIn('new-ops', 'max');
+  const auth = await logIn('old', 'ops-max');
+  await create(String(auth.client_token), 'create-orphan');
+  await done(`identity/entity/id/${String(auth.entity_id)}`, {}, 'delete');
+  await done('sys/remount', { from: 'auth/old', to: 'auth/new' });
+  await eventually('the move', async () => (await ask('read', 'auth/new/users/ops-max', {})).status === 200);
+  const unknown = String((await remove('new/ops-max')).data.unknown);
+  expect(unknown).toContain(auth.entity_id);
+  expect(unknown).not.toContain(other.entity_id);
+});
+
+it('warns when a merge undoes a removal', async () => {
+  const { id } = await person('nia');
+  await remove(id);
+  const merge = { from_entity_ids: [id], to_entity_id: (await done('identity/entity')).id };
+  expect(await ask('update', 'identity/entity/merge', merge)).toMatchObject({
+    status: 204,
+    warning: expect.stringContaining('work again') as unknown,
+  });
 });

@@ -17,6 +17,8 @@ const mounts = await node.asRoot((services) => Promise.resolve(services.router.a
 
 /** Where something new is counted is left to chance, and tells nothing of its name. */
 const COUNTS = /^sys\/identity\/\w+-count\//;
+/** These read policies only to warn of missing ones, or of those that name the group. */
+const READS_POLICIES = /^(roles|group\/name)\//;
 
 describe('the paths of the core', () => {
   it.each(mounts.map((mount) => [mount.prefix, mount] as const))(
@@ -26,7 +28,9 @@ describe('the paths of the core', () => {
         const touched = [...(await store.touchedBy(() => ask(operation, prefix + path, data)))];
         // A namespace is deleted in the background, which would touch keys during later requests.
         while (store.list('core/namespace-endings/').length > 0) await nextTurn();
-        return new Set(touched.filter((key) => !COUNTS.test(key)));
+        return new Set(
+          touched.filter((key) => !COUNTS.test(key) && !(READS_POLICIES.test(path) && key.includes('polic'))),
+        );
       });
       expect(found).toEqual([]);
       // Nothing of what was tried has ended the node or the token: the rest was tried in earnest.

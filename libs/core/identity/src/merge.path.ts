@@ -68,6 +68,8 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
           .authorizeMerge(context, [to.id, ...fromIds]);
         if (!sent.force && !context.isLegacy?.('identity-writes'))
           await refuseMfaConflict(service(), [to, ...from], context);
+        if (!to.disabled && from.some(({ disabled }) => disabled))
+          context.warn('a disabled entity was merged into an enabled one: its logins and remaining tokens work again');
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });
       },
     },

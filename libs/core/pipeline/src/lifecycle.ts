@@ -212,7 +212,9 @@ async function serveReleased(unwrapping: Run, held: HeldRequest, context: StageC
 }
 
 /** See `Subrequest`. The request that makes it was rate limited and brought to this node. */
-function subrequestOf({ request, verifiedMfa, token, principal }: CallerRun, context: StageContext): Subrequest {
+function subrequestOf({ request, verifiedMfa, token, principal, held }: CallerRun, context: StageContext): Subrequest {
+  // An approved request no longer has the text of its token.
+  const identifyAgain: Identify = held ? (run) => identifyHolder(run, held.saltedTokenId) : identifyCaller;
   const keepCaller: Identify = (run) => {
     run.token = token;
     run.principal = principal;
@@ -222,7 +224,7 @@ function subrequestOf({ request, verifiedMfa, token, principal }: CallerRun, con
   return async ({ namespace, path, operation = 'update', outlivesToken }, data) => {
     const own = { namespace, path, data, operation, wrapTtlSeconds: undefined, slot: undefined } as const;
     const run = newRun({ ...request, ...own, ignored: undefined }, context.clock.nowMs(), { verifiedMfa });
-    const passage = await settle(run, serveAdmitted(run, context, outlivesToken ? keepCaller : identifyCaller));
+    const passage = await settle(run, serveAdmitted(run, context, outlivesToken ? keepCaller : identifyAgain));
     if (passage.kind === 'failure' || passage.kind === 'failed')
       throw passage.error instanceof AssertionFailure ? passage.error : classify(passage.error);
     if (passage.kind !== 'answered') throw new RequestError('standby');

@@ -1,24 +1,40 @@
 /* A token keeps its entity when the alias of its login is moved or deleted. That entity may now be somebody else's. */
 import type { KnownParts } from '@coffer/core-api';
-import { loginTokenType } from '@coffer/core-authorizer';
+import { loginDisplayName, loginTokenType } from '@coffer/core-authorizer';
 import { foldName } from '@coffer/sdk';
 import { descendantsOf } from '../incident/stored-tokens.ts';
 import type { StoredToken, StoredTokensDeps } from '../incident/stored-tokens.ts';
 import type { Person } from './person.ts';
 
-/** Whether a token of another entity came from one of the person's logins, and still gives access. */
-export async function isFormerLogin(deps: StoredTokensDeps, person: Person, token: StoredToken): Promise<boolean> {
-  const { entityId, namespace, displayName } = token;
-  if (!entityId || namespace.id !== person.namespace.id || !person.displayNames.includes(foldName(displayName)))
-    return false;
-  if (token.isValid) return true;
-  for await (const created of descendantsOf(deps, token.saltedId, namespace))
-    if (created.isValid && ['', entityId].includes(created.entityId)) return true;
-  return false;
+type Deps = StoredTokensDeps & Pick<KnownParts, 'identity' | 'router'>;
+
+/** `similar`: only the end of the display name matches, as after a move of the auth method. */
+export type NameMatch = 'same' | 'similar';
+
+function matchOf({ displayNames }: Person, { displayName, isValid }: StoredToken): NameMatch | undefined {
+  const name = foldName(displayName);
+  if (displayNames.includes(name)) return 'same';
+  // A move revokes the logins, and leaves their orphans.
+  return !isValid && displayNames.some((own) => name.endsWith(own.slice(own.lastIndexOf('-')))) ? 'similar' : undefined;
 }
 
-export const formerEntityText = (id: string): string =>
-  `a login of this name has left valid tokens under the entity ${id}, which does not have its alias. ` +
+/** Whether a token of another entity came from one of the person's logins, and still gives access. */
+export async function formerLogin(deps: Deps, person: Person, token: StoredToken): Promise<NameMatch | undefined> {
+  const { entityId, namespace, displayName } = token;
+  const match = entityId && namespace.id === person.namespace.id ? matchOf(person, token) : undefined;
+  if (!match) return undefined;
+  for (const { mountAccessor, name } of (await deps.identity.entity(entityId))?.aliases ?? []) {
+    const mount = deps.router.byAccessor(mountAccessor);
+    if (mount && loginDisplayName(mount.entry, name) === displayName) return undefined;
+  }
+  if (token.isValid) return match;
+  for await (const created of descendantsOf(deps, token.saltedId, namespace))
+    if (created.isValid && ['', entityId].includes(created.entityId)) return match;
+  return undefined;
+}
+
+export const formerEntityText = (id: string, match: NameMatch): string =>
+  `a login with ${match === 'same' ? 'this' : 'a similar'} name has left valid tokens under the entity ${id}. ` +
   `Check that it is the same person, and remove it too: coffer access remove ${id}`;
 
 /** Batch tokens of logins are not stored, so they lead to no former entity. */

@@ -102,7 +102,8 @@ export class Offboarding {
       await tokens.load();
       ran = await this.#end(holdings, tokens.family.tokens, []);
     }
-    this.#doubts.push(...tokens.formerEntityIds.values().map(formerEntityText));
+    for (const [id, match] of tokens.formerEntities)
+      (match === 'same' ? this.#doubts : this.#unknown).push(formerEntityText(id, match));
     this.#unknown.push(...(await batchLoginNotes(this.#deps, person)));
     if (ran > 0) this.#doubts.push('new tokens kept appearing: run the removal again');
   }
@@ -112,7 +113,9 @@ export class Offboarding {
     const { tokens, leases } = holdings;
     await leases.load(tokens, found);
     const groups = [others, await tokens.steps(found), await leases.steps()];
-    this.#guardCaller([...logins, ...groups.flat()]);
+    const all = [...logins, ...groups.flat()];
+    this.#guardCaller(all);
+    await this.#removal.stepUp(all);
     let ran = await this.#removal.run(logins);
     // Until the entity was disabled, its tokens could obtain more leases.
     if (ran > 0) await leases.load(tokens, found);

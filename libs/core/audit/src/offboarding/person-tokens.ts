@@ -6,18 +6,19 @@ import type { StoredToken } from '../incident/stored-tokens.ts';
 import { TokenFamily } from '../incident/token-family.ts';
 import type { FamilyToken } from '../incident/token-family.ts';
 import { TokenRevoker, revocationOf } from '../incident/token-revoker.ts';
-import { isFormerLogin } from './former-entities.ts';
+import { formerLogin } from './former-entities.ts';
+import type { NameMatch } from './former-entities.ts';
 import type { Person } from './person.ts';
 import type { Step } from './removal.ts';
 
-type Deps = Pick<KnownParts, 'identity' | 'leases' | 'namespaces' | 'tokens' | 'wrapping'> &
+type Deps = Pick<KnownParts, 'identity' | 'leases' | 'namespaces' | 'router' | 'tokens' | 'wrapping'> &
   Pick<PartContext, 'barrier' | 'clock'>;
 
 /** The tokens that a person holds or has created, and which of them belong to services. */
 export class PersonTokens {
   /** Those of the token store. No log is compared, so their keys need no HMAC. */
   readonly family = new TokenFamily((text) => [text]);
-  readonly formerEntityIds = new Set<string>();
+  readonly formerEntities = new Map<string, NameMatch>();
   readonly #deps: Deps;
   readonly #person: Person;
   readonly #revoker: TokenRevoker;
@@ -55,7 +56,10 @@ export class PersonTokens {
     for await (const token of storedTokens(this.#deps, namespace))
       if (this.#isOwn(token.entityId)) own.push(token);
       else if (token.type === 'wrapping' || this.#isOwn(token.makerId)) others.push(token);
-      else if (await isFormerLogin(this.#deps, this.#person, token)) this.formerEntityIds.add(token.entityId);
+      else if (this.formerEntities.get(token.entityId) !== 'same') {
+        const match = await formerLogin(this.#deps, this.#person, token);
+        if (match) this.formerEntities.set(token.entityId, match);
+      }
     const walked = new Set<string>();
     for (const token of [...own, ...others]) {
       await loopShare();

@@ -5,6 +5,8 @@ import type { Infer } from '@coffer/sdk';
 export const REMOVAL_FIELDS = {
   name: field.string('The person: `MOUNT/NAME` such as `userpass/ann`, `entity/NAME`, or an entity ID.', {
     required: true,
+    spelling: 'folded',
+    asWritten: true,
   }),
   dry_run: field.bool('Only preview the removal.', { default: true }),
   fingerprint: field.string('The `fingerprint` of a preview. The request fails if the name now means somebody else.'),

@@ -52,6 +52,18 @@ export class Removal {
     return `your policies do not allow ${access.operation} on ${access.namespace.path}${access.path}`;
   }
 
+  /** A passcode is valid once, so it is checked for all steps together. @throws RequestError before the first step */
+  async stepUp(steps: readonly Step[]): Promise<void> {
+    const required = steps.flatMap(({ list, request }) =>
+      request && this.includes({ list }) ? (mfaFor(this.#context, { operation: 'update', ...request }) ?? []) : [],
+    );
+    if (this.isPreview || required.length === 0) return;
+    const methods = new Map(required.map((method) => [JSON.stringify(method), method]));
+    const validate = (): Promise<void> => this.#context.stepUp([...methods.values()]);
+    // Later, the steps that need it fail with their own error, and the report is kept.
+    await (this.lists.access.length === 0 ? validate() : attempt('validated', validate));
+  }
+
   /** @returns how many new steps it ran */
   async run(steps: readonly Step[]): Promise<number> {
     const fresh = steps.filter(({ list, type, namespace, name, id = name }) => {
