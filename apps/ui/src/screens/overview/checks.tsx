@@ -38,7 +38,11 @@ export function Checks(): ReactElement {
   );
   return (
     <>
-      <PageHead title="Production checks" copies={copiesOf({ path: CHECKS, does: 'read' })} action={runAgain}>
+      <PageHead
+        title="Production checks"
+        copies={copiesOf({ path: CHECKS, does: 'read', needsSudo: true })}
+        action={runAgain}
+      >
         <p>
           Whether {namespace() ? 'this namespace' : 'the cluster'} is fit for production. No check blocks a request.
         </p>
