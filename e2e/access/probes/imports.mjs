@@ -63,6 +63,12 @@ export const importProbes = () => [
     reaches: returns(MARKERS.user),
   },
   {
+    route: 'sys/checks read',
+    mayFail: true,
+    ...byOwnRule(read(`${ENGINES}sys/checks`), read(`${ENGINES}auth/userpass/users/ann`)),
+    reaches: returns(MARKERS.user),
+  },
+  {
     route: 'pki/certs/detailed list',
     ...byOwnRule(list('est/certs/detailed/'), list('est/certs/')),
     reaches: returns(MARKERS.certificate),

@@ -23,9 +23,12 @@ export function visibleConditions(conditions: readonly Condition[], context: Req
     const isGranted = namespace.id === own.id || permits(caller, { namespace, path: route, operation: 'read' });
     const mayList = (listed?: string): boolean =>
       !listed || permits(caller, { namespace, path: listed, operation: 'list' });
-    const isForbidden = [path, ...(condition.otherPaths ?? [])].some(
-      (one) => one && forbids(caller, { namespace, path: one, operation: 'read' }),
-    );
+    // A finding about several objects quotes their content, so MFA and approvals on them count too.
+    const isRestricted = (one: string): boolean =>
+      condition.otherPaths
+        ? !permits(caller, { namespace, path: one, operation: 'read', only: 'restrictions' })
+        : forbids(caller, { namespace, path: one, operation: 'read' });
+    const isForbidden = [path, ...(condition.otherPaths ?? [])].some((one) => one && isRestricted(one));
     if (isGranted && !isForbidden && mayList(condition.needsList && path))
       return [mayList(condition.commandNeedsList) ? condition : { ...condition, command: undefined }];
     return [{ type, isUnknown, namespace: own, message: 'Your token may not see the details.' }];
