@@ -31,7 +31,7 @@ export async function withLastReads(data: WhoReport, { groups, coverage }: Usage
     if (lastMs !== undefined) return { ...row, last_read: isoTime(lastMs) };
     return coverage.complete ? { ...row, unread_since: coverage.start_time } : row;
   });
-  const gap = coverage.complete ? [] : ['Some reads of the secret may be missing: see "coffer kv readers".'];
+  const gap = coverage.gaps.slice(0, 1).map((why) => `Reads may be missing (see "coffer kv readers"): ${why}.`);
   return { ...data, rows, unknown: [...data.unknown, ...gap] };
 }
 

@@ -46,6 +46,8 @@ export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
     help: { synopsis: 'Reports who can use a secret or path, and who could grant themselves access.' },
     read: {
       summary: 'Report who can access a path',
+      // Only the active node can search the audit logs of all nodes.
+      runs: 'active',
       response: returns.data(WHO_REPORT, { contentTypes: ['text/csv'] }),
       handler: (review: AccessReview, fields, context) =>
         respond(review, fields, context, (report) => who(report, fields.path ?? '')),
@@ -58,6 +60,7 @@ export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
     help: { synopsis: 'Reports what a user, role, entity or group can reach.' },
     read: {
       summary: 'Report the access of a client',
+      runs: 'active',
       response: returns.data(OF_REPORT, { contentTypes: ['text/csv'] }),
       handler: (review: AccessReview, fields, context) =>
         respond(review, fields, context, (report) => accessOf(report, fields.name ?? '', fields.path)),
