@@ -62,7 +62,9 @@ describe('what is copied from the web interface', () => {
       assert.ok((await pasted(command)).trim().length > 0, command);
       const answer = JSON.parse(await pasted(curl.replace('curl', 'curl -s')));
       assert.ok(answer.data, `${curl}: ${JSON.stringify(answer)}`);
-      if (policy) assert.equal(await pasted(command, await tokenOf(policy)), await pasted(command));
+      // The details of a finding need further rights.
+      const compared = at === 'checks' ? `${command} | grep -o 'result:[a-z]*'` : command;
+      if (policy) assert.equal(await pasted(compared, await tokenOf(policy)), await pasted(compared));
     });
 
   it('has a way back: the command line takes the address of a page', async () => {
