@@ -136,7 +136,7 @@ describe('sending a stored credential to a new address', () => {
   it('is open to sudo in a new cluster', () => expect(initial).toEqual({ allow_sudo: true }));
 
   it.each(CASES)('at %s needs a root token, or sudo if the cluster allows that', async (path, credential, at) => {
-    // Whoever moves a sync destination becomes its owner.
+    // Moving a sync destination changes its owner.
     const stored = async (): Promise<string> => JSON.stringify({ ...(await server.must({ path })).data, owner: null });
     await server.write(path, { ...credential, ...at(first) });
     const before = await stored();

@@ -317,7 +317,7 @@ describe('a transaction that runs again', () => {
 
   it('blocks neither a transaction that it waits for, nor other writers that read the contended key', async () => {
     const { transactor, passSecond } = setUp();
-    const writeAs = (key: string) => transactor.run(async (tx) => tx.put(key, (await tx.get('token'))!));
+    const writeAs = (key: string) => transactor.run(async (tx) => tx.put(key, bytes(text(await tx.get('token')))));
     const finished: string[] = [];
     let attempts = 0;
     const outer = transactor.run(async (tx) => {

@@ -84,7 +84,7 @@ function sudoIsNeeded(acl: CompiledAcl, { namespace, path, operation }: Asked, r
   return route.mount.partOfCore === true || acl.touches(namespace, route.mount.prefix);
 }
 
-/** @returns the policy as text; undefined if it does not grant the request, takes something away or lifts a condition */
+/** @returns the policy text; undefined if it does not grant the request, takes something away or lifts a condition */
 function tried(
   acl: CompiledAcl,
   base: readonly AppliedPolicy[],
