@@ -169,7 +169,7 @@ export class Population {
         const { id } = (await this.#write('identity/entity', {})).data;
         const { member_entity_ids: members } = await this.#read(`identity/group/name/${name}`);
         await this.#write(`identity/group/name/${name}`, { member_entity_ids: [...(members ?? []), id] });
-        return this.tokenOf(id, []);
+        return this.#tokenOf(id, []);
       });
     }
   }
@@ -210,8 +210,16 @@ export class Population {
     this.actors.push({ kind: 'agent', name: 'agent/agent', select, logIn: async () => auth });
   }
 
+  /** For a row that needs other token policies. Templates read alias metadata from the token's own login. */
+  async logInAs({ login, entity_id: id, token_policies: policies }) {
+    if (login !== 'jwt/prod') return this.#tokenOf(id, policies);
+    const role = await this.#read('auth/jwt/role/prod');
+    await this.#write('auth/jwt/role/prod', { ...role, token_policies: policies });
+    return this.#logInByJwt('prod', 'cy', this.#providerGroups);
+  }
+
   /** A token of any entity, with these policies alone. */
-  async tokenOf(entityId, policies) {
+  async #tokenOf(entityId, policies) {
     await this.#write('auth/token/roles/as', { allowed_entity_aliases: '*' });
     const alias = { name: entityId.toLowerCase(), canonical_id: entityId, mount_accessor: this.#accessors.token };
     await this.#write('identity/entity-alias', alias);

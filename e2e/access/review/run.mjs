@@ -108,7 +108,7 @@ async function checkCluster(cluster, report, seed) {
     const needsToken = row.entity_id && row.conditions.some(({ type }) => type === 'login');
     check(needsToken, 'a row stands for no client', row);
     const population = populations.find(({ namespace }) => namespace === row.namespace);
-    const logIn = () => population.tokenOf(row.entity_id, row.token_policies);
+    const logIn = () => population.logInAs(row);
     if (needsToken) cases.push({ kind: 'entity with another token', reports: { who: [row] }, logIn, path: row.path });
   }
 
