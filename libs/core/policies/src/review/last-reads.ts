@@ -8,7 +8,7 @@ import { secretName, targetsOf } from './targets.ts';
 import type { Target } from './targets.ts';
 
 /** A large log must not delay the review, and has its own report. */
-const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 6000 };
+const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 3000 };
 
 /** How the audit log knows the client. It does not tell which group, shared role or agent a read came through. */
 function readerOf({ type, name, entity_id: entityId }: Row): string | undefined {

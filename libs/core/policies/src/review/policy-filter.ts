@@ -5,13 +5,19 @@ import { isTemplated } from '../templates.ts';
 import type { Client } from './client.ts';
 import type { Escalations } from './escalations.ts';
 import type { ReportBuilder } from './report-builder.ts';
-import { literalStart } from './targets.ts';
 import type { Target } from './targets.ts';
 
 interface Relevance {
   /** A rule may match one of the report's paths. */
   readonly mayMatch: boolean;
   readonly mayEscalate: boolean;
+}
+
+/** Compares the segments before the first `*` or template, as all spellings have them. It errs towards a match. */
+function mayCover(pattern: string, foldedPath: string): boolean {
+  const given = foldedPath.split('/');
+  const wanted = foldName(pattern.replace(/[*{].*/s, '')).split('/');
+  return wanted.every((part, at) => part.includes('+') || (given[at] ?? '').startsWith(part));
 }
 
 /** Spares the decision for clients whose policies cannot matter, and notes templates that only a login fills. */
@@ -60,10 +66,9 @@ export class PolicyFilter {
   async #read(namespace: NamespaceRef, name: string): Promise<Relevance & { readonly templates: string }> {
     await loopShare();
     const rules = await this.#report.simulation.policies.rulesOf(namespace, name);
-    const matching = rules.filter(({ path }) => {
-      const start = literalStart(namespace.path + path);
-      return this.#paths?.some((one) => one.startsWith(start)) ?? true;
-    });
+    const matching = rules.filter(
+      ({ path }) => this.#paths?.some((one) => mayCover(namespace.path + path, one)) ?? true,
+    );
     const mayEscalate = rules.some(
       (rule) => this.#escalations.candidates(rule, namespace.path + rule.path.replace(/\{\{.*/s, '*')).length > 0,
     );

@@ -1,5 +1,4 @@
 import type { LiveMount, Located, Router } from '@coffer/core-api';
-import { foldName } from '@coffer/sdk';
 import { secretPlace } from '../explain/secret-place.ts';
 import { ROOT_ACL } from '../fixed-acls.ts';
 import { samplePath } from '../trial/policy-edit.ts';
@@ -15,9 +14,6 @@ export interface Target extends Located {
 
 /** The other paths that change a KV version 2 secret. */
 const KV_PLACES = ['metadata', 'delete', 'undelete', 'destroy'];
-
-/** The text before the first wildcard or template, as all spellings have it. */
-export const literalStart = (pattern: string): string => foldName(pattern.replace(/[+*{].*/s, ''));
 
 /** With the capabilities that mean something there. The routes below a pattern differ, so it has all. */
 export function targetAt(router: Router, { namespace, path: written }: Located): Target {
