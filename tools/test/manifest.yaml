@@ -459,7 +459,7 @@ tasks:
   audit/entries: { tier: rotating, seconds: 4 }
   audit/incident: { tier: rotating, seconds: 18, needs: [postgresql, root, slapd] }
   audit/incident-sites: { tier: rotating, seconds: 24, needs: [root] }
-  audit/offboarding: { tier: core, seconds: 30, needs: [netns, postgresql, root] }
+  audit/offboarding: { tier: rotating, seconds: 30, needs: [netns, postgresql, root] }
   audit/search: { tier: rotating, seconds: 49, needs: [root] }
 
   auth/aws-login: { tier: rotating, seconds: 25, needs: [moto, netns] }
