@@ -1,6 +1,7 @@
 export default {
   screens: {
-    'access-who': { at: 'access?path=secret%2Fproduction%2Fshop%2Fstripe', there: /with access/ },
+    // A folder has no last reads, which would depend on the screens before it.
+    'access-who': { at: 'access?path=secret%2Fproduction%2Fshop%2F', there: /with access/ },
     'access-of': { at: 'access?name=group%2Fengineers', there: /Found rules on/ },
     'access-remove': { at: 'access/remove?name=entity%2FAnn%20Lee', there: /Nothing has been changed/ },
   },
