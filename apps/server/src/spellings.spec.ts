@@ -1,12 +1,13 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
-import { RecordingStore, undeclaredSpellings } from '@coffer/testing';
+import { ManualClock, RecordingStore, undeclaredSpellings } from '@coffer/testing';
 import { wholeNode } from './whole-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
 const store = new RecordingStore();
-const { node, rootToken, handle, close } = await wholeNode(store, 1);
+/** It stands still, so no periodic job touches keys during a request. */
+const clock = new ManualClock();
+const { node, rootToken, handle, close } = await wholeNode(store, 1, clock);
 afterAll(close);
 
 const ask = (operation: Operation, path: string, data: Data) =>
@@ -17,8 +18,10 @@ const mounts = await node.asRoot((services) => Promise.resolve(services.router.a
 
 /** Where something new is counted is left to chance, and tells nothing of its name. */
 const COUNTS = /^sys\/identity\/\w+-count\//;
-/** These read policies only to warn of missing ones, or of those that name the group. */
-const READS_POLICIES = /^(roles|group\/name)\//;
+/** A token role's write reads policies only to warn of missing ones. */
+const READS_POLICIES = /^roles\//;
+/** Deleted namespaces, entities and groups are cleaned up in the background, which must not overlap the next request. */
+const CLEANUP_QUEUES = ['core/namespace-endings/', 'sys/identity/gone/'];
 
 describe('the paths of the core', () => {
   it.each(mounts.map((mount) => [mount.prefix, mount] as const))(
@@ -26,8 +29,7 @@ describe('the paths of the core', () => {
     async (prefix, { type }) => {
       const found = await undeclaredSpellings(type.paths, async (operation, path, data) => {
         const touched = [...(await store.touchedBy(() => ask(operation, prefix + path, data)))];
-        // A namespace is deleted in the background, which would touch keys during later requests.
-        while (store.list('core/namespace-endings/').length > 0) await nextTurn();
+        while (CLEANUP_QUEUES.some((queue) => store.list(queue).length > 0)) await clock.advance(0);
         return new Set(
           touched.filter((key) => !COUNTS.test(key) && !(READS_POLICIES.test(path) && key.includes('polic'))),
         );
