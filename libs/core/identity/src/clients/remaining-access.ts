@@ -1,6 +1,6 @@
 /* What stays valid when a user or role of an auth method is deleted, or loses policies. */
 import type { Consequence, Dependent, DependentsSearch, LiveMount, TokenEntry, WithdrawnGrant } from '@coffer/core-api';
-import { permits } from '@coffer/core-authorizer';
+import { loginTokenType, permits } from '@coffer/core-authorizer';
 import { loopShare, shellWord, visibleLine } from '@coffer/kernel';
 import { policyNames } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
@@ -52,11 +52,6 @@ export async function tokensOf(
   return { tokens, isComplete: ids.length <= TOKENS_MAX };
 }
 
-function issuesBatchTokens({ entry: { tuning } }: LiveMount, { parameters: { type } }: LoginGrant): boolean {
-  const isFixed = tuning.tokenType === 'batch' || tuning.tokenType === 'service';
-  return (isFixed || type === 'default' ? tuning.tokenType : type)?.endsWith('batch') ?? false;
-}
-
 /** @param entityId as the caller may see it; undefined where logins have no common entity */
 function remedies(
   mount: LiveMount,
@@ -101,7 +96,7 @@ export async function* remainingAccess(
   const unknown = found.isComplete ? undefined : `the search ends after ${String(TOKENS_MAX)} tokens`;
   if (tokens.length > 0 || unknown)
     yield { consequence, ...named(leasePrefix(mount, grant)), count: tokens.length, unknown };
-  if (issuesBatchTokens(mount, grant) && (entity || !grant.alias))
+  if (loginTokenType(grant.parameters.type, mount.entry.tuning.tokenType) === 'batch' && (entity || !grant.alias))
     yield {
       consequence: left(`leaves any batch tokens ${state} until they expire`, remedy.batch),
       name: '',
