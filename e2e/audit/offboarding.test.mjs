@@ -289,6 +289,8 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
     const { process } = await cluster.active();
     await eventually('the log names the command', () => process.log.includes(`coffer access remove ${id}`));
     const print = async (flag) => (await cluster.cli(standby, ['access', 'remove', flag, id], operator)).stdout;
+    const both = await cluster.cli(standby, ['access', 'remove', '-yes', '-csv', '-format=json', id], operator);
+    assert.match(both.stderr, /either -csv or -format/);
     assert.match(await print('-csv'), /'=1\+1/);
     assert.match(await print('-yes'), /membership +=1\+1[ -~]+removed/);
     const { active, groups } = await setActive(true);

@@ -244,7 +244,7 @@ describe('access review', () => {
     const json = { data: { ...data, dry_run: false, removed: true } };
     const warning = 'site b has not confirmed';
     for (const response of [
-      { json: { ...json, details: [{ type: 'access-may-remain', warning }] } },
+      { json: { data: { ...json.data, removed: false, unknown: [warning] } } },
       { status: 503, json: { ...json, errors: [warning] } },
     ]) {
       await open('access/remove?name=userpass/remote');

@@ -193,6 +193,22 @@ describe('performance replication', () => {
     assert.match(readFileSync(options.file_path, 'utf8'), /"kv\/app"/);
   });
 
+  it('does not report a person as removed while a secondary still honors their token', async () => {
+    await a.must('POST', 'sys/auth/staff', { type: 'userpass' });
+    await a.must('POST', 'auth/staff/users/leaver', { password: 'p', token_policies: 'reader' });
+    const { auth } = await a.must('POST', 'auth/staff/login/leaver', { password: 'p' });
+    const remove = async (site) =>
+      (await site.must('POST', 'sys/access/remove', { name: auth.entity_id, dry_run: false })).data;
+    const statusOnSecondary = async () => (await read(b, { token: auth.client_token })).status;
+    await cut();
+    const { removed, unknown } = await remove(a);
+    assert.deepEqual([removed, await statusOnSecondary()], [false, 200]);
+    assert.match(unknown.join(), /"b" has not confirmed/);
+    a.balancer.heal();
+    for (const site of [b, c]) await caughtUp(a, site);
+    assert.deepEqual([(await remove(b)).removed, await statusOnSecondary()], [true, 403]);
+  });
+
   it('serves without the link until max_staleness and not after, also across a restart', async () => {
     await a.must('POST', 'sys/mounts/ssh', { type: 'ssh' });
     const { public_key: key } = (await a.must('POST', 'ssh/config/ca', { key_type: 'ed25519' })).data;

@@ -4,9 +4,10 @@ import type { Data } from '@coffer/api-types';
 import { csvCell, visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
+import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
 import { timeOf } from './audit-search.ts';
-import { TIMEOUT_MS_MIN, isAboutOtherSite } from './incident.ts';
+import { TIMEOUT_MS_MIN } from './incident.ts';
 
 type Report = Data<'POST sys/access/remove'>;
 
@@ -51,6 +52,13 @@ function csvOf(report: Report): string {
   return rows.map((cells) => `${cells.map((cell) => csvCell(cell)).join(',')}\r\n`).join('');
 }
 
+/** Under strict replication, a removal that no secondary confirms fails, but has taken effect on the primary. */
+function unconfirmed(error: unknown): ApiResponse {
+  if (!(error instanceof ApiError) || !error.body?.data?.fingerprint) throw error;
+  const report = error.body.data as Report;
+  return { data: { ...report, removed: false, unknown: [...error.errors, ...report.unknown] } };
+}
+
 /** @throws CommandError */
 async function send({ client, flags, args: [name] }: CommandContext): Promise<Report> {
   const since = flags.text('since');
@@ -62,19 +70,10 @@ async function send({ client, flags, args: [name] }: CommandContext): Promise<Re
     confirm_self: flags.bool('confirm-self'),
     start_time: since === undefined ? undefined : timeOf(since, 'since'),
   };
-  const doubts: string[] = [];
-  // Under strict replication, a removal that no secondary confirms fails, but has taken effect on the primary.
-  const unconfirmed = (error: unknown): ApiResponse => {
-    if (!(error instanceof ApiError) || !error.body?.data?.fingerprint) throw error;
-    doubts.push(...error.errors);
-    return { data: error.body.data };
-  };
   const sent = client.send({ method: 'POST', path: 'sys/access/remove', body, timeoutMsMin: TIMEOUT_MS_MIN });
   const response = await withErrorPrefix('Error removing access', sent.catch(unconfirmed));
   if (!response?.data) throw new CommandError('Error removing access: the response is wrapped or needs approval');
-  const report = response.data as Report;
-  doubts.push(...(response.warnings ?? []).filter(isAboutOtherSite));
-  return { ...report, removed: report.removed && doubts.length === 0, unknown: [...doubts, ...report.unknown] };
+  return response.data as Report;
 }
 
 export const accessRemove: Command = {
@@ -95,6 +94,7 @@ export const accessRemove: Command = {
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { flags, print } = context;
+    if (flags.bool('csv') && flags.text('format')) throw new UsageError('Use either -csv or -format');
     const report = await send(context);
     if (flags.bool('csv')) print.text(csvOf(report));
     else if (!print.value(report)) print.line(textOf(report));

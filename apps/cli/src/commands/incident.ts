@@ -16,7 +16,7 @@ export const TIMEOUT_MS_MIN = 300_000;
 const PAGE = 1000;
 const CSV_NEEDS_REVIEW = /^(needs_review,|report,.*,incomplete,)/m;
 
-export const isAboutOtherSite = (warning: string): boolean => warning.includes('may honor withdrawn access');
+const isAboutOtherSite = (warning: string): boolean => warning.includes('may honor withdrawn access');
 
 const SUBJECT_FLAGS: readonly FlagSpec[] = [
   { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },

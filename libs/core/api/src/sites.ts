@@ -24,4 +24,6 @@ export interface Sites {
   own(): SiteRef;
   /** On the active node. */
   others(): readonly OtherSite[];
+  /** Waits for connected secondaries. @returns a warning for each site that may still honor what was revoked so far */
+  confirmRevocations(): Promise<readonly string[]>;
 }

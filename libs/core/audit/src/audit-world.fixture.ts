@@ -69,7 +69,7 @@ export async function settled(): Promise<void> {
 export const LONE_NODE = {
   chainKeys: () => [{ key: new Uint8Array(32).fill(7), validUntilMs: Infinity }],
   derivationVersion: () => 1,
-  sites: { own: () => ({ id: '' }), others: () => [] },
+  sites: { own: () => ({ id: '' }), others: () => [], confirmRevocations: () => Promise.resolve([]) },
   otherNodes: { nodeId: 'n1', list: () => [] },
   activeNode: { serve: () => undefined, ask: () => Promise.resolve() },
   apiAddress: 'https://n1',

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import type { Data, WarningDetail } from '@coffer/api-types';
+import type { Data } from '@coffer/api-types';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { Question } from '../../parts/question.tsx';
@@ -10,12 +10,6 @@ export type Removal = Data<'POST sys/access/remove'>;
 
 export const saveRemoval = (report: Removal): void =>
   saveFile(`access-removal${report.dry_run ? '-preview' : ''}.json`, `${JSON.stringify(report, null, 2)}\n`);
-
-/** The server learns only after the report is made whether the access may still work on another site. */
-function withOtherSites({ data, details = [] }: { data: Removal; details?: readonly WarningDetail[] }): Removal {
-  const sites = details.filter(({ type }) => type === 'access-may-remain').map(({ warning }) => warning);
-  return { ...data, removed: data.removed && sites.length === 0, unknown: [...sites, ...data.unknown] };
-}
 
 /** Under strict replication, a removal that no secondary confirms fails, but has taken effect on the primary. */
 function unconfirmed(error: unknown): Removal {
@@ -35,7 +29,7 @@ export function RemoveQuestion({ request, preview, done, close }: RemoveQuestion
   const [confirmsSelf, setConfirmsSelf] = useState(false);
   const remove = async (): Promise<void> => {
     const fields = { ...request, dry_run: false, fingerprint: preview.fingerprint, confirm_self: confirmsSelf };
-    const result = await ask('POST sys/access/remove', fields).then(withOtherSites, unconfirmed);
+    const result = await ask('POST sys/access/remove', fields).then(({ data }) => data, unconfirmed);
     // The sign-in page is about to replace the result.
     if (preview.self) saveRemoval(result);
     done(result);

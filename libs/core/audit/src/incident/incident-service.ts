@@ -105,7 +105,8 @@ export class IncidentService {
       const findings = await new IncidentResponse({ ...deps, context, sessions }, investigation, actions).run();
       const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
       const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings, ...sessions.notes];
-      return reportOf(investigation, findings, deps.clock.nowMs(), notes, [...this.doubts(), ...sessions.doubts]);
+      const doubts = [...this.doubts(), ...this.#unfencedSites(), ...sessions.doubts];
+      return reportOf(investigation, findings, deps.clock.nowMs(), notes, doubts);
     };
     try {
       return await this.#inTurn(context.request, investigate);
@@ -145,14 +146,16 @@ export class IncidentService {
     return { type: 'entity', value: new Secret(entityId) };
   }
 
-  /** Why revoked access may remain. */
+  /** Why revoked access may remain on this site. */
   doubts(): readonly string[] {
-    const { clock, sites } = this.deps;
-    const unfenced = sites.others().filter(({ isUnfenced }) => isUnfenced);
-    return [
-      ...(pauseOf({ clock }, 'expiry') ? [CLOCK_HOLD] : []),
-      ...unfenced.map(({ name }) => `the former primary "${name}" is not fenced: the credentials may be in use there`),
-    ];
+    return pauseOf({ clock: this.deps.clock }, 'expiry') ? [CLOCK_HOLD] : [];
+  }
+
+  #unfencedSites(): readonly string[] {
+    const unfenced = this.deps.sites.others().filter(({ isUnfenced }) => isUnfenced);
+    return unfenced.map(
+      ({ name }) => `the former primary "${name}" is not fenced: the credentials may be in use there`,
+    );
   }
 
   /** The root namespace and each tenant run one investigation at a time, and do not wait for each other. */

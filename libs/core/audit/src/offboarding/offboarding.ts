@@ -74,7 +74,8 @@ export class Offboarding {
     const rows = Object.values(removal.lists).flat();
     if (!person.entity && rows.length === 0)
       throw badRequest('name: no entity has this ID, and nothing that a deleted one left was found');
-    const doubts = [...this.#doubts, ...sessions.doubts, ...this.#incidents.doubts()];
+    const otherSites = await this.#deps.sites.confirmRevocations();
+    const doubts = [...otherSites, ...this.#doubts, ...sessions.doubts, ...this.#incidents.doubts()];
     const isOpen = rows.some(({ status }) => status === 'pending' || status === 'failed');
     return {
       name: person.name,
