@@ -1,4 +1,5 @@
 import type { Clients, DependentsCaller } from '@coffer/core-api';
+import { IMPORT_RUN_HEADER } from '@coffer/core-records';
 import { returns } from '@coffer/sdk';
 import type { ServingRun } from '../run.ts';
 
@@ -17,6 +18,8 @@ export function watchGrant(run: ServingRun): ReturnType<Clients['watch']> | unde
   const { route, declared, request, path } = run;
   if (!route.mount.type.loginGrants || declared.response === returns.auth) return undefined;
   if (!['create', 'update', 'patch', 'delete'].includes(request.operation)) return undefined;
+  // An import replaces a user by deleting and creating it, and brings the user's entity and tokens along.
+  if (IMPORT_RUN_HEADER in request.headers) return undefined;
   if (!Object.values(path.fields).some(({ spelling }) => spelling === 'policy-name')) return undefined;
   return run.services.clients.watch(callerOf(run), route, run.fields);
 }
