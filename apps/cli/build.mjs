@@ -4,21 +4,16 @@
  * which share its files. A start then reads a few files instead of a thousand, and compiles only what it uses. What has not changed since the
  * last time is left as it is.
  */
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { isBuiltin } from 'node:module';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
-import { buildDate } from '../../tools/build-date.mjs';
 import { stateOf } from '../../tools/state-of.mjs';
+import { bundleOptions, outdir, stamp } from './bundle-options.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const root = join(here, '../..');
-/** A release has one of its own: programs run from this one meanwhile. */
-const outdir = process.env.BUNDLE_FOLDER ?? join(here, 'dist/bundle');
 
-const stamp = `${outdir}.stamp`;
 const state = stateOf(root, [
   '{apps,libs}/**/src/**/*.{ts,tsx,css,svg}',
   '{apps,libs}/**/{package.json,*.mjs,index.html}',
@@ -26,193 +21,12 @@ const state = stateOf(root, [
   'tsconfig.base.json',
   'package-lock.json',
 ]);
-/** For profiles. The code is the same with them. */
-const wantsSourceMaps = process.argv.includes('--source-maps');
-const isThere = existsSync(join(outdir, wantsSourceMaps ? 'coffer.mjs.map' : 'coffer.mjs')) && existsSync(stamp);
+const isThere = existsSync(join(outdir, 'coffer.mjs')) && existsSync(stamp);
 if (isThere && readFileSync(stamp, 'utf8') === state) process.exit();
-
-/**
- * These stay packages: they find compiled parts or data files beside themselves, or gain little from bundling. A package of many files
- * belongs in the bundle, because loading it blocks the event loop for long enough to cause an election.
- */
-const PACKAGES = ['bcrypt', 'koffi', 'openpgp', 'pg', 'pg-protocol', '@grpc/grpc-js', 'google-auth-library'];
-
-/** Nest asks for these where somebody has installed them. */
-const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-transformer', 'class-validator'];
-
-/** A thread finds its work by the file (`offLoopWork`), so that each module of that kind is a file of the bundle, too. */
-const works = globSync('{apps,libs}/**/src/**/*.work.ts', { cwd: root, exclude: ['**/node_modules', '**/dist'] });
-
-/** `libs/formats/byte-tools/src/hash.work.ts` is `formats-byte-tools-hash.work`. */
-const nameOf = (work) => work.replace(/^\w+\/(.*)\/src\/(.*)\.ts$/, '$1-$2').replaceAll('/', '-');
-
-/** Programs of other apps: the folder is the name behind `coffer-`. */
-const others = globSync('apps/*/src/bin.ts', { cwd: root })
-  .map((bin) => [bin.split('/')[1], join(root, bin)])
-  .filter(([name]) => name !== 'cli');
-
-/** The code of such a module may end up in a file that the server shares with it: it names its own. */
-const worksKnowTheirFile = {
-  name: 'works-know-their-file',
-  setup(bundle) {
-    bundle.onLoad({ filter: /\.work\.ts$/ }, async ({ path }) => {
-      const source = await readFile(path, 'utf8');
-      const own = `new URL('./${nameOf(relative(root, path))}.mjs', import.meta.url).href`;
-      return { contents: source.replaceAll('import.meta.url', own), loader: 'ts' };
-    });
-  },
-};
-
-/** LevelDB is a compiled part, and forty small files of JavaScript, which every server would load one by one. */
-const levelDb = {
-  name: 'leveldb',
-  setup(bundle) {
-    bundle.onResolve({ filter: /^\.\/binding$/ }, ({ resolveDir }) =>
-      resolveDir.endsWith('node_modules/classic-level')
-        ? { path: 'classic-level/binding.js', external: true }
-        : undefined,
-    );
-  },
-};
-
-/**
- * tsyringe, which `@peculiar/x509` uses, needs the metadata API when it loads but does not import it. Splitting can put it
- * in a file that runs before its importer's polyfill.
- */
-const metadataBeforeTsyringe = {
-  name: 'metadata-before-tsyringe',
-  setup(bundle) {
-    bundle.onLoad({ filter: /node_modules\/tsyringe\/dist\/\w+\/index\.js$/ }, async ({ path }) => ({
-      contents: `import 'reflect-metadata';\n${await readFile(path, 'utf8')}`,
-    }));
-  },
-};
-
-/**
- * An AWS client has the schemas of all its operations in one file. esbuild cannot remove an unused one that has a computed key, so
- * constant keys are inlined.
- */
-const awsSchemas = {
-  name: 'aws-schemas',
-  setup(bundle) {
-    bundle.onLoad({ filter: /node_modules\/@aws-sdk\/.*\/schemas_0\.js$/ }, async ({ path }) => {
-      const source = await readFile(path, 'utf8');
-      const constants = new Map(source.matchAll(/^const (_\w+) = ("\w+");$/gm).map(([, name, text]) => [name, text]));
-      return { contents: source.replace(/\[(_\w+)\](?=:)/g, (key, name) => constants.get(name) ?? key) };
-    });
-  },
-};
-
-/** Half of the SQL Server client's code is for Microsoft Entra logins, which the database engine rejects (`fedauth`). */
-const tediousWithoutEntra = {
-  name: 'tedious-without-entra',
-  setup(bundle) {
-    const namespace = 'omitted';
-    bundle.onResolve({ filter: /^@azure\/identity$/ }, ({ path, importer }) =>
-      importer.includes('node_modules/tedious/') ? { path, namespace } : undefined,
-    );
-    bundle.onLoad({ filter: /./, namespace }, () => ({ contents: '' }));
-  },
-};
-
-/** One thing of a package of ours is bundled without the others that stand beside it. */
-const oursByNeed = {
-  name: 'ours-by-need',
-  setup(bundle) {
-    const found = new Map();
-    bundle.onResolve({ filter: /^@coffer\// }, ({ path, kind, resolveDir, pluginData }) => {
-      if (pluginData === found) return undefined;
-      if (!found.has(path)) found.set(path, bundle.resolve(path, { kind, resolveDir, pluginData: found }));
-      return found.get(path).then((result) => ({ ...result, sideEffects: false }));
-    });
-  },
-};
-
-/** Few commands need these, and a server late: they are loaded when something of them is first used. */
-const LATE = ['child_process', 'http', 'https', 'readline', 'readline/promises', 'stream/promises', 'tty'];
-
-/**
- * `import` reads all that a module of Node exports, and much of that loads further modules: half of the time that a command takes.
- * What is used is taken by `require`, and the rest left alone.
- */
-const nodeByNeed = {
-  name: 'node-by-need',
-  setup(bundle) {
-    const namespace = 'by-need';
-    bundle.onResolve({ filter: /^(node:)?[a-z_/0-9]+$/ }, ({ path, kind }) =>
-      kind === 'import-statement' && isBuiltin(path)
-        ? { path: path.replace(/^node:/, ''), namespace, sideEffects: false }
-        : undefined,
-    );
-    bundle.onLoad({ filter: /./, namespace }, async ({ path }) => {
-      const names = Object.keys(await import(`node:${path}`)).filter((name) => name !== 'default');
-      return { contents: LATE.includes(path) ? lateModule(path, names) : leanModule(path, names) };
-    });
-  },
-};
-
-/** What nobody imports of it falls away. */
-const leanModule = (path, names) => `
-  const all = require('node:${path}');
-  const pick = (name) => all[name];
-  export default all;
-  ${names.map((name) => `export const ${name} = /* @__PURE__ */ pick('${name}');`).join('\n')}`;
-
-const lateModule = (path, names) => `
-  let found;
-  const all = () => (found ??= require('node:${path}'));
-  for (const name of ${JSON.stringify(names)}) Object.defineProperty(exports, name, { enumerable: true, get: () => all()[name] });`;
-
-/** For Node, the package names its modules in the old form, of which all two hundred are run. */
-const rxjs = join(root, 'node_modules/rxjs/dist/esm');
 
 rmSync(stamp, { force: true });
 rmSync(outdir, { recursive: true, force: true });
-const { metafile } = await build({
-  entryPoints: {
-    coffer: join(here, 'src/bin.ts'),
-    // The server starts it, and finds it beside its own code.
-    importer: join(here, 'src/importer/bin.ts'),
-    ...Object.fromEntries(others),
-    ...Object.fromEntries(works.map((work) => [nameOf(work), join(root, work)])),
-  },
-  outdir,
-  outExtension: { '.js': '.mjs' },
-  // What is imported only where it is needed (the server, YAML, HCL) becomes a file of its own.
-  splitting: true,
-  bundle: true,
-  platform: 'node',
-  // Code as modules where a package has both: names of what is imported later are known then.
-  mainFields: ['module', 'main'],
-  format: 'esm',
-  target: 'node24',
-  // With `module`, the AWS SDK resolves to ES modules, whose unused code is removed.
-  conditions: ['@coffer/source', 'module'],
-  define: { COFFER_BUILD_DATE: JSON.stringify(buildDate(root)) },
-  minifySyntax: true,
-  // V8 keeps the text of what runs, in twice the room where one character of a file is not Latin: comments go. Lines stay short enough
-  // for a stack trace to say something.
-  minifyWhitespace: true,
-  lineLimit: 120,
-  ...(wantsSourceMaps && { sourcemap: 'external', sourcesContent: false }),
-  legalComments: 'external',
-  external: [...PACKAGES, ...NOT_INSTALLED],
-  plugins: [
-    worksKnowTheirFile,
-    levelDb,
-    metadataBeforeTsyringe,
-    awsSchemas,
-    tediousWithoutEntra,
-    oursByNeed,
-    nodeByNeed,
-  ],
-  alias: { rxjs: join(rxjs, 'index.js'), 'rxjs/operators': join(rxjs, 'operators/index.js') },
-  metafile: process.env.METAFILE !== undefined,
-  banner: {
-    js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
-  },
-  logLevel: 'warning',
-});
+const { metafile } = await build(bundleOptions);
 
 // The server finds the web interface beside its code.
 await import('../ui/build.mjs');

@@ -67,7 +67,7 @@ function build(tree) {
   }
 }
 
-/** Older commits have no flag for it. @param {string} tree */
+/** Older commits build none. @param {string} tree */
 function enableSourceMaps(tree) {
   const file = join(tree, 'apps/cli/build.mjs');
   const script = fs.readFileSync(file, 'utf8');

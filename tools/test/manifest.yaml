@@ -635,6 +635,7 @@ tasks:
   interface/tries: { tier: rotating, seconds: 16, needs: [chromium, netns, slapd] }
   interface/usage: { tier: rotating, seconds: 23, needs: [chromium, netns] }
 
+  kit/dev: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   kit/faults: { tier: rotating, seconds: 62 }
   kit/generator: { tier: rotating, seconds: 70 }
   kit/isolated-tasks: { tier: fast, seconds: 1 }

@@ -47,7 +47,7 @@ function withNode(program, node) {
 /** Builds it where necessary. @param {Build} build @returns {Promise<string>} the path of its `coffer` */
 export async function programOfBuild({ name, commit, node }) {
   if (commit === undefined) {
-    execFileSync(process.execPath, [join(root, 'apps/cli/build.mjs'), '--source-maps'], { stdio: ['ignore', 2, 2] });
+    execFileSync(process.execPath, [join(root, 'apps/cli/build.mjs')], { stdio: ['ignore', 2, 2] });
     return coffer;
   }
   const program = await programOf({ commit, id: commit.slice(0, 8), version: name }, { sourceMaps: true });

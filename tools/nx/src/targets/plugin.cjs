@@ -1,7 +1,7 @@
 'use strict';
 
 const { globSync, readFileSync } = require('node:fs');
-const { dirname, join } = require('node:path');
+const { basename, dirname, join } = require('node:path');
 const { createNodesFromFiles } = require('@nx/devkit');
 const { parse } = require('yaml');
 
@@ -9,11 +9,19 @@ const MANIFEST = 'tools/test/manifest.yaml';
 
 const lintOf = (folder) => ({ command: `node node_modules/eslint/bin/eslint.js --max-warnings 0 ${folder}` });
 
+/** All apps share one bundle, so only the CLI's target writes it. */
+const appTargetsOf = (app) => ({
+  build:
+    app === 'cli' ? { command: 'node tools/build.mjs' } : { executor: 'nx:noop', dependsOn: ['@coffer/cli:build'] },
+  serve: { command: `node tools/dev/dev.mjs ${app}`, continuous: true },
+});
+
 /** The targets of one package; `targetDefaults` in nx.json say what they depend on. */
 const targetsOf = (folder) => ({
   typecheck: { command: `node node_modules/tsc-native/bin/tsc -b ${folder}` },
   lint: lintOf(folder),
   test: { command: `node node_modules/jest/bin/jest.js --ci --passWithNoTests ${folder}/` },
+  ...(dirname(folder) === 'apps' && appTargetsOf(basename(folder))),
 });
 
 /** A project for each directory of `e2e`, which depends on the packages that the manifest says it covers. */
