@@ -100,6 +100,17 @@ describe('a login with a ticket of Kerberos', () => {
       assert.deepEqual(auth.metadata, { domain: 'EXAMPLE.COM', user: 'ann' });
     });
 
+  it('fails with deny_unreadable_groups if the groups cannot be read', async (t) => {
+    const configureGroups = (body) => write('auth/kerberos/config/ldap', body);
+    t.after(() => configureGroups({ groupdn: 'dc=example,dc=com', deny_unreadable_groups: false }));
+    await configure();
+    kinit();
+    await configureGroups({ groupdn: 'ou=hidden,dc=example,dc=com' });
+    assert.deepEqual(loginByCurl().auth.policies, ['default']);
+    await configureGroups({ deny_unreadable_groups: true });
+    assert.match(loginByCurl().errors.join(), /groupdn cannot be read/);
+  });
+
   it('is asked for where there is no ticket', async () => {
     await configure();
     run('kdestroy', []);

@@ -174,6 +174,11 @@ ${more}}
   });
 
   it('goes over to key shares and back, node by node, and serves all the time', async () => {
+    const newBatch = async () =>
+      (await cluster.must('POST', 'auth/token/create-orphan', { type: 'batch', policies: ['default'] })).auth;
+    const older = await newBatch();
+    await cluster.must('POST', 'sys/rotate/derivation-key');
+    const newer = await newBatch();
     await migrateAll(stanza('  disabled = "true"\n'), 'shamir');
     for (const node of cluster.nodes) await cluster.unseal(node);
     await cluster.ready();
@@ -184,5 +189,10 @@ ${more}}
     await cluster.ready();
     assert.equal((await cluster.request(cluster.nodes[1], 'GET', 'kv/a')).body.data.value, 'x');
     assert.equal((await wrapped()).body.data?.value, 'y');
+    for (const node of cluster.nodes) {
+      const statusOf = async ({ client_token: token }) =>
+        (await cluster.request(node, 'GET', 'auth/token/lookup-self', { token })).status;
+      assert.deepEqual([await statusOf(older), await statusOf(newer)], [403, 200], 'the rotated derivation key stays');
+    }
   });
 });

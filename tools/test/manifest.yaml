@@ -729,6 +729,7 @@ tasks:
 
   releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
   releases/mixed-cluster: { tier: core, seconds: 115, needs: [releases] }
+  releases/owners: { tier: rotating, seconds: 30, needs: [netns, releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
