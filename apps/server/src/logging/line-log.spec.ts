@@ -3,10 +3,14 @@ import { LineLog } from './line-log.ts';
 import { LogLevels } from './log-levels.ts';
 import type { LogFormat } from './line-log.ts';
 
-function logged(format: LogFormat, fields: Readonly<Record<string, unknown>>): string {
+function logged(
+  format: LogFormat,
+  fields: Readonly<Record<string, unknown>>,
+  level: 'info' | 'error' = 'info',
+): string {
   const lines: string[] = [];
   const sink = (line: string): void => void lines.push(line);
-  new LineLog('', { levels: new LogLevels('info'), clock: new ManualClock(), format, sink }).info('told', fields);
+  new LineLog('', { levels: new LogLevels('info'), clock: new ManualClock(), format, sink })[level]('told', fields);
   return lines.join('');
 }
 
@@ -34,6 +38,19 @@ describe('LineLog', () => {
     [new TypeError('x is not a function'), 'TypeError: x is not a function'],
   ])('writes each message of an error once, and the class only for a bug: %s', (error, text) => {
     expect(JSON.parse(logged('json', { error }))).toMatchObject({ error: text });
+  });
+
+  it.each([
+    [false, undefined],
+    [true, 'at parse (a.ts:1:2)'],
+  ])("with source maps %s, an error's stack is %s", (isEnabled, expected) => {
+    const cause = new SyntaxError('quoted:\n    at a secret');
+    cause.stack = `SyntaxError: ${cause.message}\n    at parse (a.ts:1:2)`;
+    const before = process.sourceMapsEnabled;
+    process.setSourceMapsEnabled(isEnabled);
+    const line = logged('json', { error: new Error('failed', { cause }) }, 'error');
+    process.setSourceMapsEnabled(before);
+    expect((JSON.parse(line) as { stack?: string }).stack).toBe(expected);
   });
 
   it('does not quote what could not be parsed', () => {

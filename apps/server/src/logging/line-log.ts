@@ -62,7 +62,9 @@ export class LineLog implements Log {
     const isWatched = monitors?.wants(weight) === true;
     if (!isWritten && !isWatched) return;
     const time = new Date(clock.nowMs()).toISOString();
-    const shown = plain(fields);
+    // Without source maps, a stack names only minified files.
+    const error = level === 'error' && process.sourceMapsEnabled && (fields.error ?? fields.cause);
+    const shown = plain(error instanceof Error ? { ...fields, stack: framesOf(error) } : fields);
     const lineIn = (form: LogFormat): string =>
       form === 'json'
         ? jsonLine(time, level, this.#name, message, shown)
@@ -135,4 +137,13 @@ function errorText(error: Error, before = ''): string {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (SYSTEM_CODE.test(code) && !text.includes(code)) text += ` (${code})`;
   return error.cause instanceof Error ? errorText(error.cause, text) : text;
+}
+
+/** Where the first cause was thrown. Its message is left out, since it may quote a secret. */
+function framesOf({ cause, message, stack = '' }: Error): string | undefined {
+  if (cause instanceof Error) return framesOf(cause);
+  return stack
+    .replace(message, '')
+    .match(/(?<=^ {4})at .*/gm)
+    ?.join(' ');
 }
