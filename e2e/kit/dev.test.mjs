@@ -57,6 +57,7 @@ it('keeps serving after a syntax error, and names the source line of an exceptio
   edit(ENGINE, "badRequest('edited')", "new Error('edited'");
   await logs(/The build failed/);
   assert.equal(await validate(), 'edited');
+  assert.equal((await request('POST', 'sys/mounts/pki', { type: 'pki' })).status, 204, 'it can still load an engine');
   const line = edit(ENGINE, "'edited'", "'edited')");
   const frame = new RegExp(`at .*${ENGINE}:${line}:`);
   await eventually('the stack names the line', () => validate().then(() => frame.test(dev.log)));

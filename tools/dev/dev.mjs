@@ -1,8 +1,8 @@
 /** `dev.mjs [APP] [FLAG…]` runs a program from the sources, and restarts it when they change. Flags go to the program. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { context } from 'esbuild';
-import { bundleOptions, stamp } from '../../apps/cli/bundle-options.mjs';
+import { bundleOptions, outdir, stamp } from '../../apps/cli/bundle-options.mjs';
 import { root } from '../install-packages.mjs';
 import { RestartingProcess } from './restarting-process.mjs';
 import { serveUi } from './serve-ui.mjs';
@@ -33,21 +33,38 @@ const program = new RestartingProcess(launcher, args, {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   process.on(signal, () => void program.close().then(() => process.exit()));
 
+/** @type {Map<string, string>} the hash of each file of the last successful build */
+let written = new Map();
+
+/**
+ * esbuild would delete the bundle after a failed build, while the server still loads engines from it.
+ *
+ * @param {import('esbuild').OutputFile[]} files
+ */
+function writeBundle(files) {
+  // Otherwise `npm run build` would keep this bundle if the edits were undone.
+  rmSync(stamp, { force: true });
+  mkdirSync(outdir, { recursive: true });
+  const hashes = new Map(files.map(({ path, hash }) => [path, hash]));
+  for (const { path, hash, contents } of files) if (written.get(path) !== hash) writeFileSync(path, contents);
+  for (const path of written.keys()) if (!hashes.has(path)) rmSync(path, { force: true });
+  written = hashes;
+}
+
 /** @type {import('esbuild').Plugin} */
 const restart = {
   name: 'restart',
   setup(build) {
-    // Otherwise the next build would keep this bundle if the edits were undone.
-    build.onStart(() => rmSync(stamp, { force: true }));
-    build.onEnd(async ({ errors }) => {
-      if (errors.length > 0) console.error('The build failed. Waiting for a change.');
-      else await program.restart();
+    build.onEnd(async ({ errors, outputFiles }) => {
+      if (errors.length > 0) return console.error('The build failed. Waiting for a change.');
+      writeBundle(outputFiles);
+      await program.restart();
     });
   },
 };
 
 console.log('Building …');
-const bundler = await context({ ...bundleOptions, plugins: [...bundleOptions.plugins, restart] });
+const bundler = await context({ ...bundleOptions, write: false, plugins: [...bundleOptions.plugins, restart] });
 await bundler.watch();
 
 if (isServer) {

@@ -26,7 +26,8 @@ export class RestartingProcess {
     this.#child = child;
     child.once('exit', (code, signal) => {
       this.#child = undefined;
-      if (!child.killed) console.error(`The program exited with ${code ?? signal}. Waiting for a change.`);
+      if (!child.killed)
+        console.error(`The program exited with ${code ?? signal}. Save a source file to retry, or press Ctrl-C.`);
     });
   }
 
