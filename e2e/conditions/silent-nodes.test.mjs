@@ -31,6 +31,20 @@ test('a node that hangs is unknown, and status keeps its output and exit code', 
   }
 });
 
+test('a sealed node is named before the warning that it causes, and in the last line', async (t) => {
+  const cluster = await Cluster.start();
+  t.after(() => cluster.stop());
+  const [sealed, standby] = await cluster.standbys();
+  await cluster.kill(sealed);
+  await cluster.launch(sealed);
+  const report = await eventually('the node is unhealthy', async () => {
+    const { stdout } = await cluster.cli(standby, ['operator', 'check']);
+    return stdout.includes('WARNING  node-unhealthy') && stdout.includes('CRITICAL  node-sealed') && stdout;
+  });
+  assert.match(report, /CRITICAL {2}node-sealed[^]*WARNING {2}node-unhealthy/);
+  assert.match(report, /^Result: failed\. Conditions: \d \(.*node-sealed/m);
+});
+
 test('the log has a condition after the start, and its end', async (t) => {
   const cluster = await Cluster.start({ nodes: 1 });
   t.after(() => cluster.stop());

@@ -6,7 +6,7 @@ const RELEASE = END_COMMANDS['restore-hold'];
 const RESUME = END_COMMANDS['dr-drill'];
 const EFFECT_ON_COPY =
   'Lease revocations, rotations, sync, webhooks and scheduled snapshots are paused, and sys/health returns 472. ' +
-  'New certificates are unusable, and new batch tokens end with the pause.';
+  'New certificates are unusable, and new batch tokens stop working when the pause ends.';
 const NOT_SERVING = 'This DR primary serves no clients until its secondaries confirm its role.';
 
 export const pauseConditions: readonly NodeCondition[] = [

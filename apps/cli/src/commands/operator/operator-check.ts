@@ -50,6 +50,12 @@ function describeChecks({ checks, error }: Checks): string {
   return [passed.join('\n'), ...others].filter(Boolean).join('\n\n');
 }
 
+/** It repeats the codes, since the checks can push the conditions off the screen. */
+function countConditions({ conditions, error }: Conditions): string {
+  const codes = visibleLine([...new Set(conditions.map(({ code }) => code))].join(', '));
+  return String(conditions.length) + (error === undefined ? '' : ' known') + (codes && ` (${codes})`);
+}
+
 function countChecks(checks: readonly Check[]): string {
   const groups = [...Map.groupBy(checks, outcomeOf)];
   return groups.map(([outcome, { length }]) => `${String(length)} ${outcome}`).join(', ') || 'not run';
@@ -87,8 +93,7 @@ const check: Command = {
       print.line('Only this namespace and its descendants are checked.\n');
     print.line(`Conditions\n----------\n${describeConditions(all)}`);
     if (checked) print.line(`\nProduction checks\n-----------------\n${describeChecks(checked)}`);
-    const count = String(conditions.length) + (all.error === undefined ? '' : ' known');
-    print.line(`\nResult: ${result}. Conditions: ${count}. Checks: ${countChecks(checks)}.`);
+    print.line(`\nResult: ${result}. Conditions: ${countConditions(all)}. Checks: ${countChecks(checks)}.`);
     return EXIT_CODES[result];
   },
 };

@@ -80,5 +80,8 @@ export async function withUnreachableNodes(listed: Conditions, settings: ClientS
       return [{ ...condition, message: `${message} Its API does not either: ${reasonOf(error)}` }];
     }
   };
-  return { ...listed, conditions: (await Promise.all(listed.conditions.map(ask))).flat() };
+  const conditions = (await Promise.all(listed.conditions.map(ask))).flat();
+  // The server listed these nodes as unknown, after the warnings that they cause.
+  const rankOf = ({ status, severity }: Condition): number => (status === 'active' && severity === 'critical' ? 0 : 1);
+  return { ...listed, conditions: conditions.sort((a, b) => rankOf(a) - rankOf(b)) };
 }

@@ -15,7 +15,7 @@ function findingOf([{ type, name, namespace, path }, losses]: readonly [OwnedObj
   const what = type === 'sync-association' ? count : `the ${type.replace('-', ' ')} ${name}`;
   const owners = [...new Set(losses)];
   const named = owners.slice(0, NAMED_MAX).join('; ') + (owners.length > NAMED_MAX ? '; and others' : '');
-  const message = `The owner of ${what} has lost the right to set it up. ${named}.`;
+  const message = `The owner of ${what} has lost the right to set it up. Owned by ${named}.`;
   const shown = type === 'sync-association' ? path.replace(/\/set$/, '') : path;
   return { namespace, path: shown, message, command: ['coffer write', path, 'take_over=true'] };
 }
