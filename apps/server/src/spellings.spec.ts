@@ -20,7 +20,7 @@ const mounts = await node.asRoot((services) => Promise.resolve(services.router.a
 const COUNTS = /^sys\/identity\/\w+-count\//;
 /** A token role's write reads policies only to warn of missing ones. */
 const READS_POLICIES = /^roles\//;
-/** Deleted namespaces, entities and groups are cleaned up in the background, which must not overlap the next request. */
+/** Deleted namespaces, entities and groups are cleaned up in the background. That must not overlap a request. */
 const CLEANUP_QUEUES = ['core/namespace-endings/', 'sys/identity/gone/'];
 
 describe('the paths of the core', () => {
