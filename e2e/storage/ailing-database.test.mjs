@@ -44,7 +44,7 @@ describe('nodes whose database ails', () => {
     database.run('DROP TRIGGER refuse ON coffer_kv_store');
     await eventually('its health is well', async () => (await health(active)).storage_status === undefined);
     assert.equal((await write(active)).status, 204);
-    assert.equal(active.process.log.match(/the database rejects all writes/g).length, 1);
+    assert.equal(active.process.log.match(/the database rejects all writes; retrying/g).length, 1);
     assert.ok(active.process.log.match(/SQLSTATE 53100/g).length < 30);
   });
 
