@@ -64,16 +64,21 @@ async function alternate(servers, workload) {
 }
 
 /** @param {string} program @param {import('./builds.mjs').Build} build @returns {Promise<Server>} */
-async function startWarm(program, build) {
+async function start(program, build) {
   const env = { ...build.env, COFFER_NODE_OPTIONS: `${INSPECT} ${build.env.COFFER_NODE_OPTIONS ?? ''}` };
   const server = await startServer(program, { nodes, apps: APPS, env });
   await server.cluster.putActiveFirst();
-  for (const workload of ['mixed', 'read']) {
-    const load = new PausedLoad(server, workload);
-    for (let sent = 0; sent < WARM_UP_REQUESTS;) sent += (await served(load, WARM_UP_MS)).requests;
-    await load.end();
-  }
   return server;
+}
+
+/** Servers take turns: V8 shrinks one that waits long, which then needs more CPU. @param {Server[]} servers */
+async function warmUp(servers) {
+  for (const workload of ['mixed', 'read']) {
+    const turns = servers.map((server) => ({ load: new PausedLoad(server, workload), sent: 0 }));
+    while (turns.some(({ sent }) => sent < WARM_UP_REQUESTS))
+      for (const turn of turns) turn.sent += (await served(turn.load, WARM_UP_MS)).requests;
+    for (const { load } of turns) await load.end();
+  }
 }
 
 /** @param {Server[]} servers @param {Run[][]} runs of each server @returns {string} */
@@ -121,7 +126,8 @@ needWrk();
 const programs = [];
 for (const build of builds) programs.push(await programOfBuild(build));
 const servers = [];
-for (const [index, build] of builds.entries()) servers.push(await startWarm(programs[index], build));
+for (const [index, build] of builds.entries()) servers.push(await start(programs[index], build));
+await warmUp(servers);
 console.log(`${cpus().length} cores (${cpus()[0].model}), nodes: ${nodes}, ${rounds} rounds of ${roundMs} ms`);
 const measured = new Map();
 for (const workload of workloads) {
