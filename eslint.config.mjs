@@ -253,7 +253,7 @@ export default tseslint.config(
     },
   },
   {
-    files: ['libs/{base/hcl,formats/secret-files}/src/**/*.ts'],
+    files: ['libs/{base/hcl,clients/projects,formats/secret-files}/src/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'It also runs in browsers.' }] }],

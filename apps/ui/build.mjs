@@ -14,7 +14,7 @@ const stamp = join(here, 'dist/site.stamp');
 
 const state =
   stateOf(here, ['src/**/*.{ts,tsx,css,svg}', 'index.html', '*.mjs', 'package.json']) +
-  stateOf(join(here, '../../libs'), ['base/hcl/src/*.ts', 'formats/secret-files/src/*.ts']);
+  stateOf(join(here, '../../libs'), ['{base/hcl,clients/projects,formats/secret-files}/src/**/*.ts']);
 
 if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== state || !existsSync(join(site, 'index.html'))) {
   const { build } = await import('vite');

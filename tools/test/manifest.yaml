@@ -43,6 +43,7 @@ subjects:
       apps/cli,
       libs/base/child-process,
       libs/clients/api-client,
+      libs/clients/projects,
       libs/http,
       libs/base/grpc-socket,
       libs/formats/secret-files,
@@ -56,7 +57,7 @@ subjects:
   document: [apps/cli, libs/base/config, Dockerfile]
   engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
   harness: [libs/testing]
-  interface: [apps/ui, libs/clients/api-types, libs/base/hcl, libs/formats/secret-files]
+  interface: [apps/ui, libs/clients/api-types, libs/clients/projects, libs/base/hcl, libs/formats/secret-files]
   kit: [libs/sdk, tools, .github, .ci]
   kubernetes: [apps/csi-provider, apps/injector, apps/operator, libs/clients/workload-access, helm]
   lifetime: [libs/node, libs/storage/replication]
