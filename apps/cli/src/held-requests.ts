@@ -30,6 +30,7 @@ const SELF_REPORTING: readonly string[] = [
     'sync preview',
     'sync status',
   ],
+  ...['project create', 'project add', 'project remove', 'project delete'],
   ...['kv diff', 'kv expiring', 'kv export', 'kv import', 'kv promote'],
   ...[
     'operator import',

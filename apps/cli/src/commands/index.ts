@@ -54,7 +54,7 @@ import { raftVerifyCommand } from './operator/operator-raft-verify.ts';
 import { repeatRevocationsCommand } from './operator/repeat-revocations.ts';
 import { replicationSwitchCommand } from './operator/replication-switch.ts';
 import { policyCommands } from './policy/policy.ts';
-import { projectInitCommand } from './project.ts';
+import { projectCommands } from './project.ts';
 import { runCommand } from './run.ts';
 import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
@@ -121,7 +121,7 @@ export const COMMANDS: readonly Command[] = [
   lostWritesCommand,
   repeatRevocationsCommand,
   ...policyCommands,
-  projectInitCommand,
+  ...projectCommands,
   runCommand,
   ...sshCommands,
   ...statusCommands,
@@ -162,7 +162,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('plugin runtime', 'Interact with the catalog of plugin runtimes'),
   group('policy', 'Interact with policies'),
   group('print', 'Prints runtime configurations'),
-  group('project', 'Set up a directory for "run" and "login"'),
+  group('project', 'Manage projects, their members and the project file'),
   group('secrets', 'Interact with secrets engines'),
   group('sync', 'Check the secrets that are synced to external stores'),
   group('token', 'Interact with tokens'),

@@ -1,6 +1,8 @@
-import type { Command } from '../command.ts';
+import type { SendRequest } from '@coffer/projects';
+import type { Command, CommandContext } from '../command.ts';
+import type { FlagSpec } from '../flags.ts';
 
-export const projectInitCommand: Command = {
+const init: Command = {
   name: 'project init',
   synopsis: 'Write a project file to commit',
   usage: '[options] ENVIRONMENT=PATH...',
@@ -19,3 +21,104 @@ export const projectInitCommand: Command = {
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
   run: async (context) => (await import('../project/init-project.ts')).initProject(context),
 };
+
+type Action = (context: CommandContext, send: SendRequest, name: string) => Promise<void>;
+
+/** The library is loaded only by the commands that use it. */
+const running =
+  (what: string, load: () => Promise<Action>): Command['run'] =>
+  async (context) => {
+    const { withProjects } = await import('../project/project-requests.ts');
+    const action = await load();
+    await withProjects(context, `Error ${what}`, (send) => action(context, send, context.args[0] ?? ''));
+    return 0;
+  };
+
+const DRY_RUN: FlagSpec = { name: 'dry-run', kind: 'bool', help: 'Print the changes without making them.' };
+const ON_PROJECT = {
+  usage: '[options] PROJECT',
+  http: true,
+  output: 'format',
+  completes: ['project'],
+  arguments: { min: 1, max: 1 },
+} as const;
+const ON_MEMBERS = {
+  ...ON_PROJECT,
+  usage: '[options] PROJECT MEMBER...',
+  arguments: { min: 2, max: Number.POSITIVE_INFINITY },
+  flags: [
+    {
+      name: 'role',
+      kind: 'texts',
+      value: 'string',
+      completes: 'project-role',
+      help: 'One of viewer, developer, approver, owner and reader.',
+    },
+    { name: 'env', kind: 'texts', value: 'string', help: 'The environment of a reader.' },
+    DRY_RUN,
+  ],
+} as const;
+
+export const projectCommands: readonly Command[] = [
+  init,
+  {
+    ...ON_PROJECT,
+    name: 'project create',
+    synopsis: 'Create a project, or change its environments',
+    help: 'Writes a policy and a group for each role. An existing project keeps the settings that you do not name.\n\n    $ vault project create -environments=dev,staging,prod -protect=prod shop\n    $ vault project create -credentials=dev=database/creds/shop-dev shop',
+    flags: [
+      { name: 'environments', kind: 'texts', value: 'names', help: 'Environments to add. Default: dev,staging,prod.' },
+      { name: 'protect', kind: 'texts', value: 'names', help: 'Environments in which each change needs approval.' },
+      { name: 'unprotect', kind: 'texts', value: 'names', help: 'Environments that are no longer protected.' },
+      { name: 'credentials', kind: 'map', value: 'env=path', help: 'Let those who read ENV read PATH. Repeatable.' },
+      { name: 'remove-credentials', kind: 'map', value: 'env=path', help: 'Undo a -credentials. Repeatable.' },
+      { name: 'mount', kind: 'text', value: 'string', completes: 'kv-mount', help: 'KV 2 mount. Default: secret/.' },
+      {
+        name: 'force',
+        kind: 'bool',
+        help: 'Overwrite manual edits, and accept a new mount or earlier policy holders.',
+      },
+      DRY_RUN,
+    ],
+    run: running('writing the project', async () => (await import('../project/manage-projects.ts')).create),
+  },
+  {
+    ...ON_MEMBERS,
+    name: 'project add',
+    synopsis: 'Give people or groups a role in a project',
+    help: "A member is MOUNT/USER, MOUNT/group/GROUP for a provider's group, entity/NAME or group/NAME.\n\n    $ vault project add -role=developer shop userpass/ann oidc/group/engineers\n    $ vault project add -role=reader -env=prod shop entity/auditor",
+    run: running('adding members', async () => (await import('../project/manage-members.ts')).add),
+  },
+  {
+    ...ON_MEMBERS,
+    name: 'project remove',
+    synopsis: 'Remove members from a project',
+    help: 'Removes all their roles, or only -role, and says what access remains.\n\n    $ vault project remove shop userpass/ann',
+    run: running('removing members', async () => (await import('../project/manage-members.ts')).remove),
+  },
+  {
+    name: 'project list',
+    synopsis: 'List projects',
+    usage: '[options]',
+    help: 'Lists your projects, or all if you may list groups.\n\n    $ vault project list',
+    http: true,
+    output: 'format',
+    arguments: { min: 0, max: 0 },
+    run: running('listing projects', async () => (await import('../project/manage-projects.ts')).list),
+  },
+  {
+    ...ON_PROJECT,
+    name: 'project show',
+    synopsis: "Show a project's environments and members",
+    help: 'Also reports manual edits, and who can change a protected environment without approval.\n\n    $ vault project show shop',
+    run: running('reading the project', async () => (await import('../project/manage-projects.ts')).show),
+  },
+  {
+    ...ON_PROJECT,
+    name: 'project delete',
+    synopsis: 'Delete a project and keep its secrets',
+    help: "Names what depends on the project's policies and groups, and deletes those after a confirmation.\n\n    $ vault project delete shop",
+    flags: [{ name: 'yes', kind: 'bool', help: 'Do not ask for confirmation.' }, DRY_RUN],
+    run: running('deleting the project', async () => (await import('../project/manage-projects.ts')).deleteProject),
+  },
+];

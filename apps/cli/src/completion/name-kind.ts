@@ -11,4 +11,6 @@ export type NameKind =
   | 'auth-mount'
   | 'audit-device'
   | 'namespace'
+  | 'project'
+  | 'project-role'
   | 'policy';

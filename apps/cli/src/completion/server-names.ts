@@ -1,10 +1,12 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
+import { ProjectError, TEAM_ROLES, listProjects } from '@coffer/projects';
 import type { Command } from '../command.ts';
 import { mountPath } from '../commands/generic.ts';
 import { connectionOf } from '../connection.ts';
 import type { FlagValues } from '../flags.ts';
 import { SetupError } from '../http-flags.ts';
 import type { Environment } from '../http-flags.ts';
+import { senderOf } from '../project/project-requests.ts';
 import { visibleMounts } from '../visible-mounts.ts';
 import type { VisibleMount } from '../visible-mounts.ts';
 import type { NameKind } from './name-kind.ts';
@@ -32,13 +34,15 @@ export async function serverNames(command: Command, name: PartialName, env: Envi
     // The command would take these for a flag.
     return (await namesOf(client, name)).filter((found) => !found.startsWith('-'));
   } catch (error) {
-    if (error instanceof ApiError || error instanceof ConnectionError || error instanceof SetupError) return [];
+    if ([ApiError, ConnectionError, ProjectError, SetupError].some((type) => error instanceof type)) return [];
     throw error;
   }
 }
 
 async function namesOf(client: ApiClient, { kind, text, flags }: PartialName): Promise<readonly string[]> {
   if (kind === 'policy') return list(client, 'sys/policies/acl');
+  if (kind === 'project') return (await listProjects(senderOf(client))).map(({ name }) => name);
+  if (kind === 'project-role') return [...TEAM_ROLES, 'reader'];
   if (kind === 'namespace') return list(client, 'sys/namespaces');
   if (kind === 'audit-device')
     return Object.keys((await client.send({ method: 'GET', path: 'sys/audit' }))?.data ?? {});

@@ -1,1 +1,12 @@
 export * from './project.ts';
+export { DEFAULT_ENVIRONMENTS, DEFAULT_MOUNT, planProject } from './create.ts';
+export type { CredentialsGrant, ProjectOptions, ProjectPlan } from './create.ts';
+export { planDeletion } from './delete.ts';
+export * from './members.ts';
+export * from './names.ts';
+export * from './plan.ts';
+export * from './request.ts';
+export { listMembers } from './role-groups.ts';
+export type { Member } from './role-groups.ts';
+export { listProjects, ownPolicies, projectOf, readProject } from './settings.ts';
+export * from './show.ts';

@@ -11,6 +11,8 @@ export interface ProjectEnvironment {
   readonly name: string;
   /** Whether each change needs approval. */
   readonly isProtected: boolean;
+  /** API paths, such as `database/creds/shop-dev`, for everyone who reads the environment. */
+  readonly credentials?: readonly string[];
 }
 
 /** `secret/shop/prod`. An environment is the secret at this path, and all secrets below it. */

@@ -1,0 +1,38 @@
+import { visibleLine } from '@coffer/kernel';
+import { TEAM_ROLES, addMembers, readProject, readerRole, removeMembers } from '@coffer/projects';
+import type { MemberChanges, Role, SendRequest } from '@coffer/projects';
+import type { CommandContext } from '../command.ts';
+import { UsageError } from '../flags.ts';
+import { printWarnings } from './project-requests.ts';
+
+function roleOf({ flags }: CommandContext): Role {
+  const given = flags.texts('role').join();
+  const role = TEAM_ROLES.find((each) => each === given);
+  if (given === 'reader' && flags.has('env')) return readerRole(flags.texts('env').join());
+  if (!role) throw new UsageError(`-role must be one of ${TEAM_ROLES.join(', ')}, or reader with -env`);
+  if (flags.has('env')) throw new UsageError(`-env needs -role=reader: the role ${role} covers all environments`);
+  return role;
+}
+
+function report(context: CommandContext, verb: string, { changed, warnings }: MemberChanges): void {
+  const { flags, print } = context;
+  const changes = changed.map(({ name, role }) => ({ name, role }));
+  if (print.value({ dry_run: flags.bool('dry-run'), changes, warnings })) return;
+  for (const { name, role } of changes) print.line(`${verb} ${visibleLine(name)} as ${role}.`);
+  if (changes.length === 0) print.line('Nothing was changed.');
+  printWarnings(context, warnings);
+}
+
+export async function add(context: CommandContext, send: SendRequest, name: string): Promise<void> {
+  const options = { names: context.args.slice(1), role: roleOf(context), dryRun: context.flags.bool('dry-run') };
+  const changes = await addMembers(send, await readProject(send, name), options);
+  report(context, options.dryRun ? 'Would add' : 'Success! Added', changes);
+}
+
+export async function remove(context: CommandContext, send: SendRequest, name: string): Promise<void> {
+  const { flags, args } = context;
+  const role = flags.has('role') || flags.has('env') ? roleOf(context) : undefined;
+  const options = { names: args.slice(1), role, dryRun: flags.bool('dry-run') };
+  const changes = await removeMembers(send, await readProject(send, name), options);
+  report(context, options.dryRun ? 'Would remove' : 'Success! Removed', changes);
+}

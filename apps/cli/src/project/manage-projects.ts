@@ -1,0 +1,114 @@
+import { visibleLine } from '@coffer/kernel';
+import {
+  ProjectError,
+  environmentPath,
+  listProjects,
+  planDeletion,
+  planProject,
+  readProject,
+  showProject,
+} from '@coffer/projects';
+import type { CredentialsGrant, Project, SendRequest } from '@coffer/projects';
+import type { CommandContext } from '../command.ts';
+import { confirm } from '../commands/operator/import-confirm.ts';
+import { titledTable } from '../output/table.ts';
+import { printWarnings, runPlan, stepJson } from './project-requests.ts';
+
+const projectJson = (project: Project): object => ({
+  ...project,
+  environments: project.environments.map(({ name, isProtected, credentials }) => ({
+    name,
+    path: environmentPath(project, name),
+    protected: isProtected,
+    credentials,
+  })),
+});
+
+const grantsOf = (pairs: readonly string[]): readonly CredentialsGrant[] =>
+  pairs.map((pair) => ({ environment: pair.slice(0, pair.indexOf('=')), path: pair.slice(pair.indexOf('=') + 1) }));
+
+export async function create(context: CommandContext, send: SendRequest, name: string): Promise<void> {
+  const { flags, print, program } = context;
+  const plan = await planProject(send, {
+    name,
+    mount: flags.text('mount'),
+    environments: flags.has('environments') ? flags.commaTexts('environments') : undefined,
+    protect: flags.commaTexts('protect'),
+    unprotect: flags.commaTexts('unprotect'),
+    credentials: grantsOf(flags.texts('credentials')),
+    removeCredentials: grantsOf(flags.texts('remove-credentials')),
+    force: flags.bool('force'),
+  });
+  await runPlan(context, send, plan);
+  const isDryRun = flags.bool('dry-run');
+  const report = isDryRun ? undefined : await showProject(send, name);
+  const warnings = [...new Set([...plan.warnings, ...(report?.warnings ?? [])])];
+  const result = { dry_run: isDryRun, changes: plan.steps.map(stepJson), warnings, unknown: report?.unknown ?? [] };
+  if (print.value({ ...projectJson(plan.project), ...result }) || !report) return;
+  printWarnings(context, [
+    ...warnings.slice(plan.warnings.length),
+    ...report.unknown.map((text) => `Could not check ${text}.`),
+  ]);
+  if (plan.steps.length === 0) return print.line(`The project ${name} exists. Nothing was changed.`);
+  print.line(`Success! Wrote the project ${name}.`);
+  print.line(`  Add a member:        ${program} project add -role=developer ${name} userpass/NAME`);
+  print.line(`  Write .coffer.json:  ${program} project init ${name}`);
+}
+
+export async function list(context: CommandContext, send: SendRequest): Promise<void> {
+  const { print, program } = context;
+  const projects = await listProjects(send, (warning) => print.error(`Warning: ${visibleLine(warning)}`));
+  if (print.value(projects.map(projectJson))) return;
+  if (projects.length === 0)
+    return print.line(`No projects that you can see. Create one: ${program} project create NAME`);
+  const rows = projects.map(({ name, mount, environments }) => [
+    name,
+    mount + name,
+    environments.map((each) => each.name + (each.isProtected ? ' (protected)' : '')).join(', '),
+  ]);
+  print.line(titledTable(['Name', 'Path', 'Environments'], rows));
+}
+
+export async function show(context: CommandContext, send: SendRequest, name: string): Promise<void> {
+  const { print } = context;
+  const { project, members, ...report } = await showProject(send, name);
+  if (print.value({ ...projectJson(project), members: members ?? null, ...report })) return;
+  const environments = project.environments.map((each) => [
+    each.name,
+    environmentPath(project, each.name),
+    String(each.isProtected),
+    each.credentials?.join(', ') || '-',
+  ]);
+  print.line(titledTable(['Environment', 'Path', 'Protected', 'Credentials'], environments));
+  const rows = members?.map((member) => [visibleLine(member.name), member.role]);
+  if (rows) print.line(`\n${rows.length > 0 ? titledTable(['Member', 'Role'], rows) : 'No members.'}`);
+  if (report.unknown.length > 0) print.line(`\nUnknown to this token or server: ${report.unknown.join('; ')}.`);
+  printWarnings(context, report.warnings);
+}
+
+export async function deleteProject(context: CommandContext, send: SendRequest, name: string): Promise<void> {
+  const { flags, print } = context;
+  const isDryRun = flags.bool('dry-run');
+  const project = await readProject(send, name).catch((error: unknown) => {
+    if (!(error instanceof ProjectError) || error.kind !== 'missing') throw error;
+  });
+  if (!project) {
+    const warning = `There is no project ${name}. Nothing was changed.`;
+    if (!print.value({ name, dry_run: isDryRun, changes: [], warnings: [warning] })) print.line(warning);
+    return;
+  }
+  const plan = await planDeletion(send, project);
+  const kept = `Its secrets stay in ${project.mount}${name}, with their synced copies.`;
+  const notice = [...plan.steps.map(({ object }) => `  ${object}`), 'Its members lose their roles.', kept];
+  printWarnings(context, plan.warnings);
+  if (!isDryRun)
+    await confirm(
+      context,
+      'delete the project',
+      `Delete the project ${name}?`,
+      `This deletes:\n${notice.map(visibleLine).join('\n')}`,
+    );
+  await runPlan(context, send, { ...plan, warnings: [] });
+  if (!print.value({ name, dry_run: isDryRun, changes: plan.steps.map(stepJson), warnings: [...plan.warnings, kept] }))
+    print.line(isDryRun ? kept : `Success! Deleted the project ${name}. ${kept}`);
+}

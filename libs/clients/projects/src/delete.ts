@@ -1,0 +1,41 @@
+import { dependentsOf, holdersOf } from './dependents.ts';
+import { groupPath, policyPath, roleName, rolesOf, settingsName } from './names.ts';
+import { groupIdPath, planObjects, policyNames } from './objects.ts';
+import type { Plan, Step } from './plan.ts';
+import type { Project } from './project.ts';
+import { read } from './request.ts';
+import type { SendRequest } from './request.ts';
+import type { Group } from './settings.ts';
+
+export const deleteStep = (object: string, path: string): Step => ({
+  action: 'delete',
+  object,
+  request: { method: 'DELETE', path },
+});
+
+/** Deletes no secret, mount, entity or provider's group. The warnings name what depends on the project. */
+export async function planDeletion(send: SendRequest, project: Project): Promise<Plan> {
+  const { name } = project;
+  const policies = policyNames(project);
+  const steps: Step[] = [];
+  // The workloads' restrictions outlast all grants, and the owners' policy goes before the groups that it could recreate.
+  for (const policy of policies.toReversed())
+    if ((await read(send, policyPath(policy))).data) steps.push(deleteStep(`policy ${policy}`, policyPath(policy)));
+  // The settings go last, so that the next run finds what an interrupted one left.
+  const groups = [...rolesOf(project).map((role) => roleName(name, role)), settingsName(name)];
+  const isOwn = (object: string): boolean =>
+    groups.some((group) => [group, groupPath(group), policyPath(group)].includes(object)) ||
+    steps.some(({ request }) => request.path === object);
+  const edits = await planObjects(send, project, project);
+  const warnings = [...edits.warnings, ...edits.conflicts];
+  for (const group of groups) {
+    const { data } = await read<Group>(send, groupPath(group));
+    if (data?.type !== 'internal') continue;
+    steps.push(deleteStep(`group ${group}`, groupIdPath(data)));
+    const others = (await dependentsOf(send, groupIdPath(data))).names.filter((object) => !isOwn(object));
+    if (others.length > 0) warnings.push(`The group ${group} also approves for: ${others.join(', ')}.`);
+    if (data.parent_group_ids?.length) warnings.push(`The members of ${group} also leave its parent groups.`);
+  }
+  const { holders, unknown } = await holdersOf(send, policies, isOwn);
+  return { steps, conflicts: [], warnings: [...warnings, ...holders, ...unknown] };
+}

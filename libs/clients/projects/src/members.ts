@@ -1,0 +1,134 @@
+import { ensureIdentity, findCandidate, loginWarnings } from './identities.ts';
+import type { Candidate, Identity } from './identities.ts';
+import { invalid, rolesOf, settingsName } from './names.ts';
+import type { Role } from './names.ts';
+import { USER_METHODS } from './policies.ts';
+import type { Project } from './project.ts';
+import { optionalRequest } from './request.ts';
+import type { SendRequest } from './request.ts';
+import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
+import type { Member } from './role-groups.ts';
+
+export interface MemberOptions {
+  /** `MOUNT/USER`, `MOUNT/group/GROUP` for a provider's group, `entity/NAME` or `group/NAME`. */
+  readonly names: readonly string[];
+  readonly role?: Role | undefined;
+  readonly dryRun?: boolean;
+}
+
+export interface MemberChanges {
+  readonly changed: readonly Pick<Member, 'name' | 'role'>[];
+  /** After a removal, they say what access remains. */
+  readonly warnings: readonly string[];
+}
+
+function checkRole(project: Project, role: Role | undefined): void {
+  if (role !== undefined && !rolesOf(project).includes(role))
+    throw invalid('role', role, `is not one of ${rolesOf(project).join(', ')}`);
+}
+
+const mayBeWorkload = ({ login, found }: Candidate): boolean =>
+  [login?.method, ...(found?.aliases ?? []).map((alias) => alias.mount_type)].some(
+    (method) => method !== undefined && (method === 'jwt' || !USER_METHODS.includes(method)),
+  );
+
+/** Checks all names before it writes. @throws ProjectError */
+export async function addMembers(
+  send: SendRequest,
+  project: Project,
+  { names, role, dryRun }: MemberOptions & { readonly role: Role },
+): Promise<MemberChanges> {
+  checkRole(project, role);
+  const { group } = await readRoleGroup(send, project, role);
+  const isSecondPerson =
+    ['developer', 'approver', 'owner'].includes(role) && project.environments.some((each) => each.isProtected);
+  const added = new Map<string, Candidate>();
+  const warnings: string[] = [];
+  for (const text of names) {
+    const candidate = await findCandidate(send, text);
+    const { type, name, found } = candidate;
+    warnings.push(...(await loginWarnings(send, candidate)));
+    if (isSecondPerson && mayBeWorkload(candidate))
+      warnings.push(
+        `${name} may be a machine. Anyone who can log in as it could count as a second person in approvals.`,
+      );
+    if (!found || !group[`member_${type}_ids`]?.includes(found.id)) added.set(found?.id ?? name, candidate);
+  }
+  if (!dryRun) {
+    const add: Member[] = [];
+    for (const each of added.values()) add.push({ ...each, role, id: (await ensureIdentity(send, each)).id });
+    await changeMembers(send, project, role, { add });
+  }
+  return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };
+}
+
+/** A login's name is always looked up, as a recorded name may be out of date. */
+async function findMember(send: SendRequest, members: readonly Member[], text: string): Promise<Identity | undefined> {
+  const listed = members.find(
+    ({ type, id, name }) => text === `${type}/${id}` || (text === name && name.startsWith(`${type}/`)),
+  );
+  if (!listed) return (await findCandidate(send, text)).found;
+  return (await readIdentity(send, listed)) ?? { id: listed.id, name: listed.name };
+}
+
+function remainingRoles(name: string, identity: Identity, kept: readonly Member[]): readonly string[] {
+  const groupIds = identity.group_ids ?? identity.parent_group_ids;
+  return kept.flatMap(({ id, type, role, name: group }) => {
+    if (id === identity.id) return `${name} still has the role ${role}.`;
+    if (groupIds?.includes(id)) return `${name} still has the role ${role} through ${group}.`;
+    return type === 'group' && groupIds === undefined
+      ? `${name} may still have the role ${role} through ${group}.`
+      : [];
+  });
+}
+
+/** Policies of the login or the entity can grant the same paths. Only the access review knows them all. */
+async function directPolicies(send: SendRequest, project: Project, name: string, { id }: Identity): Promise<string[]> {
+  type Rows = readonly { grants: readonly { policy: string; group?: string }[] }[];
+  const policies = new Set<string>();
+  for (const environment of project.environments) {
+    const query = { name: id, path: `${project.mount}data/${project.name}/${environment.name}` };
+    const report = await optionalRequest<{ rows: Rows }>(send, { method: 'GET', path: 'sys/access/of', query });
+    if (!report?.data) return [`Could not check whether policies outside the project give ${name} access.`];
+    for (const { policy, group } of report.data.rows.flatMap(({ grants }) => grants))
+      if (!group?.startsWith(`${settingsName(project.name)}.`)) policies.add(policy);
+  }
+  return [...policies].map((policy) => `${name} still has access through the policy ${policy}.`);
+}
+
+/** Removes them from one role, or from all. @throws ProjectError */
+export async function removeMembers(
+  send: SendRequest,
+  project: Project,
+  { names, role, dryRun }: MemberOptions,
+): Promise<MemberChanges> {
+  checkRole(project, role);
+  const members = await listMembers(send, project);
+  const identities = new Map<string, Identity>();
+  for (const name of names) {
+    const identity = await findMember(send, members, name);
+    if (!identity) throw invalid('member', name, 'has no entity or group. Check its spelling');
+    identities.set(name, identity);
+  }
+  const ids = [...identities.values()].map(({ id }) => id);
+  const remove = members.filter((member) => ids.includes(member.id) && member.role === (role ?? member.role));
+  const kept = members.filter((member) => !remove.includes(member));
+  // Owners who remove themselves need that role until the last write.
+  const roles = [...new Set(remove.map((member) => member.role))].sort(
+    (a, b) => Number(a === 'owner') - Number(b === 'owner'),
+  );
+  if (!dryRun) for (const each of roles) await changeMembers(send, project, each, { remove });
+  const warnings = roles.includes('approver') ? approverHint(project, kept) : [];
+  for (const [name, identity] of identities) {
+    if (!remove.some(({ id }) => id === identity.id)) warnings.push(`${name} is not a direct ${role ?? 'member'}.`);
+    warnings.push(...remainingRoles(name, identity, kept));
+    if (!dryRun && identity.aliases) warnings.push(...(await directPolicies(send, project, name, identity)));
+  }
+  return { changed: remove, warnings };
+}
+
+export function approverHint({ name, environments }: Project, members: readonly Member[]): string[] {
+  if (!environments.some(({ isProtected }) => isProtected) || members.some(({ role }) => role === 'approver'))
+    return [];
+  return [`Nobody can approve changes in ${name}. Add a member with the role approver.`];
+}

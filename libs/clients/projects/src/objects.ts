@@ -1,0 +1,88 @@
+/* Compares a project's policies and groups with those on the server. */
+import { isGenerated, withChecksum } from './checksum.ts';
+import { groupPath, policyPath, roleName, rolesOf, workloadPolicyName } from './names.ts';
+import { mergePlans } from './plan.ts';
+import type { Plan, Step } from './plan.ts';
+import { WORKLOAD_RULES, roleRules } from './policies.ts';
+import type { Project } from './project.ts';
+import { read } from './request.ts';
+import type { ProjectResponse, SendRequest } from './request.ts';
+import type { Group } from './settings.ts';
+
+interface Target {
+  readonly name: string;
+  /** The stored settings already cover this name. They are written only while it is free. */
+  readonly isOwned: boolean;
+  readonly force: boolean;
+}
+
+export const policyNames = (project: Project): readonly string[] => [
+  workloadPolicyName(project.name),
+  ...rolesOf(project).map((role) => roleName(project.name, role)),
+];
+
+export const nameTaken = (object: string): Partial<Plan> => ({
+  conflicts: [`The ${object} exists and is not part of the project: delete it, or choose another name.`],
+});
+
+/** The write fails if the object has changed since `found` was read from `path`. */
+export const writeStep = (
+  object: string,
+  path: string,
+  found: ProjectResponse,
+  body: Record<string, unknown>,
+): Step => ({
+  action: found.data ? 'update' : 'create',
+  object,
+  request: { method: 'POST', path, body, ifMatch: found.etag },
+});
+
+/** For an administrator who is also a member, the project's exact rules on group names hide their wider rule. */
+export const groupIdPath = ({ id }: Pick<Group, 'id'>): string => `identity/group/id/${id}`;
+
+async function planPolicy(send: SendRequest, { name, isOwned, force }: Target, rules: string): Promise<Partial<Plan>> {
+  const found = await read<{ policy: string; expiration?: string }>(send, policyPath(name));
+  const policy = withChecksum(name, rules);
+  const write = { steps: [writeStep(`policy ${name}`, policyPath(name), found, { policy })] };
+  if (!found.data) return write;
+  if (!isOwned) return nameTaken(`policy ${name}`);
+  const stored = found.data.policy.trim();
+  if (isGenerated(name, stored) && !found.data.expiration) return stored === policy ? {} : write;
+  if (force) return write;
+  const edited = `The policy ${name} was edited manually`;
+  // With the same checksum, the edit started from the rules that are wanted now.
+  return stored.includes(policy.slice(0, policy.indexOf('\n')))
+    ? { warnings: [`${edited}, so it may grant other access than its role.`] }
+    : { conflicts: [`${edited} and needs an update: "project create -force" overwrites it.`] };
+}
+
+async function planGroup(send: SendRequest, { name, isOwned, force }: Target): Promise<Partial<Plan>> {
+  const found = await read<Group>(send, groupPath(name));
+  const { data } = found;
+  const body = { policies: [name] };
+  if (!data) return { steps: [writeStep(`group ${name}`, groupPath(name), found, body)] };
+  if (!isOwned || data.type !== 'internal') return nameTaken(`group ${name}`);
+  const policies = data.policies?.join(', ') || 'none';
+  if (policies === name) return {};
+  if (force) return { steps: [writeStep(`group ${name}`, groupIdPath(data), { status: 200, data }, body)] };
+  return { warnings: [`The group ${name} was edited manually. Its policies are: ${policies}.`] };
+}
+
+/** @param stored the settings on the server, if any @throws ProjectError */
+export async function planObjects(
+  send: SendRequest,
+  project: Project,
+  stored: Project | undefined,
+  force = false,
+): Promise<Plan> {
+  const owned = stored ? policyNames(stored) : [];
+  const target = (name: string): Target => ({ name, isOwned: owned.includes(name), force });
+  const plans = [await planPolicy(send, target(workloadPolicyName(project.name)), WORKLOAD_RULES)];
+  // The writers' policies come last, because they name the other roles' groups.
+  const others = rolesOf(project).filter((role) => role !== 'developer' && role !== 'owner');
+  for (const role of [...others, 'developer', 'owner'] as const) {
+    const named = target(roleName(project.name, role));
+    plans.push(...(await Promise.all([planPolicy(send, named, roleRules(project, role)), planGroup(send, named)])));
+  }
+  return mergePlans(plans);
+}

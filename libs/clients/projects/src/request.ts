@@ -1,0 +1,64 @@
+export interface ProjectRequest {
+  readonly method: 'GET' | 'LIST' | 'POST' | 'DELETE';
+  /** Below `/v1/`, and not yet percent-encoded. */
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly body?: Readonly<Record<string, unknown>>;
+  /** For the header `X-Coffer-If-Match`. */
+  readonly ifMatch?: string | undefined;
+  /** The library can do without the response, so the caller should not ask for approval or MFA. */
+  readonly isOptional?: boolean;
+}
+
+export interface ProjectResponse<Data = unknown> {
+  readonly status: number;
+  readonly data?: Data | undefined;
+  readonly errors?: readonly string[];
+  /** The header `X-Coffer-ETag`, which a 404 has too. */
+  readonly etag?: string | undefined;
+  /** The request waits for approval, and has not run. */
+  readonly isHeld?: boolean;
+}
+
+/** Sends a request with the caller's token and `X-Coffer-Details: true`. It resolves for every HTTP status. */
+export type SendRequest = (request: ProjectRequest) => Promise<ProjectResponse>;
+
+/** Its message is meant for the user. `changed` means that a conditional write lost to another write. */
+export class ProjectError extends Error {
+  override readonly name = 'ProjectError';
+  readonly kind: 'invalid' | 'missing' | 'conflict' | 'changed' | 'denied' | 'held' | 'failed';
+
+  constructor(kind: ProjectError['kind'], message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+/** A read or list of something missing has no `data`. @throws ProjectError for any other failure */
+export async function request<Data>(send: SendRequest, sent: ProjectRequest): Promise<ProjectResponse<Data>> {
+  const response = (await send(sent)) as ProjectResponse<Data>;
+  const { status, etag, errors = [] } = response;
+  const what = `${sent.method} ${sent.path}`;
+  if (response.isHeld) throw new ProjectError('held', `${what} is waiting for approval, and has not run`);
+  if (status < 300) return response;
+  if (status === 404 && errors.length === 0 && ['GET', 'LIST'].includes(sent.method)) return { status, etag };
+  const reason = errors.join('; ').replaceAll(/\s+/g, ' ').trim() || `status ${String(status)}`;
+  const kind = reason.includes('has changed since it was read') ? 'changed' : 'failed';
+  throw new ProjectError(status === 403 ? 'denied' : kind, `${what}: ${reason}`);
+}
+
+export const read = <Data>(send: SendRequest, path: string): Promise<ProjectResponse<Data>> =>
+  request(send, { method: 'GET', path });
+
+/** @returns undefined if the token or the server cannot tell, which the caller must treat as unknown */
+export async function optionalRequest<Data>(
+  send: SendRequest,
+  sent: ProjectRequest,
+): Promise<ProjectResponse<Data> | undefined> {
+  try {
+    return await request<Data>(send, { ...sent, isOptional: true });
+  } catch (error) {
+    if (error instanceof ProjectError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,116 @@
+import { checkName, checkPath, groupPath, invalid, isName, settingsName } from './names.ts';
+import type { Project } from './project.ts';
+import { ProjectError, optionalRequest, read } from './request.ts';
+import type { SendRequest } from './request.ts';
+
+type Metadata = Readonly<Record<string, string>>;
+
+export interface Group {
+  readonly id: string;
+  readonly name: string;
+  readonly type: string;
+  readonly metadata: Metadata | null;
+  readonly policies: readonly string[] | null;
+  readonly member_entity_ids: readonly string[] | null;
+  readonly member_group_ids: readonly string[] | null;
+  readonly parent_group_ids: readonly string[] | null;
+  readonly alias?: Partial<Alias>;
+}
+
+export interface Alias {
+  readonly name: string;
+  readonly mount_path?: string;
+  readonly mount_type?: string;
+}
+
+/** Raise it with a change that an older client must not undo. */
+export const SETTINGS_VERSION = '1';
+/** A group's metadata has up to 64 values of 512 characters. */
+const VALUE_LENGTH_MAX = 512;
+const ENVIRONMENTS_MAX = 32;
+const SYSTEM_PATHS = ['sys/', 'auth/', 'identity/', 'cubbyhole/'];
+
+export function metadataOf({ mount, environments }: Project): Metadata {
+  return {
+    coffer_project: SETTINGS_VERSION,
+    mount,
+    environments: environments.map(({ name }) => name).join(),
+    protected: environments.flatMap(({ name, isProtected }) => (isProtected ? name : [])).join(),
+    ...Object.fromEntries(
+      environments.map(({ name, credentials = [] }) => [`credentials_${name}`, credentials.join()]),
+    ),
+  };
+}
+
+/** Everything that goes into a policy passes this check, also if it comes from the server. @throws ProjectError */
+export function checkProject(project: Project): void {
+  const { mount, environments } = project;
+  checkName('project', project.name);
+  checkPath('mount', mount.replace(/\/$/, ''));
+  if (!mount.endsWith('/') || SYSTEM_PATHS.some((path) => mount.startsWith(path)))
+    throw invalid('mount', mount, 'cannot be a KV mount');
+  if (environments.length === 0 || environments.length > ENVIRONMENTS_MAX)
+    throw new ProjectError('invalid', `environments: give 1 to ${String(ENVIRONMENTS_MAX)} names`);
+  for (const { name } of environments) checkName('environments', name);
+  for (const path of environments.flatMap(({ credentials = [] }) => credentials)) {
+    checkPath('credentials', path);
+    if ([mount, ...SYSTEM_PATHS].some((prefix) => path.startsWith(prefix)))
+      throw invalid('credentials', path, 'must be in another secrets engine, such as database/creds/ROLE');
+  }
+  for (const [field, value] of Object.entries(metadataOf(project)))
+    if (value.length > VALUE_LENGTH_MAX)
+      throw new ProjectError('invalid', `${field}: longer than ${String(VALUE_LENGTH_MAX)} characters in total`);
+}
+
+/** @returns undefined for a group that is not a project's @throws ProjectError */
+export function projectOf(name: string, group: Pick<Group, 'metadata'> | undefined): Project | undefined {
+  const metadata = group?.metadata;
+  if (!metadata?.coffer_project) return undefined;
+  const list = (key: string): readonly string[] => (metadata[key] ?? '').split(',').filter(Boolean);
+  const environments = list('environments').map((environment) => ({
+    name: environment,
+    isProtected: list('protected').includes(environment),
+    credentials: list(`credentials_${environment}`),
+  }));
+  const project = { name, mount: metadata.mount ?? '', environments };
+  try {
+    checkProject(project);
+  } catch (error) {
+    throw new ProjectError(
+      'conflict',
+      `The group ${settingsName(name)} has invalid metadata: ${(error as Error).message}`,
+    );
+  }
+  return project;
+}
+
+/** Every member may read it. @throws ProjectError, `missing` if there is no such project */
+export async function readProject(send: SendRequest, name: string): Promise<Project> {
+  checkName('project', name);
+  const project = projectOf(name, (await read<Group>(send, groupPath(settingsName(name)))).data);
+  if (!project) throw new ProjectError('missing', `There is no project ${name}.`);
+  return project;
+}
+
+/** The names of the caller's policies, which include those of their roles. @throws ProjectError */
+export async function ownPolicies(send: SendRequest): Promise<readonly string[]> {
+  const { data } = await read<Record<string, string[] | null>>(send, 'auth/token/lookup-self');
+  return [...(data?.policies ?? []), ...(data?.identity_policies ?? [])];
+}
+
+/** All projects for a caller who may list groups, and otherwise the caller's own. @throws ProjectError */
+export async function listProjects(send: SendRequest, warn?: (warning: string) => void): Promise<readonly Project[]> {
+  const groups = await optionalRequest<{ keys: string[] }>(send, { method: 'LIST', path: 'identity/group/name' });
+  const objects = groups ? (groups.data?.keys ?? []) : await ownPolicies(send);
+  const names = new Set(objects.flatMap((name) => /^project\.([^.]+)/.exec(name)?.[1] ?? []).filter(isName));
+  const projects: Project[] = [];
+  for (const name of [...names].sort()) {
+    try {
+      projects.push(await readProject(send, name));
+    } catch (error) {
+      if (!(error instanceof ProjectError) || error.kind === 'failed') throw error;
+      if (error.kind !== 'missing') warn?.(error.message);
+    }
+  }
+  return projects;
+}
