@@ -8,6 +8,7 @@
  *                                     [--node=VERSION] [--node-from=URL|DIRECTORY|npm] [--node-checksums=FILE] [--unpacked]
  *
  * docs/operations/node-runtime.md describes the options for Node. `--unpacked` writes only the contents of one archive to `--out`.
+ * `--portable` writes only the npm tarball, which contains no Node.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash, createPrivateKey, sign } from 'node:crypto';
@@ -34,6 +35,7 @@ const { values } = parseArgs({
     'node-from': { type: 'string' },
     'node-checksums': { type: 'string' },
     unpacked: { type: 'boolean' },
+    portable: { type: 'boolean' },
   },
 });
 
@@ -57,10 +59,14 @@ mkdirSync(out, { recursive: true });
 if (values.unpacked && (platforms.length > 1 || key || readdirSync(out).length > 0))
   throw new Error('--unpacked needs one --platform, an empty --out, and no --key');
 
+const unused = ['unpacked', 'key', 'node', 'node-from', 'node-checksums'].find((name) => name in values);
+if (values.portable && unused) throw new Error(`--portable cannot be used with --${unused}`);
+
 const runtimes = new Map();
 try {
   const choice = { version: values.node, from: values['node-from'], checksums: values['node-checksums'] };
-  for (const platform of platforms) runtimes.set(platform, obtainRuntime({ root, scratch, platform, ...choice }));
+  for (const platform of values.portable ? [] : platforms)
+    runtimes.set(platform, obtainRuntime({ root, scratch, platform, ...choice }));
 } catch (error) {
   console.error(error.message);
   process.exit(1);
@@ -80,6 +86,8 @@ const files = platforms.flatMap((platform) => {
   const staged = join(scratch, name);
   mkdirSync(staged);
   stage({ root, ...parts, platform, into: staged, runtime: runtimes.get(platform) });
+  addToPortablePackage({ staged, scratch });
+  if (values.portable) return [];
   const archive = join(out, `${name}.tar.gz`);
   execFileSync('tar', [
     ...REPRODUCIBLE,
@@ -93,11 +101,14 @@ const files = platforms.flatMap((platform) => {
   const debian = isDebians(platform)
     ? [makeDebianPackage({ root, staged, version, platform, into: out, level: values.level })]
     : [];
-  addToPortablePackage({ staged, scratch });
   rmSync(staged, { recursive: true });
   return [archive, ...debian];
 });
 files.push(packPortablePackage({ root, scratch, into: out, tarFlags: REPRODUCIBLE }));
+if (values.portable) {
+  console.log(files[0]);
+  process.exit(0);
+}
 
 const sums = files.map(
   (file) => `${createHash('sha256').update(readFileSync(file)).digest('hex')}  ${basename(file)}\n`,
