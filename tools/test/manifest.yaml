@@ -492,6 +492,7 @@ tasks:
   clients/calendar: { tier: rotating, seconds: 7, needs: [curl, python] }
   clients/cli-flags: { tier: rotating, seconds: 3 }
   clients/cli-input: { tier: rotating, seconds: 14, needs: [curl] }
+  clients/first-errors: { tier: rotating, seconds: 16 }
   clients/held-commands: { tier: rotating, seconds: 30 }
   clients/env-files: { tier: rotating, seconds: 15, needs: [docker-client, python] }
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }

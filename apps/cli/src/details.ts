@@ -1,2 +1,1 @@
-/** Asks for client names. Vault and older releases ignore it. */
-export const DETAILS_HEADERS = { 'X-Coffer-Details': 'true' } as const;
+export { DETAILS_HEADERS } from '@coffer/api-client';

@@ -17,6 +17,8 @@ import { UsageError, parseFlags, settingsFirst, trailingFlags } from './flags.ts
 import type { FlagValues } from './flags.ts';
 import { approvalHeaders, howToCollect, isMutedWhenHeld } from './held-requests.ts';
 import { commandHelp, flagsOf, groupHelp, programHelp } from './help.ts';
+import { addressSetting } from './hints/address-hint.ts';
+import { RequestHints } from './hints/request-hints.ts';
 import { SetupError, clientSettings, fromEnvironment } from './http-flags.ts';
 import { argumentLosses } from './lossy-arguments.ts';
 import { Printer } from './output/printer.ts';
@@ -147,18 +149,24 @@ async function changeCompletion(flag: string, session: Session): Promise<number>
 }
 
 async function runCommand(command: Command, argv: readonly string[], session: Session): Promise<number> {
+  const hints = new RequestHints(streams.err);
   try {
-    return await runParsed(command, argv, session);
+    return await runParsed(command, argv, session, hints);
   } catch (error) {
     if (error instanceof SetupError) {
       session.streams.err(`${error.message}\n`);
       return command.setupFailureCode ?? 2;
     }
-    return explain(error, session);
+    return explain(error, session, hints.afterFailure(session.program));
   }
 }
 
-async function runParsed(command: Command, argv: readonly string[], session: Session): Promise<number> {
+async function runParsed(
+  command: Command,
+  argv: readonly string[],
+  session: Session,
+  hints: RequestHints,
+): Promise<number> {
   const passThrough = command.flags === 'own';
   const { flags, args } = passThrough ? { ...parseFlags([], []), args: argv } : parse(command, argv, session);
   const { format } = session;
@@ -171,12 +179,13 @@ async function runParsed(command: Command, argv: readonly string[], session: Ses
     : { settings: clientSettings(parseFlags([], []).flags, {}, undefined), helper: lazyTokenHelper(env) };
   const { helper, project, warning } = connection;
   if (warning !== undefined) print.error(`WARNING! ${warning}`);
-  const { headers = [], namespace } = connection.settings;
+  const { address, headers = [], namespace } = connection.settings;
   const reason = flags.text('reason');
   const settings: ClientSettings = {
     ...connection.settings,
     headers: session.dry && !reason ? headers : [...approvalHeaders(reason), ...headers],
     onWarnings: (warnings) => print.warn(warnings),
+    onRequest: hints.observer(address, addressSetting(flags, env) ?? (project && `"address" in ${project.file}`)),
     onHeld: (held) => {
       print.held(held.accessor, howToCollect(session.program, held, namespace));
       if (isMutedWhenHeld(command.name)) print.mute();
@@ -252,7 +261,7 @@ function checkArguments({ name, arguments: { min, max, text } }: Command, args: 
 }
 
 /** @returns the exit code */
-function explain(error: unknown, session: Session): number {
+function explain(error: unknown, session: Session, hint?: string): number {
   const { err } = session.streams;
   if (error instanceof UsageError) {
     err(`${error.message}\n`);
@@ -261,7 +270,9 @@ function explain(error: unknown, session: Session): number {
   if (error instanceof ApiError || error instanceof ConnectionError || error instanceof CommandError) {
     // empty where all was said already
     if (error.message !== '') err(`${error.message}\n`);
-    if (!(error instanceof ConnectionError) && error.denied) err(`\n${howToAskWhy(error.denied, session.program)}\n`);
+    if (hint !== undefined) err(`\n${hint}\n`);
+    else if (!(error instanceof ConnectionError) && error.denied)
+      err(`\n${howToAskWhy(error.denied, session.program)}\n`);
     return error instanceof CommandError ? error.code : 2;
   }
   if (error instanceof Error && 'syscall' in error) {

@@ -50,6 +50,9 @@ export interface ClientSettings {
   readonly onWarnings?: ((warnings: readonly string[]) => void) | undefined;
   /** Called when a control group holds a request that was sent with `X-Coffer-Approval`. */
   readonly onHeld?: ((held: HeldResponse) => void) | undefined;
+  /** Called for each attempt as it is sent, with the settings of the client that sends it. */
+  readonly onRequest?:
+    ((settings: ClientSettings, request: ApiRequest, response: Promise<RawAnswer>) => void) | undefined;
 }
 
 /** Identifies a request that waits for approval. */
@@ -238,7 +241,10 @@ export class ApiClient {
   async #follow(request: ApiRequest, ask: (url: string) => Promise<RawAnswer>): Promise<RawAnswer> {
     let url = this.url(request);
     for (let hop = 0; ; hop++) {
-      const answer = await ask(url);
+      const pending = ask(url);
+      // A failure after a redirect says nothing about the client's own address.
+      if (hop === 0) this.settings.onRequest?.(this.settings, request, pending);
+      const answer = await pending;
       const warnings = this.settings.onWarnings && !request.reportsWarnings ? warningsOf(answer) : [];
       if (warnings.length > 0) this.settings.onWarnings?.(warnings);
       if (answer.headers['x-coffer-approval'] !== undefined) {

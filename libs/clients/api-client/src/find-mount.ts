@@ -1,5 +1,6 @@
 import { ApiError } from './api-error.ts';
 import type { ApiClient } from './client.ts';
+import { DETAILS_HEADERS } from './details.ts';
 
 /** Where a path lies. */
 export interface FoundMount {
@@ -18,7 +19,11 @@ export interface FoundMount {
  */
 export async function findMount(client: ApiClient, path: string): Promise<FoundMount> {
   try {
-    const answer = await client.send({ method: 'GET', path: `sys/internal/ui/mounts/${path}` });
+    const answer = await client.send({
+      method: 'GET',
+      path: `sys/internal/ui/mounts/${path}`,
+      headers: DETAILS_HEADERS,
+    });
     const data = answer?.data;
     const options = data?.options as Readonly<Record<string, string>> | null | undefined;
     return {

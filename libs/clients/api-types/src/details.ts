@@ -6,6 +6,7 @@ export type ErrorDetail =
   | { readonly type: 'approval-required'; readonly approvers: string }
   | { readonly type: 'mfa-required'; readonly methods: readonly { readonly name: string; readonly type: string }[] }
   | { readonly type: 'mfa-failed'; readonly reason: string }
+  | { readonly type: 'not-mounted'; readonly namespace: string; readonly path: string }
   | { readonly type: 'private-address'; readonly host: string }
   | { readonly type: 'policy-syntax'; readonly line: number; readonly column: number; readonly reason: string };
 

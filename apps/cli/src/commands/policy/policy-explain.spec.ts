@@ -21,7 +21,13 @@ async function run(argv: readonly string[], data: object): Promise<{ asked: ApiR
   };
   const flags = Array.isArray(policyExplain.flags) ? policyExplain.flags : [];
   const print = { value: () => false, line: (text: string) => lines.push(text) };
-  const context = { client, print, readInput: () => '', ...parseFlags(argv, flags) } as unknown as CommandContext;
+  const context = {
+    client,
+    probe: client,
+    print,
+    readInput: () => '',
+    ...parseFlags(argv, flags),
+  } as unknown as CommandContext;
   expect(await policyExplain.run(context)).toBe(0);
   return { asked, text: lines.join('\n') };
 }

@@ -1,6 +1,8 @@
+import { ApiError, findMount } from '@coffer/api-client';
 import type { DeniedOperation } from '@coffer/api-client';
 import type { Command, CommandContext } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
+import { mountHint } from '../../hints/mount-hint.ts';
 import { parseKeyValues } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
 import type { Data } from '@coffer/api-types';
@@ -66,10 +68,22 @@ export const policyExplain: Command = {
       `Error explaining ${path}`,
       client.send({ method: 'POST', path: 'sys/internal/explain', body }),
     );
-    if (!print.value(answer?.data ?? {})) show(context, answer?.data as Explanation);
+    if (print.value(answer?.data ?? {})) return 0;
+    const explanation = answer?.data as Explanation;
+    show(context, explanation);
+    if (explanation.allowed) await warnIfNotMounted(context, explanation.path);
     return 0;
   },
 };
+
+/** An allowed request still fails there. The lookup needs no approval, and spends no use of the token. */
+async function warnIfNotMounted({ probe, print, program }: CommandContext, path: string): Promise<void> {
+  await findMount(probe, path).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error;
+    const hint = mountHint(error.body, path, probe.settings.namespace ?? '', program);
+    if (hint !== undefined) print.error(`\n${hint}`);
+  });
+}
 
 function show({ print }: CommandContext, { allowed, decision, message, rules, grant, advice }: Explanation): void {
   const condition = decision === 'conditional' ? ' only with MFA or approval' : '';

@@ -1,7 +1,7 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { Infer, IsLegacy, PathDeclaration } from '@coffer/sdk';
-import { coreContext, isVisible, resultantAclOf } from '@coffer/core-authorizer';
+import { coreContext, hasCapability, isVisible, resultantAclOf } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
@@ -90,21 +90,27 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
         response: mountResponse,
         handler: async (_: unknown, { path }, context) => {
           const { principal, leadToReason } = coreContext(context);
-          const refusal = new RequestError(
-            'permission-denied',
-            `preflight capability check returned 403, please ensure client's policies grant access to path "${withEndSlash(path)}"`,
-          );
+          const refusal = `preflight capability check returned 403, please ensure client's policies grant access to path "${withEndSlash(path)}"`;
           if (!principal) throw new RequestError('permission-denied');
           // Clients ask with the whole path that they are given, and that may begin with namespaces.
           const asking = context.request.namespace;
           const { namespace, path: inner } = await deps.namespaces().resolve(asking.path, path);
           if (!isNowhere(namespace)) await deps.mounts().awaken(namespace);
           const mount = deps.router().mount(namespace, inner);
+          const below = namespace.path.slice(asking.path.length);
           if (!mount || !isVisible(principal, namespace, mount.prefix)) {
             leadToReason?.();
-            throw refusal;
+            // A caller with a rule for the path would see any mount that contains it, so this reveals no hidden one.
+            const mayKnow =
+              isVisible(principal, namespace, withEndSlash(inner)) ||
+              hasCapability(principal, {
+                namespace,
+                path: inner.startsWith('auth/') ? 'sys/auth' : 'sys/mounts',
+                operation: 'read',
+              });
+            const detail = { type: 'not-mounted', namespace: below, path: inner };
+            throw new RequestError('permission-denied', refusal, !mount && mayKnow ? { detail } : {});
           }
-          const below = namespace.path.slice(asking.path.length);
           return {
             data: {
               ...dataOf(mount.entry, deps, context.isLegacy),
