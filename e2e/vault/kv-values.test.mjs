@@ -198,6 +198,46 @@ function exportCases() {
   });
 }
 
+function environmentCases() {
+  it('compares, promotes, exports and runs an environment that is a folder, in both KV versions', async () => {
+    await mount('folders', '1');
+    await put('lab/api', { URL: '${HOST}/api' });
+    await put('lab/db/main', { HOST: HIDDEN, PORT: 5432 });
+    await kv('diff secret/lab folders/lab', { says: /api +URL +only in secret\/lab\ndb\/main +HOST/ });
+    await kv('promote -all secret/lab folders/lab', { says: /^URL in folders\/lab\/api refers to \$\{HOST\}\.$/m });
+    await kv('diff -resolve-references secret/lab folders/lab', { says: /differ: 0 of 3\n$/ });
+    const exported = JSON.parse(await kv('export -target=json -resolve-references folders/lab'));
+    assert.deepEqual(exported, { URL: `${HIDDEN}/api`, HOST: HIDDEN, PORT: '5432' });
+    const run = ['run', '-resolve-references', '-path=folders/lab', 'printenv', ...Object.keys(exported)];
+    assert.deepEqual(
+      String(spawnSync(coffer, run, optionsWith()).stdout)
+        .trim()
+        .split('\n'),
+      Object.values(exported),
+    );
+  });
+
+  it('changes an environment that it may not read', async () => {
+    const rules = `path "secret/data/dev" { capabilities = ["read"] }
+      path "secret/data/unread" { capabilities = ["create", "patch"] }\n`;
+    const VAULT_TOKEN = await tokenWith('keys', `${rules}path "secret/subkeys/*" { capabilities = ["read"] }`);
+    await kv('promote -all secret/dev secret/unread', { VAULT_TOKEN });
+    await kv('diff -format=json secret/dev secret/unread', { VAULT_TOKEN, says: /"differences": 2.*"unknown": 2/s });
+    await kv('import secret/unread -', { VAULT_TOKEN, input: '{"A":null}', code: 2, says: /A patch cannot copy/ });
+    await kv('import -replace secret/unread -', {
+      VAULT_TOKEN,
+      input: 'A=a',
+      says: /old value unknown\nPORT +removed/,
+    });
+    await assertStored('secret/data/unread', 2, { A: 'a' });
+    const promote = 'promote -keys=PORT secret/dev secret/unread';
+    await kv(promote, { VAULT_TOKEN: await tokenWith('patcher', rules), says: /no check-and-set/ });
+    const reader = await tokenWith('reader', rules.replace('"create"', '"read"'));
+    await kv('import secret/unread -', { VAULT_TOKEN: reader, input: 'B=b' });
+    await assertStored('secret/data/unread', 4, { A: 'a', B: 'b', PORT: '80' });
+  });
+}
+
 const NUMBERS = '{"big":12345678901234567891,"price":1.10}';
 
 /** Vault's free edition has neither namespaces nor control groups. */
@@ -273,5 +313,6 @@ for (const [name, start, skip, ownCases] of [
     importCases();
     promoteCases();
     exportCases();
+    environmentCases();
     ownCases();
   });

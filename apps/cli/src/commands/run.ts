@@ -1,13 +1,37 @@
 import type { Command } from '../command.ts';
 import type { FlagSpec } from '../flags.ts';
 
-/** For the commands that turn secrets into environment variables. */
-export const VARIABLE_FLAGS: readonly FlagSpec[] = [
+export const RECURSIVE_FLAG: FlagSpec = {
+  name: 'recursive',
+  kind: 'bool',
+  help: 'Use the secret at a path and all secrets below it. By default, those below are used only if there is no such secret.',
+};
+
+export const REFERENCE_FLAGS: readonly FlagSpec[] = [
   {
     name: 'resolve-references',
     kind: 'bool',
     help: 'In the values of KV secrets, replace ${KEY} and ${PATH#KEY}. Your token reads them.',
   },
+  {
+    name: 'reference-scope',
+    kind: 'text',
+    value: 'string',
+    help: 'For a ${KEY} that is overridden, "environment" takes the final value, and "secret" (the default) that of its own secret.',
+  },
+];
+
+/** For the commands that turn secrets into environment variables. */
+export const VARIABLE_FLAGS: readonly FlagSpec[] = [
+  { name: 'env', kind: 'text', value: 'string', help: 'Environment of the project file. Paths and -set add to it.' },
+  {
+    name: 'set',
+    kind: 'map',
+    value: 'name=value',
+    help: "Set a variable, with references: -set='PGUSER=${database/creds/shop#username}'. May be repeated.",
+  },
+  RECURSIVE_FLAG,
+  ...REFERENCE_FLAGS,
   {
     name: 'allow-env',
     kind: 'texts',
@@ -30,14 +54,7 @@ export const runCommand: Command = {
       completes: 'kv-path',
       value: 'string',
       keepsSpaces: true,
-      help: 'Path of a KV secret or of dynamic credentials. May be repeated: later paths override earlier ones.',
-    },
-    { name: 'env', kind: 'text', value: 'string', help: 'Environment of the project file. -path and -set add to it.' },
-    {
-      name: 'set',
-      kind: 'map',
-      value: 'name=value',
-      help: "Set a variable, with references: -set='PGUSER=${database/creds/shop#username}'. May be repeated.",
+      help: 'Path of a KV secret or folder, or of dynamic credentials. May be repeated: later paths override earlier ones.',
     },
     { name: 'watch', kind: 'bool', help: 'Restart the program when a value changes, and before credentials expire.' },
     {

@@ -12,6 +12,10 @@ export interface Project {
   readonly defaultEnvironment: string | undefined;
   readonly environments: ReadonlyMap<string, ProjectEnvironment>;
   readonly resolvesReferences: boolean;
+  /** These three change values. While one is undefined, commands warn where it would matter. */
+  readonly referenceScope?: 'secret' | 'environment' | undefined;
+  readonly exportResolvesReferences?: boolean | undefined;
+  readonly isRecursive?: boolean | undefined;
 }
 
 /** Other login parameters are left out, because some name local files to send. */
@@ -28,6 +32,7 @@ export interface ProjectEnvironment {
 }
 
 const FIELDS = ['address', 'namespace', 'login', 'default_environment', 'environments', 'resolve_references'];
+const SETTINGS = ['reference_scope', 'export_resolves_references', 'recursive'];
 
 /** One form for all spellings of an address. */
 export const canonicalAddress = (address: string): string => (URL.parse(address)?.href ?? address).replace(/\/+$/, '');
@@ -47,7 +52,7 @@ export function readProject(file: string): Project {
 /** @throws SetupError that names the field */
 export function parseProject(text: string, file: string): Project {
   try {
-    const fields = objectAt('', parseJson(withoutTrailingCommas(text)), FIELDS);
+    const fields = objectAt('', parseJson(withoutTrailingCommas(text)), [...FIELDS, ...SETTINGS]);
     const { environments: listed = {}, resolve_references: resolvesReferences = false } = fields;
     const environments = new Map(
       Object.entries(objectAt('environments', listed)).map(([name, value]) => [name, environmentOf(name, value)]),
@@ -64,6 +69,9 @@ export function parseProject(text: string, file: string): Project {
       defaultEnvironment,
       environments,
       resolvesReferences,
+      referenceScope: choiceAt(fields, 'reference_scope', ['secret', 'environment'] as const),
+      exportResolvesReferences: choiceAt(fields, 'export_resolves_references', [true, false]),
+      isRecursive: choiceAt(fields, 'recursive', [true, false]),
     };
   } catch (error) {
     throw error instanceof SetupError ? new SetupError(`Error in the project file ${file}: ${error.message}`) : error;
@@ -118,6 +126,12 @@ function objectAt(field: string, value: unknown, known?: readonly string[]): Rea
   if (unknown === undefined) return value as Readonly<Record<string, unknown>>;
   const name = JSON.stringify(field ? `${field}.${unknown}` : unknown);
   throw new SetupError(`unknown field ${name}: expected ${String(known?.join(', '))}`);
+}
+
+function choiceAt<T>(fields: Readonly<Record<string, unknown>>, field: string, choices: readonly T[]): T | undefined {
+  const choice = choices.find((each) => each === fields[field]);
+  if (choice !== fields[field]) throw invalid(field, choices.map((each) => JSON.stringify(each)).join(' or '));
+  return choice;
 }
 
 function nameAt(field: string, value: unknown): string {

@@ -3,6 +3,7 @@ import { Backoff, systemClock } from '@coffer/kernel';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { SetupError, fromEnvironment } from '../http-flags.ts';
+import { withoutRepeats } from '../output/without-repeats.ts';
 import { Credentials } from './credentials.ts';
 import { readVariables } from './read-variables.ts';
 import type { Variables } from './read-variables.ts';
@@ -27,6 +28,8 @@ export class ProgramSecrets {
   readonly #helper: CommandContext['helper'] | undefined;
   #wake = new AbortController();
   #isClosed = false;
+  #isFirstRead = true;
+  readonly #warnOnce = withoutRepeats((text) => this.#warn(text));
 
   constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print' | 'helper' | 'env'>, options: RunOptions) {
     this.#options = options;
@@ -42,7 +45,9 @@ export class ProgramSecrets {
   /** @throws CommandError */
   read(): Promise<Variables> {
     this.#cache.evict((secret) => secret.isStatic || this.#expiring.has(secret));
-    return readVariables(this.#options, this.#cache);
+    const options = this.#isFirstRead ? this.#options : { ...this.#options, looksForFolders: false };
+    this.#isFirstRead = false;
+    return readVariables(options, this.#cache, this.#warnOnce);
   }
 
   /**

@@ -1,17 +1,77 @@
-import { CommandError } from '../command-error.ts';
+import { NoSecret } from './environment-path.ts';
 import { readVariables } from './read-variables.ts';
 import type { VariableSources } from './run-options.ts';
+
+let warnings: string[] = [];
 
 async function read(stored: Record<string, Record<string, string>>, sources: Partial<VariableSources> = {}) {
   const get = (given: string) => {
     const path = given.replace('kv/', '');
     const [data, isKv] = [stored[path], path !== 'db'];
-    if (!data) return Promise.reject(new CommandError(`No value found at ${path}`));
+    if (data?.is === 'denied' || data?.is === 'deleted') return Promise.reject(new NoSecret(data.is, data.is));
+    if (!data) return Promise.reject(new NoSecret('missing', `No value found at ${path}`));
     return Promise.resolve({ path, values: new Map(Object.entries(data)), isKv, isStatic: isKv, response: {} });
   };
+  const list = (path: string) => Promise.resolve(Object.keys(stored).filter((each) => each.startsWith(`${path}/`)));
+  warnings = [];
   const defaults = { paths: ['app'], variables: [], resolvesReferences: true, allowed: [] };
-  return Object.fromEntries(await readVariables({ ...defaults, ...sources }, { get }));
+  return Object.fromEntries(
+    await readVariables({ ...defaults, ...sources }, { get, list }, (text) => warnings.push(text)),
+  );
 }
+
+describe('a path', () => {
+  const folder = { 'app/api': { A: 'api', B: 'b' }, 'app/web': { A: 'web' } };
+
+  it('is a folder if it is no secret', async () => {
+    expect(await read({ ...folder, 'app/old': { is: 'deleted' } })).toEqual({ A: 'web', B: 'b' });
+    expect(warnings.join()).toMatch(/app\/old is deleted.*"A" of app\/web overrides a different value in app\/api/);
+  });
+
+  it('is both only by a setting', async () => {
+    const stored = { app: { C: 'c' }, ...folder };
+    expect(await read(stored, { looksForFolders: true })).toEqual({ C: 'c' });
+    expect(warnings.join()).toContain('both a secret and a folder');
+    expect(await read(stored, { isRecursive: true })).toEqual({ A: 'web', B: 'b', C: 'c' });
+  });
+
+  it('is never read in part without notice', async () => {
+    await expect(read({ ...folder, 'app/db': { is: 'denied' } })).rejects.toThrow('denied');
+    await expect(read({ ...folder, app: { is: 'deleted' } })).rejects.toThrow('deleted');
+    await read({ ...folder, app: { is: 'denied' } });
+    expect(warnings.join()).toContain('You may not read app itself');
+  });
+});
+
+describe('${KEY}', () => {
+  const stored = { shared: { HOST: 'shared', URL: '${HOST}/${DB}' }, mine: { HOST: 'mine', DB: 'shop' } };
+  const paths = ['shared', 'mine'];
+
+  it.each([
+    [undefined, 'shared/shop', 1],
+    ['secret', 'shared/shop', 0],
+    ['environment', 'mine/shop', 0],
+  ] as const)('with the scope %s gives %s and %d warnings', async (referenceScope, url, count) => {
+    expect((await read(stored, { paths, referenceScope })).URL).toBe(url);
+    expect(warnings).toHaveLength(count);
+  });
+
+  it('takes a variable, and lets one extend the value of the paths', async () => {
+    const variables = Object.entries({ HOST: 'set', URL: '${URL}?ssl' });
+    expect((await read(stored, { paths, variables, referenceScope: 'environment' })).URL).toBe('set/shop?ssl');
+  });
+
+  it.each([
+    ['${hunter2:-2}', 1],
+    ['hunter2/$HOST', 1],
+    ['$b', 1],
+    ['pa$$word $2b$10$x $${b:-1}', 0],
+  ])('is not %s, which gives %d warnings without the value', async (A, count) => {
+    await read({ app: { A, b: '' } });
+    expect(warnings).toHaveLength(count);
+    expect(warnings.join()).not.toContain('hunter2');
+  });
+});
 
 describe('references', () => {
   it('stay text unless they are asked for', async () => {

@@ -1,11 +1,16 @@
 import type { CommandContext } from '../command.ts';
 import { DryClient } from '../dry-run.ts';
 import { UsageError } from '../flags.ts';
-import type { ProjectEnvironment } from '../project/project-file.ts';
+import type { Project, ProjectEnvironment } from '../project/project-file.ts';
+import { looksForFolders, recursiveOption } from './environment-path.ts';
 
 /** Where the variables come from. */
 export interface VariableSources extends ProjectEnvironment {
   readonly resolvesReferences: boolean;
+  readonly referenceScope?: Project['referenceScope'];
+  readonly isRecursive?: boolean | undefined;
+  /** Whether to warn of a secret that is also a folder. */
+  readonly looksForFolders?: boolean;
   /** The names of `-allow-env`. */
   readonly allowed: readonly string[];
 }
@@ -29,27 +34,57 @@ export function runOptions(context: CommandContext): RunOptions {
   if (seconds < 1) throw new UsageError('-watch-interval must be at least 1s.');
   const usesProject =
     flags.has('env') || (!flags.has('path') && (project?.defaultEnvironment !== undefined || !flags.has('set')));
-  const { paths, variables } = usesProject ? projectEnvironment(context) : { paths: [], variables: [] };
   return {
-    paths: [...paths, ...flags.texts('path')],
-    variables: [...variables, ...Object.entries(flags.map('set'))],
-    resolvesReferences: flags.boolOr('resolve-references') ?? project?.resolvesReferences ?? false,
-    allowed: flags.commaTexts('allow-env'),
+    ...variableSources(context, flags.texts('path'), usesProject),
     watchIntervalMs: flags.bool('watch') ? seconds * 1000 : undefined,
   };
 }
 
-function projectEnvironment({ flags, project, program }: CommandContext): ProjectEnvironment {
+/** @throws UsageError */
+export function referenceScope({ flags, project }: CommandContext): Project['referenceScope'] {
+  const scope = flags.text('reference-scope') ?? project?.referenceScope;
+  if (scope === undefined || scope === 'secret' || scope === 'environment') return scope;
+  throw new UsageError('-reference-scope must be "secret" or "environment".');
+}
+
+/** @param morePaths override those of the project file @throws UsageError */
+export function variableSources(
+  context: CommandContext,
+  morePaths: readonly string[],
+  usesProject: boolean,
+): VariableSources {
+  const { flags, project } = context;
+  const { paths, variables } = usesProject
+    ? projectEnvironment(context, flags.text('env'))
+    : { paths: [], variables: [] };
+  return {
+    paths: [...paths, ...morePaths],
+    variables: [...variables, ...Object.entries(flags.map('set'))],
+    resolvesReferences: flags.boolOr('resolve-references') ?? project?.resolvesReferences ?? false,
+    allowed: flags.commaTexts('allow-env'),
+    referenceScope: referenceScope(context),
+    isRecursive: recursiveOption(context),
+    looksForFolders: looksForFolders(context),
+  };
+}
+
+/** @param chosen undefined for the default @throws UsageError */
+export function projectEnvironment(
+  { project, program }: CommandContext,
+  chosen: string | undefined,
+): ProjectEnvironment {
   if (!project)
     throw new UsageError(
-      `No project file was found. Name secrets with -path and without -env, or run "${program} project init".`,
+      `No project file was found. Give the paths of secrets (-path for "run") without -env, or run "${program} project init".`,
     );
-  const name = flags.text('env') ?? project.defaultEnvironment;
+  const name = chosen ?? project.defaultEnvironment;
   const environment = name === undefined ? undefined : project.environments.get(name);
   if (!environment) {
     const missing = name === undefined ? 'default_environment' : `environment ${JSON.stringify(name)}`;
     const names = [...project.environments.keys()].join(', ');
-    throw new UsageError(`${project.file} has no ${missing}. Use -path${names && `, or -env with one of: ${names}`}`);
+    throw new UsageError(
+      `${project.file} has no ${missing}. Give a path${names && `, or ${chosen === undefined ? '-env with ' : ''}one of: ${names}`}`,
+    );
   }
   if (environment.paths.length + environment.variables.length === 0)
     throw new UsageError(`The environment ${JSON.stringify(name)} of ${project.file} has no paths.`);

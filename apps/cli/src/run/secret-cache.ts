@@ -2,9 +2,11 @@ import { isOfStaticRole, isSameRotation } from '@coffer/agent/leases';
 import { ApiClient, ApiError, findMount } from '@coffer/api-client';
 import type { ApiResponse, FoundMount } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
-import { CommandError, failure } from '../command-error.ts';
+import { isValidPath } from '@coffer/secret-files';
+import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
-import { kvApiPath } from '../commands/kv/kv-mount.ts';
+import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
+import { NoSecret, listBelow, readFailure } from './environment-path.ts';
 
 export interface ReadSecret {
   readonly path: string;
@@ -22,7 +24,6 @@ export const isInvalidToken = (error: ApiError): boolean =>
 
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 
-const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
 /** Through the others, a cloned project file could put the user's token or identity token into a URL. */
 const isSecretsEngine = (path: string, { type }: FoundMount): boolean =>
   type !== undefined && !/^(ns_)?(token|system|identity)$/.test(type) && !`/${path}`.includes('/auth/');
@@ -53,7 +54,7 @@ export class SecretCache {
     const path = withoutSlashes(given);
     const known = this.#secrets.get(path);
     if (known) return known;
-    if (path.split('/').some((segment) => ['', '.', '..'].includes(segment)))
+    if (!isValidPath(path))
       throw new CommandError(`Invalid path ${JSON.stringify(given)}: a segment is empty, "." or ".."`, 1);
     try {
       const mount = this.#mounts.get(path) ?? (await findMount(this.#clients.probe, path));
@@ -69,11 +70,16 @@ export class SecretCache {
       this.#mounts.delete(path);
       if (this.#needsLogin(error))
         throw new LoginNeeded(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
-      if (!(error instanceof ApiError) || error.status !== 404) throw failure(`Error reading ${path}`, error);
+      if (!(error instanceof ApiError) || error.status !== 404) throw readFailure(`Error reading ${path}`, error);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
-      throw new CommandError(`No value found at ${path}${hint}`);
+      throw new NoSecret(error.body?.data ? 'deleted' : 'missing', `No value found at ${path}${hint}`);
     }
+  }
+
+  /** See `listBelow`. */
+  list(path: string, isShallow = false): Promise<readonly string[] | undefined> {
+    return listBelow(this.#clients.probe, path, isShallow);
   }
 
   useToken(token: string): void {

@@ -1,6 +1,6 @@
 import { compareValues } from './compare.ts';
 import type { KeyChange } from './compare.ts';
-import { isObject } from './values.ts';
+import { displayKey, isObject } from './values.ts';
 import type { Values } from './values.ts';
 
 /** Some keys of a secret, and those of them that it does not have. */
@@ -34,3 +34,10 @@ const hasNull = (value: unknown): boolean => value === null || (isObject(value) 
  */
 export const inexactInPatch = (incoming: Values, newKeys: readonly string[]): readonly string[] =>
   Object.keys(incoming).filter((key) => hasNull(incoming[key]) || (isObject(incoming[key]) && !newKeys.includes(key)));
+
+/** Why a merge patch must not be sent to `target`, if there is a reason. */
+export function patchProblem(incoming: Values, newKeys: readonly string[], target: string): string | undefined {
+  const inexact = inexactInPatch(incoming, newKeys).map(displayKey).join(', ');
+  if (inexact === '') return undefined;
+  return `A patch cannot copy the null or the object in ${inexact} exactly. That needs read and update access to ${target}`;
+}

@@ -19,6 +19,8 @@ export interface KvPath {
   readonly version: 1 | 2;
 }
 
+export const isKvMount = ({ type }: FoundMount): boolean => type === 'kv' || type === 'generic';
+
 /** Joins as Go's path package does: no empty parts, no `.`, no slash at the end. */
 function join(...parts: readonly string[]): string {
   const joined = posix.join(...parts.filter((part) => part !== ''));

@@ -1,6 +1,6 @@
 import type { Command } from '../../command.ts';
 import type { FlagSpec } from '../../flags.ts';
-import { VARIABLE_FLAGS } from '../run.ts';
+import { RECURSIVE_FLAG, REFERENCE_FLAGS, VARIABLE_FLAGS } from '../run.ts';
 import { mountFlag } from './kv.ts';
 
 const showValuesFlag: FlagSpec = { name: 'show-values', kind: 'bool', help: 'Print the values that differ.' };
@@ -55,8 +55,8 @@ export const kvValuesCommands: readonly Command[] = [
   {
     name: 'kv export',
     synopsis: 'Writes a secret as environment variables, JSON or YAML',
-    usage: '[options] -target=TARGET PATH',
-    help: 'Prints a secret in plaintext, quoted for the program that will read it. If that target cannot hold a key or its value, the key is named and nothing is exported.\n\n    $ vault kv export -target=node -output=.env secret/shop/dev\n\nThe target "github-actions" masks the values in the log, and appends them to the file that GITHUB_ENV names.',
+    usage: '[options] -target=TARGET [PATH...]',
+    help: 'Prints a secret in plaintext, quoted for the program that will read it. If that target cannot hold a key or its value, the key is named and nothing is exported.\n\n    $ vault kv export -target=node -output=.env secret/shop/dev\n\nWith a folder, several paths or -env, it exports the variables that "run" would set.\n\nThe target "github-actions" masks the values in the log, and appends them to the file that GITHUB_ENV names.',
     http: true,
     output: 'format',
     flags: [
@@ -79,17 +79,17 @@ export const kvValuesCommands: readonly Command[] = [
       { name: 'force', kind: 'bool', help: 'Replace an -output file that has other contents.' },
     ],
     completes: 'kv-path',
-    arguments: { min: 1, max: 1 },
+    arguments: { min: 0, max: Number.POSITIVE_INFINITY },
     run: async (context) => (await import('./values/export.ts')).runExport(context),
   },
   {
     name: 'kv diff',
     synopsis: 'Compares two secrets key by key',
     usage: '[options] FROM TO',
-    help: 'Shows which keys are equal, different, or in only one of two secrets. Values are hidden without -show-values. The exit code is 0 whether or not they differ.\n\n    $ vault kv diff secret/shop/dev secret/shop/prod',
+    help: 'Shows which keys are equal, different, or in only one of two secrets, folders or environments of the project file. Values that you may not read are unknown. Values are hidden without -show-values. The exit code is 0 whether or not they differ.\n\n    $ vault kv diff secret/shop/dev secret/shop/prod',
     http: true,
     output: 'format',
-    flags: [mountFlag, showValuesFlag],
+    flags: [mountFlag, showValuesFlag, RECURSIVE_FLAG, ...REFERENCE_FLAGS],
     completes: 'kv-path',
     arguments: { min: 2, max: 2 },
     run: async (context) => (await import('./values/diff.ts')).runDiff(context),
@@ -98,13 +98,14 @@ export const kvValuesCommands: readonly Command[] = [
     name: 'kv promote',
     synopsis: 'Copies chosen keys from one secret into another',
     usage: '[options] -keys=KEYS FROM TO',
-    help: 'Copies keys into another secret, as one new version with check-and-set. Its other keys and its history are kept. Nothing is written if nothing changes.\n\n    $ vault kv promote -keys=PORT,LOG_LEVEL secret/shop/dev secret/shop/prod',
+    help: 'Copies keys into another secret, as one new version with check-and-set. Its other keys and its history are kept. FROM and TO can also be folders, or environments of the project file. A target that you may not read is patched. Nothing is written if nothing changes.\n\n    $ vault kv promote -keys=PORT,LOG_LEVEL secret/shop/dev secret/shop/prod',
     http: true,
     output: 'format',
     flags: [
       ...writeFlags,
       keysFlag,
       versionFlag,
+      RECURSIVE_FLAG,
       { name: 'all', kind: 'bool', help: 'Take all keys, instead of -keys.' },
     ],
     completes: 'kv-path',

@@ -11,6 +11,7 @@ import { cell } from '../../output/secret.ts';
 import { heading, titledTable } from '../../output/table.ts';
 import { listAt, mountPath, noValue, orMissing, writing } from '../generic.ts';
 import { kvApiPath, locateKv } from './kv-mount.ts';
+import type { KvPath } from './kv-mount.ts';
 import type { Responses } from '@coffer/api-types';
 import { dryRun, dryRunFlag } from '../dependents.ts';
 
@@ -169,6 +170,7 @@ const patch: Command = {
       value: 'string',
       help: 'Patch method: "patch" merges nested objects, and "rw" (read, then write) replaces them.',
     },
+    { name: 'create', kind: 'bool', help: 'Write a new version if the secret is missing or deleted.' },
     {
       name: 'remove-data',
       kind: 'texts',
@@ -195,6 +197,12 @@ const patch: Command = {
     const cas = flags.int('cas') ?? 0;
     const removals = (await namedKeys(context, removed, path, 'data')).map((name) => [name, null] as const);
     const data = { ...given, ...Object.fromEntries(removals) };
+    const absentAt = await versionToCreateAt(context, at);
+    if (absentAt !== undefined) {
+      const body = { data: mergePatch({}, data), options: { cas: cas || absentAt } };
+      const sent = client.send({ method: 'PUT', path, body });
+      return printWrite(context, await writing(context, `Error writing data to ${path}`, sent), path);
+    }
     if (method === 'rw')
       return printWrite(context, await readThenWrite(context, path, cas, (stored) => replaceKeys(stored, data)), path);
     const options = cas > 0 ? { cas } : {};
@@ -213,6 +221,19 @@ const patch: Command = {
     return printWrite(context, answer, path);
   },
 };
+
+/** For `kv patch -create`. A proposal is checked too, because it would otherwise fail only after its review. */
+async function versionToCreateAt(context: CommandContext, at: KvPath): Promise<number | undefined> {
+  const { flags, print } = context;
+  if (!flags.bool('create') && !flags.has('reason')) return undefined;
+  const outline = await (await import('./values/inspect-secret.ts')).readOutline(context, at);
+  if (!outline && flags.bool('create'))
+    print.error(`WARNING! -create has no effect: you may not see whether ${at.path} exists.`);
+  if (!outline || outline.state === 'present') return undefined;
+  if (flags.bool('create')) return outline.version ?? 0;
+  print.error(`WARNING! ${at.path} is ${outline.state}, so a patch cannot be applied. Add -create to write it.`);
+  return undefined;
+}
 
 function printWrite(context: CommandContext, answer: ApiResponse | undefined, path: string): number {
   if (answer) return printWritten(context, answer, path);

@@ -5,9 +5,7 @@ import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
 import { checkAllowed } from '../../../run/protected-variables.ts';
-import { referenceResolver } from '../../../run/references.ts';
-import { SecretCache } from '../../../run/secret-cache.ts';
-import { readSource } from './read-secret.ts';
+import { exportedValues } from './exported-values.ts';
 
 const OWNER_ONLY = 0o600;
 
@@ -42,18 +40,11 @@ function writePrivateFile(file: string, text: string, mayReplace: boolean): void
 
 /** Follows `-resolve-references` and `-allow-env`. @throws CommandError, UsageError */
 async function readValues(context: CommandContext, target: Target): Promise<Values> {
-  const { args, flags } = context;
-  const { path, values, allValues } = await readSource(context, args[0] ?? '');
-  const secret = { path, isKv: true, values: new Map(Object.entries(allValues)) };
-  const resolve = referenceResolver(new SecretCache(context));
-  const entries: [string, unknown][] = [];
-  for (const [key, stored] of Object.entries(values)) {
-    const value = flags.bool('resolve-references') && typeof stored === 'string' ? await resolve(secret, key) : stored;
-    if (target !== 'json' && target !== 'yaml')
-      checkAllowed(key, variableText(value), path, flags.commaTexts('allow-env'));
-    entries.push([key, value]);
-  }
-  return Object.fromEntries(entries);
+  const exported = await exportedValues(context);
+  if (target !== 'json' && target !== 'yaml')
+    for (const { name, value, origin } of exported)
+      checkAllowed(name, variableText(value), origin, context.flags.commaTexts('allow-env'));
+  return Object.fromEntries(exported.map(({ name, value }) => [name, value]));
 }
 
 /** `kv export`. @returns the exit code */

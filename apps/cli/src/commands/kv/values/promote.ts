@@ -1,12 +1,90 @@
+import { describeReference, selectKeys } from '@coffer/secret-files';
+import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
+import { CommandError } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
-import { readSource } from './read-secret.ts';
-import { updateSecret } from './update-secret.ts';
+import { NoSecret, bothLayouts, recursiveOption } from '../../../run/environment-path.ts';
+import type { KvPath } from '../kv-mount.ts';
+import { referenceChecker } from './check-references.ts';
+import { inspectSecret, readOutline, unreadSecret } from './inspect-secret.ts';
+import { locateEnvironment, readRoot, warningsTo } from './read-environment.ts';
+import type { Environment, Root } from './read-environment.ts';
+import { chosenKeys, readSecret } from './read-secret.ts';
+import type { StoredSecret } from './read-secret.ts';
+import { updateSecrets } from './update-secret.ts';
+import type { Update } from './update-secret.ts';
+
+/** Paths that both environments have need no promotion. The others are paired in their order. @throws UsageError */
+function pairRoots(from: Environment, to: Environment): readonly (readonly [Root, Root])[] {
+  const own = (one: Environment, other: Environment): readonly Root[] =>
+    one.roots.filter(({ path }) => !one.isNamed || !other.roots.some((each) => each.path === path));
+  const sources = own(from, to);
+  const targets = own(to, from);
+  const [first] = targets;
+  if (!first || sources.length === 0 || (targets.length > 1 && targets.length !== sources.length))
+    throw new UsageError(`The paths of ${from.label} and ${to.label} do not pair up. Give two paths instead.`);
+  return sources.map((source, at) => [source, targets[at] ?? first]);
+}
+
+async function planUpdates(context: CommandContext, from: Environment, to: Environment): Promise<readonly Update[]> {
+  const { flags } = context;
+  const pairs = pairRoots(from, to);
+  if (pairs.length > 1 && (flags.has('version') || flags.has('cas')))
+    throw new UsageError('-version and -cas need one secret on each side.');
+  const copies = new Map<string, { readonly at: KvPath; readonly values: Values }>();
+  for (const [source, target] of pairs)
+    for (const secret of await readRoot(context, source, (at) =>
+      readSecret(context, at, 'read', flags.int('version')),
+    )) {
+      const path = target.path + secret.path.slice(source.path.length);
+      copies.set(path, { at: { ...target, path }, values: { ...copies.get(path)?.values, ...secret.values } });
+    }
+  const available = [...copies.values()].flatMap(({ values }) => Object.keys(values));
+  const keys = chosenKeys(context, available, pairs.map(([{ path }]) => path).join(' or '));
+  const updates: Update[] = [];
+  for (const { at, values } of copies.values()) {
+    const incoming = selectKeys(values, keys).selected;
+    if (flags.bool('all') || Object.keys(incoming).length > 0)
+      updates.push({ stored: await inspectSecret(context, at, 'write'), incoming });
+  }
+  return updates;
+}
+
+/** Says what a program in the target environment would get, where that is not simply the promoted text. */
+async function warnOfEffects(
+  context: CommandContext,
+  [from, to]: readonly [Environment, Environment],
+  updates: readonly Update[],
+): Promise<void> {
+  const warn = warningsTo(context);
+  const read = async (at: KvPath): Promise<StoredSecret> =>
+    updates.find(({ stored }) => stored.path === at.path)?.stored ?? unreadSecret(at, await readOutline(context, at));
+  const existing: Pick<StoredSecret, 'path' | 'keys'>[] = [];
+  for (const root of to.roots)
+    try {
+      existing.push(...(await readRoot(context, root, read)));
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      // Its keys are then unknown, and references to them are reported as unchecked.
+      if (!(error instanceof NoSecret)) existing.push({ path: '', keys: undefined });
+    }
+  const next = updates.map(({ stored, incoming }) => ({ path: stored.path, keys: Object.keys(incoming) }));
+  const paths = [...existing, ...next].map(({ path }) => path);
+  for (const { path } of recursiveOption(context) === undefined ? to.roots : [])
+    if (paths.includes(path) && paths.some((each) => each.startsWith(`${path}/`))) warn(bothLayouts(path));
+  const check = referenceChecker(context, from, to, [...existing, ...updates.map(({ stored }) => stored), ...next]);
+  for (const { stored, incoming } of updates)
+    for (const reference of await check(stored.path, incoming))
+      context.print.error(`${reference.problem ? 'WARNING! ' : ''}${describeReference(reference, stored.path)}`);
+}
 
 /** `kv promote`. @returns the exit code */
 export async function runPromote(context: CommandContext): Promise<number> {
   const { args, flags } = context;
-  const [from = '', to = ''] = args;
   if (flags.has('keys') === flags.bool('all')) throw new UsageError('Choose the keys with either -keys=A,B or -all.');
-  return updateSecret(context, to, (await readSource(context, from)).values);
+  const from = await locateEnvironment(context, args[0] ?? '', 'read');
+  const to = await locateEnvironment(context, args[1] ?? '', 'write');
+  const updates = await planUpdates(context, from, to);
+  await warnOfEffects(context, [from, to], updates);
+  return updateSecrets(context, updates, from.isNamed || updates.some(({ stored }) => stored.path !== to.label));
 }

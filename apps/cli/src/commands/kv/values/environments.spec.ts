@@ -1,0 +1,105 @@
+import { ApiError } from '@coffer/api-client';
+import type { ApiRequest } from '@coffer/api-client';
+import type { CommandContext } from '../../../command.ts';
+import { parseFlags } from '../../../flags.ts';
+import { parseProject } from '../../../project/project-file.ts';
+import { kvValuesCommands } from '../kv-values.ts';
+import { kvCommands } from '../kv.ts';
+
+/** The values of `prod` may not be read. A null is a deleted secret. */
+const STORED: Record<string, object | null> = {
+  shared: { REGION: 'eu' },
+  dev: { HOST: 'dev', URL: '${HOST}', LINK: '${kv/dev#HOST}', N: 1, OBJECT: { a: 1 }, NULL: null },
+  stg: { HOST: 'stg', URL: '${HOST}', LINK: '${kv/dev#HOST}' },
+  prod: { HOST: 'dev', OBJECT: { b: 1 } },
+  'prod-old': null,
+  'a/api': { A: '1' },
+  'a/web': { B: '2' },
+  'b/api': { A: '3' },
+};
+
+function respond({ path, query }: ApiRequest): object {
+  if (path.startsWith('sys/')) return { data: { path: 'kv/', type: 'kv', options: { version: '2' } } };
+  const [, route = '', name = ''] = /^kv\/(\w+)\/(.*)/.exec(path) ?? [];
+  const error = (status: number, body = {}) =>
+    Object.assign(Object.create(ApiError.prototype) as ApiError, { status, errors: [], body });
+  const below = Object.keys(STORED).filter((each) => each.startsWith(`${name}/`));
+  if (query?.list) return { data: { keys: below.map((each) => each.slice(name.length + 1)) } };
+  if (route === 'data' && name.startsWith('prod')) throw error(403);
+  const data = { [route]: STORED[name], metadata: { version: 3 } };
+  if (!STORED[name]) throw error(404, name in STORED ? { data } : {});
+  return { data };
+}
+
+async function kv(line: string, settings = {}) {
+  const [name = '', ...words] = line.split(' ');
+  const command = [...kvValuesCommands, ...kvCommands].find((each) => each.name === `kv ${name}`);
+  const { flags, args } = parseFlags(words, typeof command?.flags === 'object' ? command.flags : []);
+  const result = { out: '', err: '', writes: [] as unknown[] };
+  const transfer = ({ method, path, body }: ApiRequest) => {
+    result.writes.push([method, path, body]);
+    return Promise.resolve({ status: 200, body: Buffer.from('{"data":{"version":4}}') });
+  };
+  const send = (request: ApiRequest) =>
+    request.method === 'GET' ? Promise.resolve(request).then(respond) : transfer(request).then(() => undefined);
+  const client = { send, transfer, settings: {} };
+  const text = (more: string) => (result.out += more);
+  const print = {
+    format: 'table',
+    value: () => false,
+    line: text,
+    text,
+    error: (more: string) => (result.err += more),
+  };
+  const environments = { one: { paths: ['kv/shared', 'kv/dev'] }, two: { paths: ['kv/shared', 'kv/prod'] } };
+  const file = { address: 'http://localhost', environments, resolve_references: true, ...settings };
+  const project = parseProject(JSON.stringify(file), 'file');
+  await command?.run({ args, flags, client, probe: client, print, project } as unknown as CommandContext);
+  return result;
+}
+
+it.each([
+  ['kv/dev kv/prod', /HOST +unknown.*4 of 6, and 2 unknown/s],
+  ['one two', /N +only in one.*REGION +equal/s],
+  ['kv/a kv/b', /api +A +different\nweb +B +only in kv\/a/],
+  ['kv/dev kv/stg', /LINK +equal, but its reference points to another environment.*URL +equal\n/s],
+  ['-resolve-references kv/dev kv/stg', /URL +different/],
+])('compares %s', async (line, table) => {
+  expect((await kv(`diff ${line}`)).out).toMatch(table);
+});
+
+it.each([
+  ['promote -keys=HOST one two', 'PATCH', 'prod', { HOST: 'dev' }, 3],
+  ['promote -keys=NULL kv/dev kv/prod-new', 'PUT', 'prod-new', { NULL: null }, 0],
+  ['promote -keys=N kv/dev kv/prod-old', 'PUT', 'prod-old', { N: 1 }, 3],
+  ['promote -keys=B kv/a kv/b', 'PUT', 'b/web', { B: '2' }, 0],
+  ['patch -create kv/prod-old A=1', 'PUT', 'prod-old', { A: '1' }, 3],
+])('%s sends a %s with check-and-set', async (line, method, name, data, cas) => {
+  expect((await kv(line)).writes).toEqual([[method, `kv/data/${name}`, { data, options: { cas } }]]);
+});
+
+it.each(['NULL', 'OBJECT'])('rejects a patch that would alter %s', async (key) => {
+  await expect(kv(`promote -dry-run -keys=${key} one two`)).rejects.toThrow('A patch cannot copy');
+});
+
+it.each([
+  ['URL one two', /^URL in kv\/prod refers to \$\{HOST\}\.$/],
+  ['URL kv/dev kv/new', /^WARNING.*would not resolve/],
+  ['LINK one two', /^WARNING.*another environment/],
+  ['N kv/dev kv/a', /both a secret and a folder/],
+])('says what follows from promoting %s', async (line, message) => {
+  expect((await kv(`promote -keys=${line}`)).err).toMatch(message);
+});
+
+it.each([
+  ['-env=one', {}, { URL: 'dev', N: '1' }, false],
+  ['kv/dev', {}, { URL: '${HOST}', N: 1 }, true],
+  ['kv/dev', { export_resolves_references: true }, { URL: 'dev', N: 1 }, false],
+])('exports %s with %j', async (line, settings, values, warns) => {
+  const { out, err } = await kv(`export -target=json -keys=URL,N ${line}`, settings);
+  expect([JSON.parse(out), err !== '']).toEqual([values, warns]);
+});
+
+it.each(['recursive', 'reference_scope'])('names a wrong %s in the project file', async (field) => {
+  await expect(kv('diff one two', { [field]: 'yes' })).rejects.toThrow(`"${field}" must be`);
+});
