@@ -25,6 +25,7 @@ subjects:
   abuse: [libs/http, libs/base/handshakes]
   access:
     - apps/server/src/access
+    - libs/clients/projects
     - libs/core/authorizer
     - libs/core/identity
     - libs/core/mfa
@@ -396,6 +397,8 @@ tasks:
 
   in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/access/review: { tier: core, seconds: 35, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
+  in-process/access/project-roles: { tier: core, seconds: 20 }
+  in-process/access/projects: { tier: rotating, seconds: 20 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
@@ -499,6 +502,7 @@ tasks:
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 9 }
+  clients/projects: { tier: rotating, seconds: 25 }
   clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
   clients/run-manual: { tier: rotating, seconds: 8 }
@@ -877,6 +881,7 @@ tasks:
   vault/mfa-providers: { tier: rotating, seconds: 64, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
+  vault/projects: { tier: rotating, seconds: 15, needs: [netns, releases, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
   vault/reapplied-config: { tier: rotating, seconds: 45, needs: [moto, netns, postgresql, releases, slapd, vault] }
   vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }

@@ -5,9 +5,10 @@ import type { FlagSpec } from '../flags.ts';
 const init: Command = {
   name: 'project init',
   synopsis: 'Write a project file to commit',
-  usage: '[options] ENVIRONMENT=PATH...',
-  help: 'Writes .coffer.json with the address, the namespace, the login method and the secret paths of each environment. Commands use it in this directory and below. The first environment is the default. Repeat an environment to give it more paths.\n\n    $ vault project init -address=https://coffer.example.com -method=oidc dev=secret/shop/dev prod=secret/shop/prod',
+  usage: '[options] PROJECT | ENVIRONMENT=PATH...',
+  help: 'Writes .coffer.json with the address, the namespace, the login method and the secret paths of each environment. Commands use it in this directory and below. The first environment is the default. Repeat an environment to give it more paths.\n\n    $ vault project init -method=oidc shop\n    $ vault project init -address=https://coffer.example.com -method=oidc dev=secret/shop/dev prod=secret/shop/prod',
   http: true,
+  completes: ['project'],
   withoutProject: true,
   withoutStoredToken: true,
   setupFailureCode: 1,

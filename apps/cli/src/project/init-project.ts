@@ -1,6 +1,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { ApiClient } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
+import { environmentPath, isName, readProject } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { UsageError } from '../flags.ts';
 import { fromEnvironment } from '../http-flags.ts';
@@ -9,6 +11,7 @@ import { loginMethod } from '../login-methods.ts';
 import { saveApproval } from './approve-login.ts';
 import { PROJECT_FILE } from './find-project.ts';
 import { parseProject } from './project-file.ts';
+import { withProjects } from './project-requests.ts';
 
 /** `coffer project init`. @throws UsageError, SetupError */
 export async function initProject(context: CommandContext): Promise<number> {
@@ -21,7 +24,8 @@ export async function initProject(context: CommandContext): Promise<number> {
   if (method !== undefined && !(await loginMethod(method, context)))
     throw new UsageError(`-method: unknown auth method ${JSON.stringify(method)}`);
 
-  const environments = environmentsOf(args);
+  const [name = ''] = args;
+  const environments = environmentsOf(args.length === 1 && isName(name) ? await projectPaths(context, name) : args);
   const contents = {
     address,
     namespace: withoutSlashes(client.settings.namespace ?? '') || undefined,
@@ -44,6 +48,16 @@ export async function initProject(context: CommandContext): Promise<number> {
   print.line(`Success! Wrote ${PROJECT_FILE}. It holds no secrets: commit it.`);
   print.line(`Next: "${program} login", then "${program} run -- COMMAND".`);
   return 0;
+}
+
+/** Only this form of the command asks the server, and so needs the stored token. */
+async function projectPaths(context: CommandContext, name: string): Promise<readonly string[]> {
+  const { settings } = context.client;
+  const client = new ApiClient({ ...settings, token: settings.token ?? (await context.helper()).get() });
+  const project = await withProjects({ ...context, client }, 'Error reading the project', (send) =>
+    readProject(send, name),
+  );
+  return project.environments.map((each) => `${each.name}=${environmentPath(project, each.name)}`);
 }
 
 function environmentsOf(args: readonly string[]): ReadonlyMap<string, { readonly paths: readonly string[] }> {

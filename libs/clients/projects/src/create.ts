@@ -1,3 +1,4 @@
+import { checksum } from './checksum.ts';
 import { holdersOf } from './dependents.ts';
 import { checkEnvironment, checkName, groupPath, invalid, settingsName } from './names.ts';
 import { groupIdPath, nameTaken, planObjects, policyNames, writeStep } from './objects.ts';
@@ -5,7 +6,7 @@ import { mergePlans } from './plan.ts';
 import type { Plan } from './plan.ts';
 import { environmentPath } from './project.ts';
 import type { Project } from './project.ts';
-import { ProjectError, optionalRequest, read } from './request.ts';
+import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { SETTINGS_VERSION, checkProject, metadataOf, projectOf } from './settings.ts';
 import type { Group } from './settings.ts';
@@ -62,7 +63,7 @@ export function projectWith(stored: Project | undefined, options: ProjectOptions
 }
 
 /** @throws ProjectError */
-export async function planMount(send: SendRequest, { mount, environments }: Project): Promise<Partial<Plan>> {
+async function planMount(send: SendRequest, { mount, environments }: Project): Promise<Partial<Plan>> {
   type Mounts = Record<string, { type: string; options?: { version?: string } | null }>;
   const mounts = (await read<{ secret: Mounts }>(send, 'sys/internal/ui/mounts')).data?.secret ?? {};
   const warnings = environments
@@ -88,6 +89,8 @@ async function existingSecrets(send: SendRequest, project: Project, stored?: Pro
     .map(({ name }) => `${environmentPath(project, name)} already has secrets. The project's roles apply to them.`);
 }
 
+const checksumOf = (project: Project): string => checksum(JSON.stringify(metadataOf(project)));
+
 /** Plans a new project, or changes to an existing one. @throws ProjectError */
 export async function planProject(send: SendRequest, options: ProjectOptions): Promise<ProjectPlan> {
   checkName('project', options.name);
@@ -98,14 +101,12 @@ export async function planProject(send: SendRequest, options: ProjectOptions): P
   const stored = projectOf(options.name, found.data);
   const project = projectWith(stored, options);
   const before = found.data?.metadata ?? {};
+  const blocked = (conflict: string): ProjectPlan => ({ project, steps: [], conflicts: [conflict], warnings: [] });
   if (stored && before.coffer_project !== SETTINGS_VERSION)
-    throw new ProjectError('conflict', `A newer release wrote the project ${project.name}: upgrade this client.`);
-  // Vault Community accepts a control group and ignores it. Only Coffer sends ETags, and they need no further rights.
+    return blocked(`A newer release wrote the project ${project.name}: upgrade this client.`);
+  // Vault Community has no approvals. Only Coffer sends ETags, and they need no further rights.
   if (found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
-    throw new ProjectError(
-      'failed',
-      'protect: approvals need Coffer 0.5.0 or later on the server. Nothing was changed.',
-    );
+    return blocked('To protect an environment, the server must be Coffer 0.5.0 or later.');
 
   const mount = await planMount(send, project);
   const objects = await planObjects(send, project, stored, options.force);
@@ -113,7 +114,10 @@ export async function planProject(send: SendRequest, options: ProjectOptions): P
   const { holders, unknown } = await holdersOf(send, added);
   const risks = holders.map((text) => `${text} They get its access.`);
   if (stored && stored.mount !== project.mount) risks.push(`The project's secrets stay in ${stored.mount}.`);
-  const metadata = { ...before, ...metadataOf(project) };
+  // Applying such an edit unasked could lift a protection.
+  if (stored && before.checksum !== checksumOf(stored))
+    risks.push(`The settings in the group ${name} were edited manually.`);
+  const metadata = { ...before, ...metadataOf(project), checksum: checksumOf(project) };
   const isChanged = Object.entries(metadata).some(([key, value]) => before[key] !== value);
   const plan = mergePlans([
     found.data && !stored ? nameTaken(`group ${name}`) : {},

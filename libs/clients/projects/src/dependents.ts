@@ -18,19 +18,30 @@ export async function dependentsOf(send: SendRequest, path: string): Promise<{ n
   return { names: names ?? [], isComplete: report !== undefined && !report.dependents_unknown };
 }
 
+/** `sys/dependents` omits tokens, but the preview of any new rule lists those that would gain it. */
+async function tokensWith(send: SendRequest, policy: string): Promise<{ names: string[]; isComplete: boolean }> {
+  type Preview = Readonly<{ holders: { name: string }[]; complete: boolean }>;
+  const body = { policy: `path "${policy}" { capabilities = ["sudo", "patch"] }` };
+  const path = `sys/policies/trial/acl/${policy}`;
+  const data = (await optionalRequest<Preview>(send, { method: 'POST', path, body }))?.data;
+  return { names: data?.holders.map(({ name }) => `tokens of ${name}`) ?? [], isComplete: data?.complete === true };
+}
+
 /** A policy's name outlives the policy in whatever holds it, and grants access again once the name is reused. */
 export async function holdersOf(
   send: SendRequest,
   policies: readonly string[],
-  isIgnored: (holder: string) => boolean = () => false,
+  isOwn?: (holder: string) => boolean,
 ): Promise<{ readonly holders: readonly string[]; readonly unknown: readonly string[] }> {
   const holders: string[] = [];
   let isComplete = true;
   for (const policy of policies) {
-    const found = await dependentsOf(send, policyPath(policy));
-    const names = found.names.filter((name) => !isIgnored(name));
+    const found = [await dependentsOf(send, policyPath(policy))];
+    // In an existing project, the preview would list the tokens of its own members.
+    if (!isOwn) found.push(await tokensWith(send, policy));
+    const names = found.flatMap((each) => each.names).filter((name) => !isOwn?.(name));
     if (names.length > 0) holders.push(`The policy ${policy} is held by: ${names.join(', ')}.`);
-    isComplete &&= found.isComplete;
+    isComplete &&= found.every((each) => each.isComplete);
   }
   return {
     holders,

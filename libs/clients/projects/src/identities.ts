@@ -1,6 +1,5 @@
 /* Finds the entity or group that a member's name stands for. */
-import { checksum } from './checksum.ts';
-import { groupPath, invalid } from './names.ts';
+import { invalid } from './names.ts';
 import { USER_METHODS } from './policies.ts';
 import { ProjectError, optionalRequest, read, request } from './request.ts';
 import type { SendRequest } from './request.ts';
@@ -45,9 +44,19 @@ const explainDenial =
       : error;
   };
 
+/** Unless LDAP searches for its users, their alias is the name with which they bind. */
+async function userAlias(send: SendRequest, mount: string, method: string, name: string): Promise<string> {
+  if (LOCAL_METHODS.includes(method)) return name.toLowerCase();
+  if (method !== 'ldap' || !/^[\w.-]+$/.test(name)) return name;
+  type Config = Record<'userattr' | 'userdn' | 'upndomain' | 'binddn', string> & Record<string, unknown>;
+  const config = (await optionalRequest<Config>(send, { method: 'GET', path: `auth/${mount}config` }))?.data;
+  if (!config || config.username_as_alias || config.discoverdn || config.binddn) return name;
+  return config.upndomain ? `${name}@${config.upndomain}` : `${config.userattr}=${name},${config.userdn}`;
+}
+
 /** Writes nothing. @throws ProjectError */
 export async function findCandidate(send: SendRequest, text: string): Promise<Candidate> {
-  if (/\p{C}|\/\.\.?(\/|$)|\/\s|[\s/]$/u.test(text)) throw invalid('member', text, `must be ${FORMS}`);
+  if (/\p{C}|\/\.\.?(\/|$)|\/\s|[\s/]$|^.{513}/u.test(text)) throw invalid('member', text, `must be ${FORMS}`);
   const [, kind, rest = ''] = /^(entity|group)\/(.+)$/.exec(text) ?? [];
   if (kind === 'entity' || kind === 'group') {
     const { data } = await read<Identity>(send, `identity/${kind}/name/${rest}`).catch(
@@ -67,14 +76,20 @@ export async function findCandidate(send: SendRequest, text: string): Promise<Ca
     throw invalid('member', text, `cannot match, as ${method} reports no groups`);
   const prefix = type === 'group' ? `${mount}group/` : mount;
   const given = text.slice(prefix.length);
-  const login = { mount, method, accessor, name: LOCAL_METHODS.includes(method) ? given.toLowerCase() : given };
+  const login = {
+    mount,
+    method,
+    accessor,
+    name: type === 'group' ? given : await userAlias(send, mount, method, given),
+  };
   return { type, name: prefix + login.name, login, found: await lookUp(send, type, login) };
 }
 
 /** Reasons why a membership may reach nobody. */
 export async function loginWarnings(send: SendRequest, { type, name, found, login }: Candidate): Promise<string[]> {
   if (found?.disabled) return [`The entity of ${name} is disabled.`];
-  if (!login || type === 'group') return [];
+  if (!login) return [];
+  if (type === 'group') return found ? [] : [`The members of ${name} get the role at their next login.`];
   if (!LOCAL_METHODS.includes(login.method))
     return found
       ? []
@@ -83,26 +98,13 @@ export async function loginWarnings(send: SendRequest, { type, name, found, logi
   return user && !user.data ? [`The user ${name} does not exist. A user who gets that name will have the role.`] : [];
 }
 
-/** Its name and metadata follow from the alias, so that a repeated or concurrent run finds the same group. */
-async function externalGroupId(send: SendRequest, { method, accessor, name }: Login): Promise<string> {
-  const alias = `${accessor}/${name.toLowerCase()}`;
-  const path = groupPath(`${method}-${name.toLowerCase().replaceAll(/\W+/g, '-')}-${checksum(alias)}`);
-  if (!(await read(send, path)).data)
-    await request(send, { method: 'POST', path, body: { type: 'external', metadata: { coffer_alias: alias } } });
-  const { data } = await read<Group>(send, path);
-  if (data?.metadata?.coffer_alias !== alias || data.alias?.name)
-    throw new ProjectError('conflict', `${path} exists already, with another purpose or alias.`);
-  return data.id;
-}
-
 /** Creates the entity or external group with its alias, unless it exists. @throws ProjectError */
 export async function ensureIdentity(send: SendRequest, { type, name, found, login }: Candidate): Promise<Identity> {
   if (found) return found;
   let failure: unknown = new ProjectError('failed', `The new alias of ${name} was not found.`);
   try {
-    // An entity alias without an owner gets a new entity in the same write, as in a first login.
-    const owner = type === 'group' ? { canonical_id: await externalGroupId(send, login) } : {};
-    const body = { name: login.name, mount_accessor: login.accessor, ...owner };
+    // Without `canonical_id`, the same write creates the entity or group, and no existing alias can move.
+    const body = { name: login.name, mount_accessor: login.accessor };
     await request(send, { method: 'POST', path: `identity/${type}-alias`, body });
   } catch (error) {
     if (!(error instanceof ProjectError)) throw error;

@@ -48,8 +48,8 @@ async function planPolicy(send: SendRequest, { name, isOwned, force }: Target, r
   if (!isOwned) return nameTaken(`policy ${name}`);
   const stored = found.data.policy.trim();
   if (isGenerated(name, stored) && !found.data.expiration) return stored === policy ? {} : write;
-  if (force) return write;
   const edited = `The policy ${name} was edited manually`;
+  if (force) return { ...write, warnings: [`${edited}. This overwrites it.`] };
   // With the same checksum, the edit started from the rules that are wanted now.
   return stored.includes(policy.slice(0, policy.indexOf('\n')))
     ? { warnings: [`${edited}, so it may grant other access than its role.`] }

@@ -1,6 +1,5 @@
-import { planMount } from './create.ts';
+import { planProject } from './create.ts';
 import { approverHint } from './members.ts';
-import { planObjects } from './objects.ts';
 import { mergePlans } from './plan.ts';
 import { WRITES } from './policies.ts';
 import { environmentPath } from './project.ts';
@@ -60,8 +59,8 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
   const project = await readProject(send, name);
   const optional: SendRequest = (request) => send({ ...request, isOptional: true });
   const members = await listMembers(optional, project).catch(unknownIfDenied);
-  const objects = await planObjects(optional, project, project).catch(unknownIfDenied);
-  const plan = mergePlans(objects ? [await planMount(optional, project), objects] : []);
+  const objects = await planProject(optional, { name }).catch(unknownIfDenied);
+  const plan = objects ?? mergePlans([]);
   const warnings = [...plan.conflicts, ...plan.warnings, ...(members ? approverHint(project, members) : [])];
   const pending = plan.steps.map(({ object }) => object).join(', ');
   if (pending) warnings.push(`Missing or out of date: ${pending}. Run "project create ${name}" to apply the settings.`);
