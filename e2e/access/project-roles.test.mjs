@@ -80,9 +80,9 @@ after(() => cluster?.stop());
 it('causes no policy warning, and passes the production checks', async () => {
   assert.deepEqual(serverWarnings, []);
   const { checks } = (await must(admin, 'GET', 'sys/checks')).data;
-  const results = checks.filter(({ id }) => ['policy-protection', 'policy-references'].includes(id));
+  const results = checks.filter(({ code }) => ['policy-protection', 'policy-references'].includes(code));
   assert.deepEqual(
-    results.map(({ status }) => status),
+    results.map(({ result }) => result),
     ['passed', 'passed'],
     JSON.stringify(results),
   );
@@ -104,7 +104,7 @@ it('lets no combination change a protected environment alone', async () => {
       assert.equal((await user.send(request)).status, 403, `${user.roles}: ${JSON.stringify(request)}`);
     for (const path of PROTECTED) assert.equal(await recover(user, path), 403, `${user.roles}: recover`);
   };
-  for (const user of users.values()) await attempts(user);
+  await Promise.all([...users.values()].map(attempts));
   assert.deepEqual(await state(), initial);
 });
 

@@ -11,7 +11,6 @@ let cluster, admin;
 async function run(line, expected = 0, more = {}) {
   const env = { PATH: process.env.PATH, HOME: cluster.folder, VAULT_ADDR: admin.url, VAULT_NAMESPACE: 'team', ...more };
   const { code, stdout, stderr } = await startCoffer(line.split(' '), { cwd: cluster.folder, env }).ended;
-  if (process.env.SHOW) console.log(line, '\n', (stdout + stderr).slice(-1300));
   assert.equal(code, expected, `${line}: ${stderr}`);
   return stdout + stderr;
 }
@@ -84,7 +83,7 @@ it('reports no success for a held or denied write', async () => {
 
 it('deletes a project after a confirmation, and keeps its secrets', async () => {
   assert.match(await run('project delete shop', 1), /with -yes/);
-  assert.match(await run('project delete -yes shop'), /Its secrets stay in secret\/shop/);
+  assert.match(await run('project delete -yes shop'), /Its secrets stay in secret\/shop.*\n$/);
   assert.match(await run('project delete -yes shop'), /There is no project shop/);
   assert.equal(await run('kv get -field=A secret/shop/dev'), '1');
 });

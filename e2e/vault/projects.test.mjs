@@ -16,7 +16,6 @@ for (const [name, start] of Object.entries({ Vault: startVault, '0.5.0': startRe
     async function run(line, expected = 0, { token } = server) {
       const env = { PATH: process.env.PATH, HOME: server.folder, VAULT_ADDR: server.url, VAULT_TOKEN: token };
       const { code, stdout, stderr } = await startCoffer(line.split(' '), { cwd: server.folder, env }).ended;
-      if (process.env.SHOW) console.log(line, '\n', (stdout + stderr).slice(-500));
       assert.equal(code, expected, `${line}: ${stderr}`);
       return stdout + stderr;
     }

@@ -13,7 +13,7 @@ export const rolesOf = ({ environments }: Project): readonly Role[] => [
 export const settingsName = (project: string): string => `project.${project}`;
 /** The name of both the role's policy and its group. */
 export const roleName = (project: string, role: Role): string => `project.${project}.${role}`;
-/** Connected roles hold this policy beside the reader's, so that an owner cannot use a job as the second person. */
+/** Connected roles hold this policy beside the reader's, so that an owner cannot use a job as an approver. */
 export const workloadPolicyName = (project: string): string => `project.${project}.workload`;
 export const groupPath = (name: string): string => `identity/group/name/${name}`;
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
