@@ -606,6 +606,7 @@ tasks:
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
   interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
+  interface/environment-layouts: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/environments: { tier: rotating, seconds: 90, needs: [chromium, netns] }
   interface/first-load: { tier: rotating, seconds: 7, needs: [chromium, netns] }
   interface/granted: { tier: rotating, seconds: 28, needs: [chromium, netns] }

@@ -41,8 +41,7 @@ const SHAPES = {
   dark: 'M13.5 9.7A5.9 5.9 0 0 1 6.3 2.5a5.9 5.9 0 1 0 7.2 7.2z',
 } as const;
 
-const SQUARE = 'M5 3.5h6A1.5 1.5 0 0 1 12.5 5v6a1.5 1.5 0 0 1-1.5 1.5H5A1.5 1.5 0 0 1 3.5 11V5A1.5 1.5 0 0 1 5 3.5z';
-const FILLED = { full: SQUARE, half: 'M3.5 8h9v3a1.5 1.5 0 0 1-1.5 1.5H5A1.5 1.5 0 0 1 3.5 11z', empty: '' } as const;
+const FILLED = { full: 'M3.5 13v-3M8 13V6.5M12.5 13V3', half: 'M3.5 13v-3M8 13V6.5', empty: 'M3.5 13v-3' } as const;
 
 export type Stake = keyof typeof FILLED;
 export type IconName = keyof typeof SHAPES;
@@ -61,8 +60,8 @@ export function Icon({ name, label }: { readonly name: IconName; readonly label?
 export function StakeMark({ stake }: { readonly stake: Stake }): ReactElement {
   return (
     <svg className="i" viewBox="0 0 16 16" aria-hidden="true">
-      <path d={SQUARE} />
-      {FILLED[stake] !== '' && <path d={FILLED[stake]} fill="currentColor" />}
+      <path d={FILLED.full} strokeWidth={2.4} opacity={0.25} />
+      <path d={FILLED[stake]} strokeWidth={2.4} />
     </svg>
   );
 }

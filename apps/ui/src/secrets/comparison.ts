@@ -1,8 +1,8 @@
 import type { QueryClient } from '@tanstack/react-query';
-import { compareSecrets } from '@coffer/secret-files';
-import type { ComparedKey, Contents } from '@coffer/secret-files';
+import { checkReferences, compareSecrets, isValidPath, referencesIn } from '@coffer/secret-files';
+import type { CheckedReference, ComparedKey, Contents, Reference } from '@coffer/secret-files';
 import { ApiError } from '../api/api-error.ts';
-import { keepsVersions } from '../api/mounts.ts';
+import { keepsVersions, mountOf, mountsQuery } from '../api/mounts.ts';
 import type { Mount } from '../api/mounts.ts';
 import { accessTo, unlessDenied } from './access.ts';
 import type { PathAccess } from './access.ts';
@@ -12,10 +12,15 @@ import { isLacking, unknownAt } from './grid.ts';
 import { FOR_DISPLAY, dataPath, deletedVersionOf, readLatest, readOutline, subkeysPath } from './store.ts';
 import type { Place } from './store.ts';
 
-/** A secret in one environment, when it was compared. */
-export interface Side {
+/** A secret in one environment. */
+export interface Column {
   readonly environment: Environment;
   readonly place: Place;
+}
+
+/** A column when it was compared. */
+export interface Side extends Column {
+  readonly references: readonly Reference[];
   /** To its data. */
   readonly access: PathAccess;
   /** The part that could be read. `absent`: it does not exist, or its latest version is deleted. */
@@ -24,10 +29,12 @@ export interface Side {
   readonly version: number | undefined;
 }
 
-/** A secret's keys by environment. It holds no value, and no hash of one. */
+/** A secret's keys by environment. Of the values, it holds only their references, and no hash. */
 export interface Comparison {
   readonly sides: readonly Side[];
   readonly keys: readonly ComparedKey[];
+  /** The keys of the sides and of the secrets that they refer to, as far as they are known. */
+  readonly keysByPath: ReadonlyMap<string, readonly string[] | undefined>;
 }
 
 type Found = Pick<Side, 'seen' | 'version'> & { readonly contents: Contents };
@@ -36,6 +43,10 @@ type Found = Pick<Side, 'seen' | 'version'> & { readonly contents: Contents };
 type Wanted = 'keys' | 'values' | 'prompt';
 
 const absent = (version: number | undefined): Found => ({ seen: 'absent', version, contents: { keys: [] } });
+
+const pathOf = ({ place }: Column): string => place.mount.path + place.path;
+const keysIn = (contents: Contents): readonly string[] | undefined =>
+  contents && ('keys' in contents ? contents.keys : Object.keys(contents.values));
 
 async function readContents(client: QueryClient, place: Place, wanted: Wanted): Promise<Found | undefined> {
   const [data, subkeys] = await Promise.all([
@@ -71,22 +82,44 @@ async function readState(client: QueryClient, { mount, path }: Place): Promise<F
  */
 export async function compareEnvironments(
   client: QueryClient,
-  { mount, path }: Place,
-  environments: readonly Environment[],
+  columns: readonly Column[],
   prompted: readonly string[],
 ): Promise<Comparison> {
   const read = await Promise.all(
-    environments.map(async (environment) => {
-      const place = { mount, path: `${environment.folder}/${path}` };
+    columns.map(async ({ environment, place }) => {
       const [access, found] = await Promise.all([
         accessTo(client, dataPath(place)),
         unlessDenied(readContents(client, place, prompted.includes(environment.folder) ? 'prompt' : 'values')),
       ]);
       const { contents, seen, version } = found ?? (await readState(client, place));
-      return { contents, side: { environment, place, access, seen, version } };
+      const references = contents && 'values' in contents ? referencesIn(contents.values) : [];
+      return { contents, side: { environment, place, access, seen, version, references } };
     }),
   );
-  return { sides: read.map(({ side }) => side), keys: compareSecrets(read.map(({ contents }) => contents)) };
+  const sides = read.map(({ side }) => side);
+  const keysByPath = new Map(read.map(({ side, contents }) => [pathOf(side), keysIn(contents)]));
+  for (const { path } of sides.flatMap(({ references }) => references)) {
+    if (path === undefined || keysByPath.has(path) || !isValidPath(path)) continue;
+    const mount = mountOf(await client.ensureQueryData(mountsQuery), path);
+    // A read of another engine could issue credentials.
+    const place = mount?.type === 'kv' ? { mount, path: path.slice(mount.path.length) } : undefined;
+    keysByPath.set(path, place && keysIn((await unlessDenied(readContents(client, place, 'keys')))?.contents));
+  }
+  return { sides, keys: compareSecrets(read.map(({ contents }) => contents)), keysByPath };
+}
+
+/** The references in some keys of `from`, as they would be in `to`. */
+export function referencesAt(
+  { sides, keysByPath }: Comparison,
+  from: Side,
+  to: Side,
+  keys: readonly string[],
+): readonly CheckedReference[] {
+  const holder = pathOf(to);
+  const has = (path: string | undefined, key: string): boolean | undefined =>
+    ((path ?? holder) === holder && keys.includes(key)) || keysByPath.get(path ?? holder)?.includes(key);
+  const references = from.references.filter(({ key }) => keys.includes(key));
+  return checkReferences(references, { path: holder, others: sides.map(pathOf), has });
 }
 
 /** The keys of some secrets, as far as the token may learn them without approval or MFA. @throws ApiError */

@@ -1,44 +1,63 @@
+import type { Project } from '@coffer/projects';
+import { isWithin, stageOf } from '@coffer/secret-files';
+import type { Stage } from '@coffer/secret-files';
 import type { Stake } from '../parts/icon.tsx';
 
-/** A folder that holds the same secrets as others beside it, for another purpose. */
+/** A path: the secret there, and all secrets below it. */
 export interface Environment {
   /** Such as `prod` or `shop/prod`; '' for what lies in none. */
   readonly folder: string;
   readonly name: string;
   readonly stake: Stake;
+  /** Promotions go from lower ranks to higher ones. */
+  readonly rank: number;
+  readonly isProtected?: boolean;
 }
 
 /** From the most that is at stake to the least. */
-const KNOWN: readonly (readonly [RegExp, string, Stake])[] = [
-  [/^(prod|production|live)$/i, 'Production', 'full'],
-  [/^(stag|stage|staging|preprod|uat)$/i, 'Staging', 'half'],
-  [/^(test|testing|qa|ci)$/i, 'Test', 'half'],
-  [/^(dev|develop|development|local)$/i, 'Development', 'empty'],
-];
+const STAKES: Readonly<Record<Stage, Stake>> = {
+  Production: 'full',
+  Staging: 'half',
+  Test: 'half',
+  Development: 'empty',
+};
 
-/** The environments of a store: two or more of its top folders that are named like some. Else there are none. */
+/** Guesses the environments of a folder: two or more of its secrets or subfolders that are named like some. */
 export function environmentsOf(paths: Iterable<string>): readonly Environment[] {
-  const folders = new Set<string>();
-  for (const path of paths) if (path.includes('/')) folders.add(path.slice(0, path.indexOf('/')));
-  const found = KNOWN.flatMap(([pattern, name, stake]) =>
-    [...folders]
-      .filter((folder) => pattern.test(folder))
-      // `staging` and `uat` must not look the same as the target of a promotion.
-      .map((folder, _, alike) => ({ folder, name: alike.length > 1 ? folder : name, stake })),
+  const folders = [...new Set([...paths].map((path) => path.replace(/\/.*/s, '')))];
+  const found = Object.entries(STAKES).flatMap(([stage, stake]) =>
+    folders
+      .filter((folder) => stageOf(folder) === stage)
+      // `staging` and `uat` must not look the same as the target of a promotion, and a region must stay visible.
+      .map((folder, _, alike) => ({
+        folder,
+        name: alike.length > 1 || /[^a-z]/i.test(folder) ? folder : stage,
+        stake,
+      })),
   );
-  return found.length > 1 ? found : [];
+  return found.length > 1 ? found.map((each, at) => ({ ...each, rank: -at })) : [];
 }
+
+/** With a project's own names, in its order. */
+export const declaredEnvironments = ({ environments }: Pick<Project, 'environments'>): readonly Environment[] =>
+  environments.map(({ name, isProtected }, rank) => {
+    const stake = rank === environments.length - 1 ? 'full' : rank === 0 ? 'empty' : 'half';
+    return { folder: name, name, stake, rank, isProtected };
+  });
+
+/** The inverse of `splitPath`. */
+export const joinPath = (folder: string, rest: string): string => [folder, rest].filter(Boolean).join('/');
 
 /** The environment of a secret, and its path there. */
 export function splitPath(environments: readonly Environment[], path: string): { folder: string; rest: string } {
-  const found = environments.find(({ folder }) => path.startsWith(`${folder}/`));
+  const found = environments.find(({ folder }) => isWithin(path, folder));
   return found ? { folder: found.folder, rest: path.slice(found.folder.length + 1) } : { folder: '', rest: path };
 }
 
-/** What precedes the first folder that is named like an environment: `shop/` of `shop/dev/api`. */
+/** What precedes the first segment that is named like an environment: `shop/` of `shop/dev/api`. */
 export function projectOf(path: string): string | undefined {
-  const folders = path.split('/').slice(0, -1);
-  const at = folders.findIndex((folder) => KNOWN.some(([pattern]) => pattern.test(folder)));
+  const folders = path.split('/');
+  const at = folders.findIndex((folder) => stageOf(folder));
   return at < 0 ? undefined : [...folders.slice(0, at), ''].join('/');
 }
 

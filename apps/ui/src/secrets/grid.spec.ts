@@ -1,4 +1,4 @@
-import { environmentsOf } from './environments.ts';
+import { declaredEnvironments, environmentsOf, inProject } from './environments.ts';
 import { FILTERS, cellsOf, found, gridOf, listedOf } from './grid.ts';
 import type { Listed, SecretState } from './grid.ts';
 
@@ -23,7 +23,7 @@ it('finds environments among the folders at the top, and none where there is one
     ['prod', 'Production'],
     ['dev', 'Development'],
   ]);
-  expect(environmentsOf(['prod/a', 'shop/b', 'dev'])).toEqual([]);
+  expect(environmentsOf(['prod/a', 'shop/b', 'prod'])).toEqual([]);
 });
 
 it('has one row for a secret of several environments, ordered by folder', () => {
@@ -73,5 +73,26 @@ it('names two environments of one kind by their folders', () => {
     'Production',
     'staging',
     'uat',
+  ]);
+});
+
+it("puts the environments' own secrets into one row, beside those of their folders", () => {
+  const environments = inProject('shop/', environmentsOf(['dev', 'dev/', 'prod-eu', 'stg/']));
+  const rows = gridOf(
+    ['dev', 'dev/api', 'prod-eu', 'stg/api'].map((path) => at(`shop/${path}`)),
+    environments,
+  );
+  expect(rows.map((row) => [row.name, ...cellsOf(row, environments).map(({ path }) => path)])).toEqual([
+    ['shop', 'shop/dev', 'shop/prod-eu', 'shop/stg'],
+    ['api', 'shop/dev/api', 'shop/stg/api', 'shop/prod-eu/api'],
+  ]);
+  expect(found(rows, 'prod-eu')).toHaveLength(1);
+});
+
+it("keeps a project's names, order and protection", () => {
+  const environments = ['lab', 'customers'].map((name) => ({ name, isProtected: name !== 'lab', credentials: [] }));
+  expect(declaredEnvironments({ environments })).toMatchObject([
+    { name: 'lab', rank: 0, isProtected: false },
+    { name: 'customers', rank: 1, isProtected: true },
   ]);
 });

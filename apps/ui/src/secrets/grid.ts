@@ -1,5 +1,5 @@
 import { ago } from '../words/time.ts';
-import { projectOf, splitPath } from './environments.ts';
+import { joinPath, projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
 import { isGone } from './store.ts';
 import type { Metadata } from './store.ts';
@@ -52,7 +52,7 @@ export const stateText = ({ state, updated }: Listed): string =>
 
 /** One secret in all environments. */
 export interface GridRow {
-  /** Path within each environment. */
+  /** Path within each environment; '' for the environment's own secret. */
   readonly path: string;
   readonly folder: string;
   readonly name: string;
@@ -82,7 +82,8 @@ export function gridOf(
     .map(([path, cells]) => {
       const end = path.lastIndexOf('/');
       const owner = [...cells.values()].find((cell) => cell.owner !== '')?.owner ?? '';
-      return { path, folder: path.slice(0, Math.max(0, end)), name: path.slice(end + 1), owner, cells };
+      const name = path === '' ? (environments[0]?.folder.split('/').at(-2) ?? 'Environments') : path.slice(end + 1);
+      return { path, folder: path.slice(0, Math.max(0, end)), name, owner, cells };
     })
     .sort((a, b) => (isPartial ? 0 : compare(a.folder, b.folder)) || compare(a.path, b.path));
 }
@@ -92,7 +93,7 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const WEEK_MS = 7 * 86_400_000;
 
 /** @param folder of an environment; '' for none */
-export const pathIn = (folder: string, { path }: GridRow): string => (folder === '' ? path : `${folder}/${path}`);
+export const pathIn = (folder: string, { path }: GridRow): string => joinPath(folder, path);
 
 /** A row's secrets, and the places in other environments where it should have one. */
 export function cellsOf(row: GridRow, environments: readonly Environment[]): readonly Listed[] {
@@ -120,8 +121,8 @@ export type FilterName = keyof typeof FILTERS;
 export function found(rows: readonly GridRow[], query: string): readonly GridRow[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return rows;
-  return rows.filter(({ path, owner }) => {
-    const text = `${path} ${owner}`.toLowerCase();
+  return rows.filter(({ path, owner, cells }) => {
+    const text = `${path || [...cells.keys()].join(' ')} ${owner}`.toLowerCase();
     return words.every((word) => text.includes(word));
   });
 }

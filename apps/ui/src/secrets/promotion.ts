@@ -1,8 +1,7 @@
-import { displayKey, inexactInPatch, mergeKeys, selectKeys } from '@coffer/secret-files';
+import { mergeKeys, patchProblem, selectKeys } from '@coffer/secret-files';
 import type { KeyState, Values } from '@coffer/secret-files';
 import { ApiError, detailOf } from '../api/api-error.ts';
 import { keepsVersions } from '../api/mounts.ts';
-import { listed } from '../words/time.ts';
 import type { Comparison, Side } from './comparison.ts';
 import { FOR_DISPLAY, deletedVersionOf, overwriteSecret, readLatest, sendPatch, writeSecret } from './store.ts';
 import type { Stored } from './store.ts';
@@ -57,7 +56,7 @@ export function promotionsOf(comparison: Comparison, chosen: ReadonlySet<string>
   const ranks: readonly ((plan: Promotion) => number | boolean)[] = [
     (plan) => writtenKeys(plan).length === 0,
     ({ keys }) => keys.filter(({ effect }) => effect === 'skipped').length,
-    ({ from, to }) => sides.indexOf(from) < sides.indexOf(to),
+    ({ from, to }) => from.environment.rank > to.environment.rank,
     ({ from, to }) => Math.abs(sides.indexOf(from) - sides.indexOf(to)),
   ];
   return sides
@@ -90,16 +89,9 @@ async function readAgain(side: Side, options?: typeof FOR_DISPLAY): Promise<Stor
 }
 
 function patchOf({ to, keys }: Promotion, incoming: Values): Values {
-  const inexact = inexactInPatch(
-    incoming,
-    keys.flatMap(({ key, effect }) => (effect === 'added' ? key : [])),
-  );
-  if (inexact.length > 0)
-    throw new ApiError(
-      400,
-      `A patch cannot copy the null or the object in ${listed(inexact.map(displayKey))} exactly. ` +
-        `That needs read and update access to ${to.environment.name}`,
-    );
+  const added = keys.flatMap(({ key, effect }) => (effect === 'added' ? key : []));
+  const problem = patchProblem(incoming, added, to.environment.name);
+  if (problem !== undefined) throw new ApiError(400, problem);
   return incoming;
 }
 

@@ -6,7 +6,7 @@ import { inProject, projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
 import { found, gridOf, longestWord } from './grid.ts';
 import type { GridRow } from './grid.ts';
-import { layoutQuery } from './layout.ts';
+import { layoutQuery, useProjectFolder } from './layout.ts';
 import { usePages } from './use-listed.ts';
 import type { ListedSecrets } from './use-listed.ts';
 
@@ -33,8 +33,8 @@ export interface Grid extends Omit<ListedSecrets, 'listed'> {
  * @param folder within the store, with a trailing slash; '' for all
  */
 export function useGrid(store: Mount, query: string, folder: string): Grid {
-  const candidate = projectOf(folder) ?? folder;
-  const outer = useQuery(layoutQuery(store, candidate));
+  const { folder: candidate = folder, isPending: isLooking } = useProjectFolder(store, folder);
+  const outer = useQuery({ ...layoutQuery(store, candidate), enabled: !isLooking });
   const split = splitPath(inProject(candidate, outer.data?.environments), folder);
   const scope = split.folder === '' ? { project: folder } : { project: candidate, within: split.rest };
   const { project } = scope;

@@ -1,25 +1,26 @@
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { StakeMark } from '../../parts/icon.tsx';
 import { useCells } from '../../secrets/cells.ts';
-import { inProject, projectOf, splitPath } from '../../secrets/environments.ts';
+import { inProject, joinPath, splitPath } from '../../secrets/environments.ts';
 import type { Environment } from '../../secrets/environments.ts';
 import { isLacking, stateText, unknownAt } from '../../secrets/grid.ts';
-import { layoutQuery } from '../../secrets/layout.ts';
+import { layoutQuery, useProjectFolder } from '../../secrets/layout.ts';
 import type { Place } from '../../secrets/store.ts';
 import { folderSearch } from '../secrets/crumbs.tsx';
+import { EnvironmentName } from '../secrets/environment-name.tsx';
 
 /** The same secret in the other environments, as far as the session may see it there. */
 export function EnvironmentTabs({ place: { mount, path } }: { readonly place: Place }): ReactElement | null {
-  const project = projectOf(path) ?? '';
+  const found = useProjectFolder(mount, path);
+  const project = found.folder ?? '';
   const { data } = useQuery({
     ...layoutQuery(mount, project),
-    enabled: mount.type === 'kv' && projectOf(path) !== undefined,
+    enabled: mount.type === 'kv' && !found.isPending && found.folder !== undefined,
   });
   const environments = inProject(project, data?.environments);
   const { folder, rest } = splitPath(environments, path);
-  const pathIn = (environment: Environment): string => `${environment.folder}/${rest}`;
+  const pathIn = (environment: Environment): string => joinPath(environment.folder, rest);
   const cells = useCells(mount, folder === '' ? [] : environments.map((each) => unknownAt(pathIn(each))));
   if (folder === '') return null;
   return (
@@ -33,8 +34,7 @@ export function EnvironmentTabs({ place: { mount, path } }: { readonly place: Pl
             params={{ _splat: mount.path + pathIn(environment) }}
             aria-current={environment.folder === folder ? 'page' : undefined}
           >
-            <StakeMark stake={environment.stake} />
-            {environment.name}
+            <EnvironmentName {...environment} />
             {cell && (cell.version > 0 || isLacking(cell)) && (
               <small>
                 {cell.version > 0 && `v${String(cell.version)}, `}

@@ -5,25 +5,24 @@ import { Link } from '@tanstack/react-router';
 import { readFailure } from '../../api/api-error.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { compareEnvironments } from '../../secrets/comparison.ts';
-import type { Comparison, Side } from '../../secrets/comparison.ts';
-import type { Environment } from '../../secrets/environments.ts';
+import type { Column, Comparison, Side } from '../../secrets/comparison.ts';
 import { promotionsOf } from '../../secrets/promotion.ts';
 import type { Promotion } from '../../secrets/promotion.ts';
 import { forgetSecret } from '../../secrets/store.ts';
-import type { Place } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 import { KeyTable, hasSource } from './key-table.tsx';
 import { PromoteDialog } from './promote-dialog.tsx';
 import './key-comparison.css';
 
 interface KeyComparisonProps {
-  /** Its path is the one within each environment. */
-  readonly place: Place;
-  readonly environments: readonly Environment[];
+  readonly label: string;
+  readonly columns: readonly Column[];
+  /** In the grid, its headings serve for the keys too. */
+  readonly hasHeadings?: boolean;
 }
 
 /** A secret's keys by environment. Mounting it reads the secret. */
-export function KeyComparison({ place, environments }: KeyComparisonProps): ReactElement {
+export function KeyComparison({ label, columns, hasHeadings = false }: KeyComparisonProps): ReactElement {
   const client = useQueryClient();
   const section = useRef<HTMLElement>(null);
   const [comparison, setComparison] = useState<Comparison>();
@@ -36,21 +35,21 @@ export function KeyComparison({ place, environments }: KeyComparisonProps): Reac
     error,
     isPending,
   } = useMutation({
-    mutationFn: (prompted: readonly string[]) => compareEnvironments(client, place, environments, prompted),
+    mutationFn: (prompted: readonly string[]) => compareEnvironments(client, columns, prompted),
     onSuccess: setComparison,
   });
   const begin = useEffectEvent(() => compare([]));
   useEffect(() => begin(), []);
-  const refresh = async (changed: Place): Promise<void> => {
+  const refresh = async (changed: readonly Column[]): Promise<void> => {
     setRequested(undefined);
     // The control that had the focus may be gone with the difference.
     compare([], { onSettled: () => section.current?.focus({ preventScroll: true }) });
-    await forgetSecret(client, changed);
-    await client.refetchQueries({ queryKey: ['listed', place.mount.path], type: 'active' });
+    for (const { place } of changed) await forgetSecret(client, place);
+    await client.refetchQueries({ queryKey: ['listed'], type: 'active' });
   };
   const promoted = ({ to }: Promotion): void => {
     setChosen(new Set());
-    void refresh(to.place);
+    void refresh([to]);
   };
   const offered = comparison?.keys.length ? promotionsOf(comparison, chosen) : [];
   return (
@@ -58,12 +57,13 @@ export function KeyComparison({ place, environments }: KeyComparisonProps): Reac
       ref={section}
       className="key-comparison"
       tabIndex={-1}
-      aria-label={`Keys of ${place.path}`}
+      aria-label={`Keys of ${label}`}
       aria-busy={isPending}
     >
       {!comparison && !error && <Wait />}
       {comparison && (
         <KeyTable
+          hasHeadings={hasHeadings}
           comparison={comparison}
           chosen={chosen}
           choose={offered.length > 0 ? setChosen : undefined}
@@ -83,15 +83,16 @@ export function KeyComparison({ place, environments }: KeyComparisonProps): Reac
       )}
       <div className="row">
         <p className="hint">{comparison && summaryOf(comparison)}</p>
-        <button type="button" className="button" onClick={() => void refresh(place)}>
+        <button type="button" className="button" onClick={() => void refresh(columns)}>
           Compare again
         </button>
         {comparison && offered.length > 0 && (
           <Selection comparison={comparison} chosen={chosen} choose={setChosen} preview={() => setPlans(offered)} />
         )}
       </div>
-      {plans[0] && (
+      {comparison && plans[0] && (
         <PromoteDialog
+          comparison={comparison}
           plans={plans}
           initial={plans[0]}
           promoted={promoted}

@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
-import { displayKey } from '@coffer/secret-files';
+import { describeReference, displayKey } from '@coffer/secret-files';
 import type { ComparedKey } from '@coffer/secret-files';
 import { Well } from '../../parts/well.tsx';
+import { referencesAt } from '../../secrets/comparison.ts';
 import type { Comparison, Side } from '../../secrets/comparison.ts';
 import { promotionsOf, writeOperation } from '../../secrets/promotion.ts';
 import type { Promotion } from '../../secrets/promotion.ts';
@@ -9,6 +10,7 @@ import { readValue } from '../secret/keys.tsx';
 
 interface KeyTableProps {
   readonly comparison: Comparison;
+  readonly hasHeadings: boolean;
   readonly chosen: ReadonlySet<string>;
   /** Undefined: the token can promote nothing. */
   readonly choose: ((keys: ReadonlySet<string>) => void) | undefined;
@@ -21,7 +23,7 @@ const STATUS = { missing: 'Missing', different: 'Different', equal: 'Equal', unk
 export const hasSource = ({ states }: ComparedKey): boolean => states.includes(0);
 
 /** Keys down, environments across, in the columns of the grid. */
-export function KeyTable({ comparison, chosen, choose, preview }: KeyTableProps): ReactElement | null {
+export function KeyTable({ comparison, hasHeadings, chosen, choose, preview }: KeyTableProps): ReactElement | null {
   const { sides, keys } = comparison;
   if (keys.length === 0) return null;
   const toggle = (key: string): void => {
@@ -29,9 +31,15 @@ export function KeyTable({ comparison, chosen, choose, preview }: KeyTableProps)
     if (!next.delete(key)) next.add(key);
     choose?.(next);
   };
+  const warningsOf = (key: string): readonly string[] =>
+    sides.flatMap((side) =>
+      referencesAt(comparison, side, side, [key]).flatMap((each) =>
+        each.problem ? describeReference(each, side.environment.name) : [],
+      ),
+    );
   return (
     <table className="key-table">
-      <thead className="hide">
+      <thead className={hasHeadings ? undefined : 'hide'}>
         <tr>
           <th>Key</th>
           <th>Status</th>
@@ -57,10 +65,17 @@ export function KeyTable({ comparison, chosen, choose, preview }: KeyTableProps)
                 <code>{displayKey(row.key)}</code>
               </label>
             </th>
-            <td data-status={row.status}>{STATUS[row.status]}</td>
+            <td data-status={row.status}>
+              {row.status === 'equal' && warningsOf(row.key).length > 0 ? 'Same text' : STATUS[row.status]}
+            </td>
             {sides.map((side) => (
               <td key={side.environment.folder} data-environment={side.environment.name}>
                 <KeyCell comparison={comparison} row={row} side={side} preview={preview} />
+              </td>
+            ))}
+            {warningsOf(row.key).map((text) => (
+              <td key={text} className="reference-warning">
+                {text}
               </td>
             ))}
           </tr>

@@ -1,16 +1,18 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { displayKey } from '@coffer/secret-files';
+import { describeReference, displayKey } from '@coffer/secret-files';
 import { AwaitingApproval } from '../../api/api-error.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
-import type { Side } from '../../secrets/comparison.ts';
+import { referencesAt } from '../../secrets/comparison.ts';
+import type { Comparison, Side } from '../../secrets/comparison.ts';
 import { promote, promotedValues, writeOperation, writtenKeys } from '../../secrets/promotion.ts';
 import type { Effect, Promotion } from '../../secrets/promotion.ts';
 import { count } from '../../words/time.ts';
 
 interface PromoteDialogProps {
+  readonly comparison: Comparison;
   /** One for each source and target that can be chosen. */
   readonly plans: readonly Promotion[];
   readonly initial: Promotion;
@@ -30,7 +32,8 @@ const EFFECTS: Readonly<Record<Effect, string>> = {
 };
 
 /** Previews a promotion, and writes it. */
-export function PromoteDialog({ plans, initial, promoted, requested, close }: PromoteDialogProps): ReactElement {
+export function PromoteDialog(props: PromoteDialogProps): ReactElement {
+  const { comparison, plans, initial, promoted, requested, close } = props;
   const [plan, setPlan] = useState(initial);
   const { from, to, keys } = plan;
   const { length } = writtenKeys(plan);
@@ -89,6 +92,11 @@ export function PromoteDialog({ plans, initial, promoted, requested, close }: Pr
             ))}
           </tbody>
         </table>
+        {referencesAt(comparison, from, to, writtenKeys(plan)).map((each) => (
+          <p key={each.key + each.text} className={each.problem && 'reference-warning'}>
+            {describeReference(each, to.environment.name)}
+          </p>
+        ))}
         <p>{length === 0 ? 'There is nothing to write.' : consequenceOf(to)}</p>
         {length > 0 && condition && <p>This write needs {condition}.</p>}
       </div>

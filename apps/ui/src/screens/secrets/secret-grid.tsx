@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'react';
 import type { CSSProperties, KeyboardEvent, ReactElement } from 'react';
 import { defaultRangeExtractor, useWindowVirtualizer } from '@tanstack/react-virtual';
-import { StakeMark } from '../../parts/icon.tsx';
 import type { GridRow } from '../../secrets/grid.ts';
+import { EnvironmentName } from './environment-name.tsx';
 import { SecretRow } from './secret-row.tsx';
 import type { GridColumns } from './secret-row.tsx';
 
@@ -13,14 +13,16 @@ const AHEAD = 10;
 interface SecretGridProps {
   readonly columns: GridColumns;
   readonly rows: readonly GridRow[];
+  /** Whether the environments' own secrets are compared at once, which reads them. */
+  readonly startsOpen: boolean;
   /** Reads on where the last rows come into sight. */
   readonly more: (() => void) | undefined;
 }
 
 /** Secrets down, environments across. Only the rows that are seen are in the page; arrows go from cell to cell. */
-export function SecretGrid({ columns, rows, more }: SecretGridProps): ReactElement {
+export function SecretGrid({ columns, rows, startsOpen, more }: SecretGridProps): ReactElement {
   const body = useRef<HTMLDivElement>(null);
-  const [openPath, setOpenPath] = useState<string>();
+  const [openPath, setOpenPath] = useState(startsOpen ? '' : undefined);
   const open = rows.findIndex(({ path }) => path === openPath);
   // Mounting an open row reads its values. So it stays mounted out of sight, and closes if it is filtered out.
   if (openPath !== undefined && open < 0) setOpenPath(undefined);
@@ -97,10 +99,9 @@ const GridHead = ({ places, environments }: GridColumns): ReactElement => (
     <div role="row" aria-rowindex={1}>
       <span role="columnheader">Secret</span>
       {environments.length > 0 && <span role="columnheader">Keys</span>}
-      {places.map(({ folder, name, stake }) => (
-        <span key={folder} role="columnheader" title={folder}>
-          {folder !== '' && <StakeMark stake={stake} />}
-          {name}
+      {places.map((place) => (
+        <span key={place.folder} role="columnheader" title={place.folder}>
+          <EnvironmentName {...place} />
         </span>
       ))}
     </div>

@@ -33,6 +33,11 @@ interface SecretRowProps {
 /** One secret across the environments, and below it its keys, once the user compares them. */
 export function SecretRow({ columns, row, rowIndex, isOpen, toggle }: SecretRowProps): ReactElement {
   const { store, environments, places, query, add } = columns;
+  const title = row.path || row.name;
+  const compared = environments.map((environment) => ({
+    environment,
+    place: { mount: store, path: pathIn(environment.folder, row) },
+  }));
   const listed = cellsOf(row, environments);
   const loaded = useCells(store, listed);
   const cells = listed.map((cell) => loaded.get(cell.path) ?? cell);
@@ -51,7 +56,7 @@ export function SecretRow({ columns, row, rowIndex, isOpen, toggle }: SecretRowP
               <button
                 type="button"
                 className="link"
-                aria-label={`Compare keys of ${row.path}`}
+                aria-label={`Compare keys of ${title}`}
                 aria-expanded={isOpen}
                 title="Reads the secret in each environment. Values stay hidden."
                 onClick={toggle}
@@ -64,7 +69,7 @@ export function SecretRow({ columns, row, rowIndex, isOpen, toggle }: SecretRowP
         )}
         {places.map(({ folder, name }) => {
           const cell = cells.find(({ path }) => path === pathIn(folder, row));
-          const label = folder === '' ? row.path : `${row.path}, ${name}`;
+          const label = folder === '' ? row.path : `${title}, ${name}`;
           return (
             <span key={folder} role="gridcell">
               {cell && (
@@ -84,7 +89,7 @@ export function SecretRow({ columns, row, rowIndex, isOpen, toggle }: SecretRowP
         <div role="row" aria-rowindex={rowIndex + 1} aria-label="Keys" className="expansion">
           <div role="gridcell" aria-colspan={places.length + 2}>
             <Suspense>
-              <KeyComparison place={{ mount: store, path: row.path }} environments={environments} />
+              <KeyComparison label={title} columns={compared} />
             </Suspense>
           </div>
         </div>

@@ -1,7 +1,7 @@
-import { useDeferredValue, useState } from 'react';
+import { Suspense, lazy, useDeferredValue, useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { Navigate, useLocation, useNavigate } from '@tanstack/react-router';
+import { Link, Navigate, useLocation, useNavigate } from '@tanstack/react-router';
 import { readFailure } from '../../api/api-error.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { mountOf, useMounts } from '../../api/mounts.ts';
@@ -31,7 +31,9 @@ import { SecretGrid } from './secret-grid.tsx';
 import { SecretsActions } from './secrets-actions.tsx';
 import './secrets.css';
 
-const ELSEWHERE: Environment = { folder: '', name: 'Version', stake: 'empty' };
+const ELSEWHERE: Environment = { folder: '', name: 'Version', stake: 'empty', rank: 0 };
+
+const ChosenSecrets = lazy(async () => ({ default: (await import('./chosen-secrets.tsx')).ChosenSecrets }));
 
 /** The stores that the session may see, and the secrets of one of them. */
 export function Secrets(): ReactElement {
@@ -39,6 +41,7 @@ export function Secrets(): ReactElement {
   const stores = mounts.filter(({ type }) => type === 'kv');
   const navigate = useNavigate();
   const linked = useLocation({ select: ({ searchStr }) => new URLSearchParams(searchStr).get('folder') ?? '' });
+  const compared = useLocation({ select: ({ searchStr }) => new URLSearchParams(searchStr).get('compare') });
   const linkedStore = mountOf(stores, linked);
   const open = useOpenStore(stores);
   const store = linkedStore ?? open.store;
@@ -50,6 +53,12 @@ export function Secrets(): ReactElement {
   if (linked.startsWith('cubbyhole/')) return <Navigate to="/tools" search={{ tool: 'cubbyhole' }} replace />;
   if (isPending || (!store && open.isPending)) return <Wait />;
   if (!store) return <NoStore />;
+  if (compared !== null)
+    return (
+      <Suspense>
+        <ChosenSecrets stores={stores} folder={compared} />
+      </Suspense>
+    );
   return <Store key={store.path + folder} store={store} folder={folder} stores={stores} choose={choose} />;
 }
 
@@ -95,6 +104,9 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
         copies={copiesOf({ path: listPath(store, folder), does: 'list' })}
         action={
           <div className="row">
+            <Link className="button" to="/secrets" search={{ compare: store.path + folder }}>
+              Compare secrets
+            </Link>
             <SettingsLink mount={store.path} />
             {mayAdd && <SecretsActions store={store} folder={folder} add={add} />}
           </div>
@@ -124,6 +136,7 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
         <SecretGrid
           columns={{ store, environments, places, query, add }}
           rows={shown}
+          startsOpen={folder !== '' && environments.length > 1}
           more={filter === 'All' ? more : undefined}
         />
       )}
