@@ -2,7 +2,7 @@ import type { Listed } from './grid.ts';
 import { rowsPage } from './rows-page.ts';
 import type { ListFolder } from './rows-page.ts';
 
-const ENVIRONMENTS = ['prod', 'dev'].map((folder) => ({ folder, name: folder, stake: 'full' }) as const);
+const ENVIRONMENTS = ['prod', 'dev'].map((folder) => ({ folder, name: folder, stake: 'full', rank: 0 }) as const);
 
 /** A server with these secrets. */
 const serverWith =

@@ -1,9 +1,11 @@
 import { ApiError, findMount } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
+import { ProjectError, environmentPath, groupPath, isName, projectOf, settingsName } from '@coffer/projects';
 import { checkReferences, isValidPath, isWithin, referencesIn } from '@coffer/secret-files';
 import type { CheckedReference, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
+import { NEVER_HELD } from '../../../held-requests.ts';
 import { isKvMount } from '../kv-mount.ts';
 import { readOutline } from './inspect-secret.ts';
 import type { Environment } from './read-environment.ts';
@@ -18,6 +20,21 @@ async function keysAt(context: CommandContext, path: string): Promise<Keys> {
     return isKvMount(mount) ? (await readOutline(context, { ...mount, path }))?.keys : undefined;
   } catch (error) {
     if (error instanceof ApiError || error instanceof CommandError) return undefined;
+    throw error;
+  }
+}
+
+/** The environments of the project on the server. If none can be read, their names are guessed. */
+async function projectPaths({ probe }: CommandContext, { roots: [root] }: Environment): Promise<readonly string[]> {
+  const name = root?.path.slice(root.mount.length).split('/')[0] ?? '';
+  if (!isName(name)) return [];
+  try {
+    const group = await probe.send({ method: 'GET', path: groupPath(settingsName(name)), headers: NEVER_HELD });
+    const project = projectOf(name, group?.data as Parameters<typeof projectOf>[1]);
+    if (!project || project.mount !== root?.mount) return [];
+    return project.environments.map((each) => environmentPath(project, each.name));
+  } catch (error) {
+    if (error instanceof ApiError || error instanceof ProjectError) return [];
     throw error;
   }
 }
@@ -43,11 +60,18 @@ export function referenceChecker(
     const places = path === undefined ? own : known.filter((each) => each.path === path);
     return places.some(({ keys }) => keys?.includes(key)) || (places.every(({ keys }) => keys) ? false : undefined);
   };
+  let ofProject: readonly string[] | undefined;
   return async (holder, values) => {
     const references = referencesIn(values);
     for (const { path } of references)
       if (path !== undefined && isValidPath(path) && !known.some((each) => each.path === path))
         known.push({ path, keys: await keysAt(context, path) });
-    return checkReferences(references, { path: holder, own: to.roots.map(({ path }) => path), others, has });
+    if (references.some(({ path }) => path)) ofProject ??= await projectPaths(context, to);
+    return checkReferences(references, {
+      path: holder,
+      own: to.roots.map(({ path }) => path),
+      others: others.concat(ofProject ?? []),
+      has,
+    });
   };
 }
