@@ -503,6 +503,7 @@ tasks:
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 9 }
   clients/projects: { tier: rotating, seconds: 25 }
+  clients/project-connect: { tier: rotating, seconds: 25, needs: [curl] }
   clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
   clients/run-manual: { tier: rotating, seconds: 8 }

@@ -59,6 +59,14 @@ const ON_MEMBERS = {
     DRY_RUN,
   ],
 } as const;
+const text = (name: string, value: string, help: string): FlagSpec => ({ name, kind: 'text', value, help });
+const CONNECTION_FLAGS = [
+  text('env', 'string', 'The environment that is read.'),
+  text('github', 'owner/repository', 'The repository whose GitHub Actions jobs read it.'),
+  text('kubernetes', 'namespace/account', 'The service account whose pods read it.'),
+  text('auth-path', 'string', 'The auth mount, if several fit or the default path is taken.'),
+  DRY_RUN,
+];
 
 export const projectCommands: readonly Command[] = [
   init,
@@ -96,6 +104,33 @@ export const projectCommands: readonly Command[] = [
     synopsis: 'Remove members from a project',
     help: 'Removes all their roles, or only -role, and says what access remains.\n\n    $ vault project remove shop userpass/ann',
     run: running('removing members', async () => (await import('../project/manage-members.ts')).remove),
+  },
+  {
+    ...ON_PROJECT,
+    name: 'project connect',
+    synopsis: 'Let CI jobs or pods read an environment',
+    help: 'Writes an auth role, and prints the workflow step or pod annotations to paste.\n\n    $ vault project connect -env=prod -github=acme/shop shop\n    $ vault project connect -env=prod -kubernetes=shop/app shop',
+    flags: [
+      ...CONNECTION_FLAGS,
+      text('branch', 'string', 'Admit only this branch. Default for a protected environment: main.'),
+      text('github-environment', 'string', 'Admit only jobs of this GitHub environment.'),
+      text('github-issuer', 'url', 'The OIDC issuer of GitHub Enterprise.'),
+      text('github-ca-cert', 'file', 'CA certificate of that issuer.'),
+      text('kubernetes-host', 'url', "The API server. Default: the existing mount's, or the in-cluster address."),
+      text('kubernetes-ca-cert', 'file', 'CA certificate of the API server.'),
+      text('kubernetes-reviewer-token', 'file', 'A token that may create TokenReviews.'),
+      text('public-address', 'url', 'The address at which jobs or pods reach the server.'),
+      { name: 'force', kind: 'bool', help: 'Overwrite manual edits of the role.' },
+    ],
+    run: running('connecting', async () => (await import('../project/manage-connections.ts')).connect),
+  },
+  {
+    ...ON_PROJECT,
+    name: 'project disconnect',
+    synopsis: 'Remove a connection of CI jobs or pods',
+    help: 'Deletes its auth role.\n\n    $ vault project disconnect -env=prod -github=acme/shop shop',
+    flags: CONNECTION_FLAGS,
+    run: running('disconnecting', async () => (await import('../project/manage-connections.ts')).disconnect),
   },
   {
     name: 'project list',

@@ -12,6 +12,7 @@ import type { CredentialsGrant, Project, SendRequest } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { confirm } from '../commands/operator/import-confirm.ts';
 import { titledTable } from '../output/table.ts';
+import { connectionJson, connectionTable } from './manage-connections.ts';
 import { printWarnings, runPlan, stepJson } from './project-requests.ts';
 
 const projectJson = (project: Project): object => ({
@@ -71,8 +72,16 @@ export async function list(context: CommandContext, send: SendRequest): Promise<
 
 export async function show(context: CommandContext, send: SendRequest, name: string): Promise<void> {
   const { print } = context;
-  const { project, members, ...report } = await showProject(send, name);
-  if (print.value({ ...projectJson(project), members: members ?? null, ...report })) return;
+  const { project, members, connections, ...report } = await showProject(send, name);
+  if (
+    print.value({
+      ...projectJson(project),
+      members: members ?? null,
+      connections: connections.map(connectionJson),
+      ...report,
+    })
+  )
+    return;
   const environments = project.environments.map((each) => [
     each.name,
     environmentPath(project, each.name),
@@ -82,6 +91,7 @@ export async function show(context: CommandContext, send: SendRequest, name: str
   print.line(titledTable(['Environment', 'Path', 'Protected', 'Credentials'], environments));
   const rows = members?.map((member) => [visibleLine(member.name), member.role]);
   if (rows) print.line(`\n${rows.length > 0 ? titledTable(['Member', 'Role'], rows) : 'No members.'}`);
+  if (connections.length > 0) print.line(`\n${connectionTable(connections)}`);
   if (report.unknown.length > 0) print.line(`\nUnknown to this token or server: ${report.unknown.join('; ')}.`);
   printWarnings(context, report.warnings);
 }

@@ -1,4 +1,5 @@
 import { checksum } from './checksum.ts';
+import { connectionsOf, unboundConnections } from './connect/stored-connections.ts';
 import { holdersOf } from './dependents.ts';
 import { checkEnvironment, checkName, groupPath, invalid, settingsName } from './names.ts';
 import { groupIdPath, nameTaken, planObjects, policyNames, writeStep } from './objects.ts';
@@ -121,6 +122,7 @@ export async function planProject(send: SendRequest, options: ProjectOptions): P
   const isChanged = Object.entries(metadata).some(([key, value]) => before[key] !== value);
   const plan = mergePlans([
     found.data && !stored ? nameTaken(`group ${name}`) : {},
+    { conflicts: unboundConnections(project, connectionsOf(project, found.data)) },
     mount,
     // The settings reserve the other names, so that the next run recognizes what an interrupted one wrote.
     { steps: isChanged ? [writeStep(`group ${name}`, path, found, { metadata })] : [] },

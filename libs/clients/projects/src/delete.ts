@@ -1,3 +1,4 @@
+import { findRoles, listConnections, rolePaths } from './connect/stored-connections.ts';
 import { dependentsOf, holdersOf } from './dependents.ts';
 import { groupPath, policyPath, roleName, rolesOf, settingsName } from './names.ts';
 import { groupIdPath, planObjects, policyNames } from './objects.ts';
@@ -17,7 +18,8 @@ export const deleteStep = (object: string, path: string): Step => ({
 export async function planDeletion(send: SendRequest, project: Project): Promise<Plan> {
   const { name } = project;
   const policies = policyNames(project);
-  const steps: Step[] = [];
+  const roles = await findRoles(send, await listConnections(send, project));
+  const steps = rolePaths(roles).map((path) => deleteStep(path, path));
   // The workloads' restrictions outlast all grants, and the owners' policy goes before the groups that it could recreate.
   for (const policy of policies.toReversed())
     if ((await read(send, policyPath(policy))).data) steps.push(deleteStep(`policy ${policy}`, policyPath(policy)));

@@ -1,4 +1,7 @@
 export * from './project.ts';
+export type { Connection } from './connect/connection.ts';
+export * from './connect/plan-connection.ts';
+export { listConnections } from './connect/stored-connections.ts';
 export { DEFAULT_ENVIRONMENTS, DEFAULT_MOUNT, planProject } from './create.ts';
 export type { CredentialsGrant, ProjectOptions, ProjectPlan } from './create.ts';
 export { planDeletion } from './delete.ts';

@@ -1,4 +1,6 @@
 import { planProject } from './create.ts';
+import type { Connection } from './connect/connection.ts';
+import { findRoles, listConnections, roleWarnings } from './connect/stored-connections.ts';
 import { approverHint } from './members.ts';
 import { mergePlans } from './plan.ts';
 import { WRITES } from './policies.ts';
@@ -14,6 +16,7 @@ export interface ProjectReport {
   readonly project: Project;
   /** Undefined if the caller may not read them. */
   readonly members: readonly Member[] | undefined;
+  readonly connections: readonly Connection[];
   /** Manual edits, unfinished changes, missing approvers, and clients that need no approval. */
   readonly warnings: readonly string[];
   /** What the token or the server could not check. */
@@ -77,5 +80,9 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
       warnings.push(`${path} can be changed without approval by: ${writers.slice(0, NAMES_MAX).join(', ')}${more}.`);
     }
   }
-  return { project, members, warnings, unknown };
+  const connections = await listConnections(send, project);
+  const roles = await findRoles(optional, connections).catch(unknownIfDenied);
+  if (roles) warnings.push(...roles.flatMap((role) => roleWarnings(project, role)));
+  else unknown.push('whether the auth roles match the connections');
+  return { project, members, connections, warnings, unknown };
 }

@@ -1,0 +1,81 @@
+import { writeStep } from '../objects.ts';
+import type { Plan } from '../plan.ts';
+import { ProjectError, read } from '../request.ts';
+import type { SendRequest } from '../request.ts';
+import type { Connection } from './connection.ts';
+
+export interface MountOptions extends Pick<Connection, 'type' | 'server'> {
+  readonly authPath?: string | undefined;
+  /** PEM, to verify `server`. */
+  readonly caCert?: string | undefined;
+  readonly reviewerToken?: string | undefined;
+}
+
+const GITHUB_ISSUER = 'https://token.actions.githubusercontent.com';
+const IN_CLUSTER = 'https://kubernetes.default.svc';
+/** It marks a mount that an interrupted run may have left without a configuration. */
+const DESCRIPTION = 'Enabled by "coffer project connect"';
+
+type Mounts = Record<string, { readonly type: string; readonly description: string }>;
+
+export async function authMounts(
+  send: SendRequest,
+  type: Connection['type'],
+): Promise<{ all: Mounts; paths: string[] }> {
+  const all = (await read<Mounts>(send, 'sys/auth')).data ?? {};
+  const types = type === 'github' ? ['jwt', 'oidc'] : [type];
+  return {
+    all,
+    paths: Object.entries(all).flatMap(([path, each]) => (types.includes(each.type) ? path.slice(0, -1) : [])),
+  };
+}
+
+/** Finds the mount that trusts the server, or plans one. It never changes a configuration. @throws ProjectError */
+export async function planAuthMount(
+  send: SendRequest,
+  options: MountOptions,
+): Promise<Partial<Plan> & { authPath: string; isMounted?: boolean }> {
+  const { type, caCert, reviewerToken } = options;
+  const isGithub = type === 'github';
+  const server = options.server ?? (isGithub ? GITHUB_ISSUER : undefined);
+  const { all, paths } = await authMounts(send, type);
+  const trusted = new Map<string, string | undefined>();
+  for (const path of paths.filter((each) => each === (options.authPath ?? each))) {
+    const { data } = await read<Record<string, string>>(send, `auth/${path}/config`);
+    if (data)
+      trusted.set(path, (data.bound_issuer || data.oidc_discovery_url || data.kubernetes_host)?.replace(/\/$/, ''));
+  }
+  const fitting = [...trusted.keys()].filter((path) => server === undefined || trusted.get(path) === server);
+  if (fitting.length > 1) throw new ProjectError('invalid', `auth-path: choose one of ${fitting.join(', ')}`);
+  const [authPath = options.authPath ?? (isGithub ? 'github-actions' : type)] = fitting;
+  const config = `auth/${authPath}/config`;
+  if (fitting.length > 0)
+    return {
+      authPath,
+      isMounted: true,
+      warnings: (caCert ?? reviewerToken) ? [`${config} exists, so the given CA or token is not used.`] : [],
+    };
+  const existing = all[`${authPath}/`];
+  if (existing && (existing.description !== DESCRIPTION || trusted.has(authPath) || !paths.includes(authPath)))
+    return {
+      authPath,
+      conflicts: [`auth/${authPath} is not configured for ${server ?? type}: choose another -auth-path.`],
+    };
+  const mount = { type: isGithub ? 'jwt' : type, description: DESCRIPTION };
+  // The server still tries to fetch the keys, and warns if it cannot.
+  const body = isGithub
+    ? { oidc_discovery_url: server, bound_issuer: server, oidc_discovery_ca_pem: caCert, skip_jwks_validation: true }
+    : { kubernetes_host: server ?? IN_CLUSTER, kubernetes_ca_cert: caCert, token_reviewer_jwt: reviewerToken };
+  const enable = existing
+    ? []
+    : [writeStep(`auth method ${authPath}/`, `sys/auth/${authPath}`, { status: 404 }, mount)];
+  const warnings = server
+    ? []
+    : [`Without -kubernetes-host, Coffer must run in the cluster. To change that, write ${config}.`];
+  return {
+    authPath,
+    isMounted: existing !== undefined,
+    warnings,
+    steps: [...enable, writeStep(config, config, { status: 404 }, body)],
+  };
+}

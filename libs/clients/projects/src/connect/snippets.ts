@@ -1,0 +1,76 @@
+import { environmentPath } from '../project.ts';
+import type { Project } from '../project.ts';
+import { optionalRequest } from '../request.ts';
+import type { SendRequest } from '../request.ts';
+import type { Connection } from './connection.ts';
+
+/** A JSON string is also a YAML string. Without a value, there is no line. */
+const line = (key: string, value: string | undefined): string => (value ? `\n${key}: ${JSON.stringify(value)}` : '');
+
+export function workflowJob(project: Project, connection: Connection, address: string, namespace?: string): string {
+  const { authPath, role, audience, environment, githubEnvironment } = connection;
+  return `# Add to a job whose runner has coffer, curl and jq. Replace ./deploy.sh.${line('environment', githubEnvironment)}
+permissions:
+  contents: read
+  id-token: write
+steps:
+  - uses: actions/checkout@v5
+  - env:${line('      VAULT_ADDR', address)}${line('      VAULT_NAMESPACE', namespace)}
+    shell: bash
+    run: |
+      JWT=$(curl -sSf -H "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \\
+        "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=${encodeURIComponent(audience)}" | jq -r .value)
+      VAULT_TOKEN=$(printf %s "$JWT" | coffer login -method=jwt -path=${authPath} -token-only role=${role} jwt=-)
+      export VAULT_TOKEN
+      trap 'coffer token revoke -self' EXIT
+      coffer run -path=${environmentPath(project, environment)} -- ./deploy.sh`;
+}
+
+/** The API path of the secret, or else those of the secrets below it, as `run` reads them. */
+export async function secretsAt(send: SendRequest, mount: string, path: string): Promise<string[]> {
+  const exists = async (key: string): Promise<string[]> =>
+    (await optionalRequest(send, { method: 'GET', path: `${mount}subkeys/${key}` }))?.data
+      ? [`${mount}data/${key}`]
+      : [];
+  const below = async (folder: string): Promise<string[]> => {
+    const listed = await optionalRequest<{ keys: string[] }>(send, {
+      method: 'LIST',
+      path: `${mount}metadata/${folder}`,
+    });
+    const found: string[] = [];
+    for (const key of listed?.data?.keys ?? [])
+      found.push(...(await (key.endsWith('/') ? below : exists)(folder + key)));
+    return found;
+  };
+  const own = await exists(path);
+  return own.length > 0 ? own : below(`${path}/`);
+}
+
+export function podTemplate(
+  connection: Connection,
+  secrets: readonly string[],
+  address?: string,
+  namespace?: string,
+): string {
+  const [podNamespace = '', account] = connection.name.split('/');
+  const prefix = '    vault.hashicorp.com/';
+  const reads = secrets.map(
+    (path) =>
+      `{{- with secret ${JSON.stringify(path)} }}{{ range $k, $v := .Data.data }}{{ $all = sprig_set $all $k $v }}{{ end }}{{ end }}`,
+  );
+  return `# Add to a pod template in the namespace ${podNamespace}. The pod gets /vault/secrets/env.json.
+metadata:
+  annotations:
+${prefix}agent-inject: "true"${line(`${prefix}service`, address)}${line(`${prefix}namespace`, namespace)}
+${prefix}auth-path: auth/${connection.authPath}
+${prefix}role: ${connection.role}
+${prefix}agent-service-account-token-volume-name: coffer-token
+${prefix}agent-inject-template-env.json: |
+      ${['{{- $all := sprig_dict }}', ...reads, '{{- toJSON $all }}'].join('\n      ')}
+spec:${line('  serviceAccountName', account)}
+  volumes:
+    - name: coffer-token
+      projected:
+        sources:
+          - serviceAccountToken: { path: token, audience: ${JSON.stringify(connection.audience)} }`;
+}
