@@ -1,9 +1,9 @@
 /** Every combination of a project's roles tries every route to change a protected environment alone. */
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
-import { addMembers, showProject } from '../../libs/clients/projects/dist/index.js';
+import { showProject } from '../../libs/clients/projects/dist/index.js';
 import { Cluster, call, must } from '../harness/cluster.mjs';
-import { createProject, newUser, senderOf } from '../harness/projects.mjs';
+import { createProject, senderOf } from '../harness/projects.mjs';
 
 const ROLES = ['viewer', 'developer', 'approver', 'owner', 'reader.dev', 'reader.prod'];
 const COMBINATIONS = Array.from({ length: 2 ** ROLES.length }, (_, bits) => ROLES.filter((_, at) => bits & (1 << at)));
@@ -12,7 +12,7 @@ const WRITES = ['create', 'update', 'patch', 'delete'];
 const data = { KEY: 'changed' };
 const IMPORT = { replace: true, current_version: 1, versions: { 1: { created_time: '2026-01-01T00:00:00Z', data } } };
 
-let cluster, admin, root, snapshot, project;
+let cluster, admin, root, snapshot;
 const users = new Map();
 const serverWarnings = [];
 const isWriter = (roles) => roles.includes('developer') || roles.includes('owner');
@@ -53,12 +53,25 @@ const state = async () => (await must(admin, 'GET', 'secret/detailed-metadata/sh
 const approve = (user, { accessor }) => user.send(post('sys/control-group/authorize', { accessor }));
 const collect = ({ token }) => call(admin.url, 'POST', 'sys/wrapping/unwrap', { token });
 
+/** AppRole gives each combination an entity without the cost of hashing a password. */
+async function logIn(name, policies) {
+  const login = { role_id: `id-${name}` };
+  const bounds = { bind_secret_id: false, secret_id_bound_cidrs: '127.0.0.0/8' };
+  await must(admin, 'POST', `auth/approle/role/${name}`, { ...login, ...bounds, token_policies: policies });
+  const { auth } = await must(admin, 'POST', 'auth/approle/login', login);
+  const caller = { url: admin.url, token: auth.client_token };
+  return { ...caller, id: auth.entity_id, send: senderOf(caller) };
+}
+
+const appoint = (caller, role, members) =>
+  must(caller, 'POST', `identity/group/name/project.shop.${role}`, { member_entity_ids: members.map(({ id }) => id) });
+
 before(async () => {
   cluster = await Cluster.start({ nodes: 1 });
   admin = { url: cluster.nodes[0].url, token: cluster.token };
   root = senderOf(admin, serverWarnings);
-  await must(admin, 'POST', 'sys/auth/userpass', { type: 'userpass' });
-  ({ project } = await createProject(root, { name: 'shop', environments: ['dev', 'prod'], protect: ['prod'] }));
+  await must(admin, 'POST', 'sys/auth/approle', { type: 'approle' });
+  await createProject(root, { name: 'shop', environments: ['dev', 'prod'], protect: ['prod'] });
   for (const path of [...PROTECTED, 'shop/dev', 'shop/dev/source', 'shop/prod-eu', 'shop-eu/dev'])
     await must(admin, 'POST', `secret/data/${path}`, { data: { KEY: 'first' } });
   const saved = await fetch(`${admin.url}/v1/sys/storage/raft/snapshot`, { headers: { 'X-Vault-Token': admin.token } });
@@ -69,10 +82,10 @@ before(async () => {
   );
   await must(admin, 'POST', 'sys/policies/acl/transfer', { policy: rules.join('\n') });
   for (const [at, roles] of COMBINATIONS.entries())
-    users.set(roles.join(), { roles, name: `userpass/u${at}`, ...(await newUser(admin, `u${at}`, ['transfer'])) });
+    users.set(roles.join(), { roles, name: `approle/u${at}`, ...(await logIn(`u${at}`, ['transfer'])) });
   for (const role of ROLES) {
-    const names = [...users.values()].filter(({ roles }) => roles.includes(role)).map(({ name }) => name);
-    await addMembers(root, project, { role, names });
+    const members = [...users.values()].filter(({ roles }) => roles.includes(role));
+    await appoint(admin, role, members);
   }
 });
 after(() => cluster?.stop());
@@ -132,7 +145,7 @@ it('agrees with the access review', async () => {
   for (const path of PROTECTED) {
     const { rows } = (await must(admin, 'GET', `sys/access/who?path=secret/${path}`)).data;
     const writers = new Set();
-    for (const { name, capabilities, conditions } of rows.filter((row) => row.name.startsWith('userpass/')))
+    for (const { name, capabilities, conditions } of rows.filter((row) => row.name.startsWith('approle/')))
       for (const write of capabilities.filter((each) => WRITES.includes(each))) {
         assert.ok(
           conditions.some((each) => each.type === 'approval' && each.capabilities.includes(write)),
@@ -148,8 +161,8 @@ it('agrees with the access review', async () => {
 
 it('does not count a job that an owner appoints as approver', async () => {
   const owner = users.get('owner');
-  const job = await newUser(admin, 'job', ['project.shop.reader.dev', 'project.shop.workload']);
-  await addMembers(owner.send, project, { role: 'approver', names: ['userpass/job'] });
+  const job = await logIn('job', ['project.shop.reader.dev', 'project.shop.workload']);
+  await appoint(owner, 'approver', [job, users.get('approver')]);
   const { held } = await owner.send(writes('shop/prod')[0]);
   assert.equal((await approve(job, held)).status, 403);
 });

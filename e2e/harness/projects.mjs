@@ -26,13 +26,10 @@ export async function createProject(send, options) {
   return plan;
 }
 
-/** A bcrypt hash of "example" with a low cost, which keeps many logins fast. */
-const PASSWORD_HASH = '$2a$05$abcdefghijklmnopqrstuuaoH1ZVCCUEbGJ2BeqagpRkjZ3JngHRW';
-
 /** Creates a userpass user and logs in. */
 export async function newUser(admin, name, policies = []) {
   const mount = `${admin.namespace ?? ''}auth/userpass`;
-  await must(admin, 'POST', `${mount}/users/${name}`, { password_hash: PASSWORD_HASH, token_policies: policies });
+  await must(admin, 'POST', `${mount}/users/${name}`, { password: 'example', token_policies: policies });
   const { auth } = await must({ url: admin.url }, 'POST', `${mount}/login/${name}`, { password: 'example' });
   return { token: auth.client_token, id: auth.entity_id, send: senderOf({ ...admin, token: auth.client_token }) };
 }

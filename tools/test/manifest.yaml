@@ -397,7 +397,7 @@ tasks:
 
   in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/access/review: { tier: core, seconds: 35, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
-  in-process/access/project-roles: { tier: core, seconds: 20 }
+  in-process/access/project-roles: { tier: core, seconds: 23 }
   in-process/access/projects: { tier: rotating, seconds: 20 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }

@@ -20,7 +20,7 @@ export async function planDeletion(send: SendRequest, project: Project): Promise
   const policies = policyNames(project);
   const roles = await findRoles(send, await listConnections(send, project));
   const steps = rolePaths(roles).map((path) => deleteStep(path, path));
-  // The workloads' restrictions outlast all grants, and the owners' policy goes before the groups that it could recreate.
+  // The workloads' policy only restricts, so it goes last. Groups follow, as owners could otherwise recreate them.
   for (const policy of policies.toReversed())
     if ((await read(send, policyPath(policy))).data) steps.push(deleteStep(`policy ${policy}`, policyPath(policy)));
   // The settings go last, so that the next run finds what an interrupted one left.
