@@ -55,11 +55,12 @@ export async function planAuthMount(
       isMounted: true,
       warnings: (caCert ?? reviewerToken) ? [`${config} exists, so the given CA or token is not used.`] : [],
     };
+  const advice = `check -${isGithub ? 'github-issuer' : 'kubernetes-host'}, or choose another -auth-path`;
   const existing = all[`${authPath}/`];
   if (existing && (existing.description !== DESCRIPTION || trusted.has(authPath) || !paths.includes(authPath)))
     return {
       authPath,
-      conflicts: [`auth/${authPath} is not configured for ${server ?? type}: choose another -auth-path.`],
+      conflicts: [`auth/${authPath} is not configured for ${server ?? type}: ${advice}.`],
     };
   const mount = { type: isGithub ? 'jwt' : type, description: DESCRIPTION };
   // The server still tries to fetch the keys, and warns if it cannot.

@@ -30,7 +30,7 @@ export function checkUrl(field: string, url: string | undefined): void {
 }
 
 /** Accepts only names that roles and snippets read literally. @throws ProjectError */
-export function checkConnection(connection: Partial<Connection>): void {
+export function checkConnection(connection: { [Field in keyof Connection]?: Connection[Field] | undefined }): void {
   const { type, name = '', environment = '', branch, githubEnvironment, server, authPath } = connection;
   checkName('env', environment);
   if (type === 'github') check(type, name, /^\w[\w-]*\/[\w.-]+$/, 'one OWNER/REPOSITORY');
