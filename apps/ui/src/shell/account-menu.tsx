@@ -6,6 +6,7 @@ import { Icon } from '../parts/icon.tsx';
 import { IDLE_MS_MAX, SESSION_MS_MAX } from '../session/auto-lock.ts';
 import { useRaft, useSeal } from '../session/cluster.ts';
 import type { Session } from '../session/session.ts';
+import { clusterName } from '../words/cluster-name.ts';
 import { lasts } from '../words/time.ts';
 import { SchemeSwitch } from './scheme-switch.tsx';
 
@@ -52,7 +53,7 @@ export function AccountMenu({ session, lock, navigated }: AccountMenuProps): Rea
         <dl className="where">
           <div>
             <dt>Cluster</dt>
-            <dd>{seal?.cluster_name ?? 'unknown'}</dd>
+            <dd>{seal ? clusterName(seal.cluster_name) : 'unknown'}</dd>
           </div>
           <div>
             <dt>Session</dt>

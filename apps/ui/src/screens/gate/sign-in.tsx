@@ -6,6 +6,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { useSeal } from '../../session/cluster.ts';
 import { loginByPasskey, loginInWindow } from '../../session/logins.ts';
 import type { LoginEnd, RunLogin, SecondFactor } from '../../session/logins.ts';
+import { clusterName } from '../../words/cluster-name.ts';
 import { CodeForm } from './code-form.tsx';
 import { Gate } from './gate.tsx';
 import { LoginForm } from './login-form.tsx';
@@ -42,7 +43,7 @@ export function SignIn({ signedIn }: { readonly signedIn: () => Promise<void> })
   };
   const atOnce = (offered ?? []).filter(hasButton);
   return (
-    <Gate title={`Sign in to ${seal?.cluster_name ?? 'Coffer'}`} foot={seal && `Version ${seal.version}`}>
+    <Gate title={`Sign in to ${clusterName(seal?.cluster_name)}`} foot={seal && `Version ${seal.version}`}>
       <p>
         You are at <code>{location.host}</code>
         {place !== '' && (
