@@ -22,6 +22,9 @@ export const valuesOf = (value: HclValue): readonly HclValue[] =>
 export const itemsOf = (value: HclValue): readonly HclItem[] =>
   valuesOf(value).flatMap((one) => (one.kind === 'object' ? one.items : []));
 
+export const itemAt = (block: HclValue, key: string): HclItem | undefined =>
+  itemsOf(block).find((item) => item.key === key);
+
 /** The values that a block has under any of these keys. */
 export const valuesAt = (block: HclValue, ...keys: readonly string[]): readonly HclValue[] =>
   itemsOf(block).flatMap(({ key, value }) => (keys.includes(key) ? valuesOf(value) : []));
@@ -41,14 +44,18 @@ function factorText(factor: HclValue): string {
     valuesAt(factor, 'identity')
       .flatMap((block) => valuesAt(block, ...keys))
       .map(textOf);
-  const only = valuesAt(factor, 'controlled_capabilities').map(textOf).join(', ');
-  return `${identity('approvals')[0] ?? '1'} of ${identity('group_names', 'group_ids').join(' or ')}${only && ` (only to ${only})`}`;
+  const list = itemAt(factor, 'controlled_capabilities')?.value;
+  const only = list && (textOf(list) ? ` (only to ${textOf(list)})` : ' (for no capability yet)');
+  return `${identity('approvals')[0] ?? '1'} of ${identity('group_names', 'group_ids').join(' or ')}${only ?? ''}`;
 }
 
-function approvalText(group: HclValue): string {
-  const factors = itemsOf(group)
+export const factorsOf = (group: HclValue): readonly HclItem[] =>
+  itemsOf(group)
     .filter(({ key }) => key === 'factor')
     .flatMap((item) => (item.labels.length > 0 ? item : itemsOf(item.value)));
+
+function approvalText(group: HclValue): string {
+  const factors = factorsOf(group);
   const ttl = valuesAt(group, 'ttl', 'max_ttl').at(-1);
   return factors.map(({ value }) => factorText(value)).join(' and ') + (ttl ? `, TTL ${textOf(ttl)}` : '');
 }

@@ -1,9 +1,10 @@
-import { ConfigError, Lexer, parseHclOrJson } from '@coffer/hcl';
-import type { HclValue, Position } from '@coffer/hcl';
-import { conditionsOf, itemsOf, textOf, valuesAt, valuesOf } from './conditions.ts';
+import { ConfigError, Lexer, hclText, parseHclOrJson } from '@coffer/hcl';
+import type { HclItem, HclValue, Position } from '@coffer/hcl';
+import { conditionsOf, factorsOf, itemAt, itemsOf, textOf, valuesAt, valuesOf } from './conditions.ts';
 
 /** The columns of a policy's table. */
 export const CAPABILITIES: readonly string[] = ['read', 'create', 'update', 'patch', 'delete', 'list', 'sudo', 'deny'];
+export const WRITES: readonly string[] = ['create', 'update', 'patch', 'delete', 'recover'];
 
 /** A rule in the text of a policy. */
 export interface WrittenRule {
@@ -15,6 +16,7 @@ export interface WrittenRule {
   readonly list: Position | undefined;
   /** Where it begins, if it is a top-level block. */
   readonly block: Position | undefined;
+  readonly controlGroup: HclItem | undefined;
 }
 
 /** The older `policy = "write"` form. */
@@ -27,13 +29,14 @@ const OLDER: ReadonlyMap<string, readonly string[]> = new Map([
 
 function ruleOf(path: string, body: HclValue, block?: Position): WrittenRule {
   const older = valuesAt(body, 'policy').flatMap((value) => OLDER.get(textOf(value)) ?? []);
-  const listed = itemsOf(body).find(({ key }) => key === 'capabilities')?.value;
+  const listed = itemAt(body, 'capabilities')?.value;
   return {
     path: path.replace(/^\//, ''),
     capabilities: [...new Set([...older, ...valuesAt(body, 'capabilities').map(textOf)])],
     conditions: conditionsOf(body),
     list: listed?.kind === 'list' && older.length === 0 ? listed.at : undefined,
     block,
+    controlGroup: itemAt(body, 'control_group'),
   };
 }
 
@@ -74,7 +77,7 @@ const offsetOf = (text: string, { line, column }: Position): number =>
   Number(line === 1 && text.startsWith('\uFEFF'));
 
 /** The text before and after the list or block at a position. */
-function around(text: string, start: Position): readonly [string, string] {
+export function around(text: string, start: Position): readonly [string, string] {
   const from = offsetOf(text, start);
   const rest = text.slice(from);
   const lexer = new Lexer(rest, 'policy', isJson(text) ? 'json' : 'hcl');
@@ -86,17 +89,45 @@ function around(text: string, start: Position): readonly [string, string] {
   }
 }
 
-/** The text with one capability more, or one less, in a rule's `list`; all else stays as it was written. */
-export function toggled(text: string, { list, capabilities }: WrittenRule, capability: string): string {
-  const next = capabilities.includes(capability)
-    ? capabilities.filter((each) => each !== capability)
-    : [...capabilities, capability];
-  return list ? around(text, list).join(`[${next.map((each) => JSON.stringify(each)).join(', ')}]`) : text;
+/** The text with another list or block at a position, or with none. The comments in the former one stay. */
+export function replaced(text: string, at: Position, next: string): string {
+  const [before, after] = around(text, at);
+  const parts = text
+    .slice(before.length, text.length - after.length)
+    .match(/"(?:\\.|[^"\\])*"|(?:#|\/\/).*|\/\*[^]*?\*\//g);
+  const comments = parts?.flatMap((part) => (part.startsWith('"') ? [] : `${part}\n    `)).join('') ?? '';
+  if (next.startsWith('[')) return `${before}[${comments}${next.slice(1)}${after}`;
+  if (next !== '') return before + comments + next + after;
+  return (before + comments).replace(/[ \t]+$/, '') + after.replace(/^(?:\s*,)?(?:[ \t\r]*\n)?/, '');
+}
+
+export const listText = (items: readonly string[]): string => `[${items.map(hclText).join(', ')}]`;
+
+/** In `controlled_capabilities`, "write" stands for two capabilities. */
+export const controlledBy = (list: HclValue): readonly string[] =>
+  valuesOf(list).flatMap((value) => (textOf(value) === 'write' ? ['create', 'update'] : textOf(value)));
+
+/**
+ * The text with one capability more, or one less, in a rule's `list`. A write also joins or leaves each
+ * `controlled_capabilities`, so that it is no way around the approval. All else stays as it was written.
+ */
+export function toggled(text: string, { list, capabilities, controlGroup }: WrittenRule, capability: string): string {
+  if (!list) return text;
+  const lists = [{ at: list, items: capabilities }];
+  for (const factor of controlGroup && WRITES.includes(capability) ? factorsOf(controlGroup.value) : []) {
+    const controlled = itemAt(factor.value, 'controlled_capabilities')?.value;
+    if (controlled?.kind === 'list') lists.push({ at: controlled.at, items: controlledBy(controlled) });
+  }
+  const added = capabilities.includes(capability) ? [] : [capability];
+  const next = (items: readonly string[]): string => listText([...items.filter((one) => one !== capability), ...added]);
+  // Editing from the end keeps the earlier positions valid.
+  lists.sort((a, b) => offsetOf(text, b.at) - offsetOf(text, a.at));
+  return lists.reduce((edited, { at, items }) => replaced(edited, at, next(items)), text);
 }
 
 /** The text with a rule at its end that grants `read` on a path. */
 export const withRule = (text: string, path: string): string =>
-  `${text.trimEnd()}\n\npath ${JSON.stringify(path)} {\n  capabilities = ["read"]\n}\n`.trimStart();
+  `${text.trimEnd()}\n\npath ${hclText(path)} {\n  capabilities = ["read"]\n}\n`.trimStart();
 
 /** The text without a rule's `block`. */
 export function withoutRule(text: string, { block }: WrittenRule): string {

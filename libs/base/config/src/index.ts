@@ -3,7 +3,6 @@ export * from './diagnose/diagnose-config.ts';
 export type { Finding } from './diagnose/finding.ts';
 export * from '@coffer/hcl';
 export * from './hcl/decode-hcl.ts';
-export * from './hcl/hcl-text.ts';
 export { renderAddress, renderClusterUrl, withScheme } from './server-config/address-template.ts';
 export { filesOf, parseFile } from './server-config/config-files.ts';
 export * from './server-config/initialize-config.ts';

@@ -29,7 +29,7 @@ interface FormDialogProps<V extends Values> {
   /** Whether `initial` is a stored object, and not the defaults of a new one. */
   readonly isEdit?: boolean;
   readonly stored?: Stored<V>;
-  readonly save: (values: V) => Promise<unknown>;
+  readonly save: (values: V) => unknown;
   readonly close: () => void;
   readonly children?: ReactNode;
 }
@@ -61,7 +61,7 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
   const act = async (): Promise<void> => {
     await checkedWrite(
       async () => stored && checkConflict(stored),
-      () => save(values),
+      async () => await save(values),
     );
   };
   return (

@@ -2,7 +2,10 @@ import { useMemo, useState } from 'react';
 import type { ReactElement } from 'react';
 import { CAPABILITIES, isJson, rulesOf, toggled, withoutRule } from '../../policies/rules.ts';
 import type { WrittenRule } from '../../policies/rules.ts';
+import { useDialog } from '../admin/actions.tsx';
+import type { Open } from '../admin/actions.tsx';
 import { AddRule } from './add-rule.tsx';
+import { RuleApproval } from './rule-approval.tsx';
 
 interface RuleTableProps {
   readonly text: string;
@@ -12,6 +15,7 @@ interface RuleTableProps {
 
 /** The rules of a policy with boxes: a click changes the text, and leaves the rest of it as it was written. */
 export function RuleTable({ text, change }: RuleTableProps): ReactElement {
+  const [dialog, open] = useDialog();
   const parsed = useMemo(() => rulesOf(text), [text]);
   // The last rules stay during a syntax error, so that the editor below does not jump as somebody types.
   const [rules, setRules] = useState(parsed ?? []);
@@ -30,17 +34,23 @@ export function RuleTable({ text, change }: RuleTableProps): ReactElement {
           </thead>
           <tbody>
             {rules.map((rule, index) => (
-              <RuleRow key={`${String(index)} ${rule.path}`} rule={rule} text={text} change={change} />
+              <RuleRow key={`${String(index)} ${rule.path}`} rule={rule} text={text} change={change} open={open} />
             ))}
           </tbody>
         </table>
       )}
       {change && !isJson(text) && <AddRule text={text} change={change} />}
+      {dialog}
     </>
   );
 }
 
-function RuleRow({ rule, text, change }: RuleTableProps & { readonly rule: WrittenRule }): ReactElement {
+function RuleRow({
+  rule,
+  text,
+  change,
+  open,
+}: RuleTableProps & Readonly<{ rule: WrittenRule; open: Open }>): ReactElement {
   const others = rule.capabilities.filter((capability) => !CAPABILITIES.includes(capability));
   return (
     <tr>
@@ -55,6 +65,9 @@ function RuleRow({ rule, text, change }: RuleTableProps & { readonly rule: Writt
           >
             Remove
           </button>
+        )}
+        {change && rule.block && !rule.capabilities.includes('deny') && (
+          <RuleApproval {...{ rule, text, change, open }} />
         )}
         {rule.conditions.map((condition, index) => (
           <small key={index} className="warn">
