@@ -58,7 +58,7 @@ describe('the status of secrets sync', () => {
   });
 
   it('says how to begin, and rejects an unknown destination', async () => {
-    await see(await open('sync'), 'No destinations yet. Create one');
+    await see(await open('sync'), 'No destinations yet.');
     assert.match(await cli(0, 'sync status'), /Nothing to sync/);
     assert.match(await cli(2, 'sync status gh/typo'), /does not exist/);
     assert.match(await cli(1, 'sync preview prod'), /TYPE\/NAME/);
@@ -220,7 +220,8 @@ describe('the status of secrets sync', () => {
     assert.match(text, /_ERROR .*adopt/);
     assert.match(text, /alien .*forged/);
     assert.ok(!text.includes('\u001b'));
-    for (const screen of ['', 'sync']) await see(await open(screen), /gh\/prod fails for \d of its secrets/);
+    await see(await open(''), /gh\/prod fails for \d of its secrets/);
+    await see(await open('sync'), /\d of \d copies failing/);
   });
 
   it('shows drift, pages and banners, also with part of the rights', async () => {
@@ -235,9 +236,13 @@ describe('the status of secrets sync', () => {
     for (const text of ['are omitted', 'Secrets sync is disabled', /adopt/, 'Could not check']) await see(narrow, text);
     await cluster.must('DELETE', `${PROD}?purge=true`);
     const page = await open('sync');
+    // Smaller pages save setting 500 associations.
+    await page.route(/limit=500/, (route) =>
+      route.continue({ url: route.request().url().replace('limit=500', 'limit=50') }),
+    );
+    await page.reload();
     await page.getByRole('link', { name: 'gh/prod' }).click();
-    for (const text of [/^This destination is being deleted/, 'Drift: ', 'Owner of the destination: '])
-      await see(page, text);
+    for (const text of [/^This destination is being deleted/, 'Drift: ', ' · Owner: ']) await see(page, text);
     await press(page, 'Next page');
     await see(page, 'team/kv/more160');
     await press(page, 'Previous page');

@@ -615,6 +615,7 @@ tasks:
   interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
   interface/incident: { tier: rotating, seconds: 24, needs: [chromium, netns] }
   interface/sync: { tier: rotating, seconds: 40, needs: [chromium, netns] }
+  interface/sync-actions: { tier: rotating, seconds: 70, needs: [chromium, netns] }
   interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }
   interface/layouts: { tier: rotating, seconds: 9, needs: [slapd] }
   interface/leftovers: { tier: rotating, seconds: 30, needs: [chromium, netns] }

@@ -8,7 +8,7 @@ const IDLE = {
 };
 
 export default {
-  screens: { sync: { at: 'sync?destination=gh/prod', there: /No associations to show/ } },
+  screens: { sync: { at: 'sync?destination=gh/prod', there: /No secrets to show/ } },
   fill: (ask) => ask('POST', PATH, IDLE),
   prepare: (write) => write(PATH, IDLE),
   requests: () => ({

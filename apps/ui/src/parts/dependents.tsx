@@ -20,13 +20,15 @@ interface DependentsProps {
   readonly path: string;
   /** The body of a write. Without it, the request is a DELETE. */
   readonly data?: Readonly<Record<string, unknown>>;
+  /** With "delete", `data` is the query. */
+  readonly operation?: 'update' | 'delete';
   /** If not that of this tab. */
   readonly namespace?: string;
 }
 
 /** The dry run of the request that a dialog is about to send. */
-export function Dependents({ path, data, ...options }: DependentsProps): ReactElement {
-  const request = { path, ...(data && { operation: 'update', data }) };
+export function Dependents({ path, data, operation = 'update', ...options }: DependentsProps): ReactElement {
+  const request = { path, ...(data && { operation, data }) };
   const { data: report, error } = useQuery({
     queryKey: ['dependents', request, options],
     queryFn: ({ signal }) => askData('POST sys/dependents', request, { signal, ...options }),

@@ -8,6 +8,8 @@ it.each([
   [{ path: `${FAILING.path}2` }, 0],
   [{ namespace: 'team/child/' }, 0],
   [{ path: '' }, 1],
+  [{ code: 'owner-lost-access', path: `${FAILING.path}/associations` }, 1],
+  [{ code: 'owner-lost-access', path: `${FAILING.path}2` }, 0],
   [{ code: 'webhook-failing', path: '' }, 0],
   [{ code: 'node-unreachable', namespace: '', path: '' }, 1],
   [{ code: 'node-unreachable', node: 'b', namespace: '', path: '' }, 0],

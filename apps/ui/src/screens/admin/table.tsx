@@ -5,6 +5,8 @@ import './admin.css';
 export interface Column<T> {
   readonly title: string;
   readonly cell: (row: T) => ReactNode;
+  /** A second, smaller line. */
+  readonly note?: (row: T) => string;
   /** Left out in a narrow window. */
   readonly isWide?: boolean;
 }
@@ -40,14 +42,16 @@ export function Table<T>({ rows, keyOf, columns, actions, empty }: TableProps<T>
       <tbody>
         {rows.map((row, index) => (
           <tr key={keyOf(row, index)}>
-            {columns.map(({ title, cell, isWide }, at) =>
+            {columns.map(({ title, cell, note, isWide }, at) =>
               at === 0 ? (
                 <th key={title} scope="row">
                   {cell(row)}
+                  {note && <small>{note(row)}</small>}
                 </th>
               ) : (
                 <td key={title} className={isWide ? 'wide' : undefined}>
                   {cell(row)}
+                  {note && <small>{note(row)}</small>}
                 </td>
               ),
             )}

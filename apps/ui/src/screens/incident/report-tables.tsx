@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
 import { momentExactly } from '../../words/time.ts';
+import { statusOf } from '../admin/sync-health.ts';
 import type { IncidentReport, Located, Result } from './incident-api.ts';
 
 const PAGE = 50;
@@ -109,7 +110,7 @@ export const SyncedCopies = ({ secrets }: { readonly secrets: readonly Synced[] 
       PATH,
       ['Destination', (row) => row.destination],
       ['External names', (row) => <code>{row.external_names.join(', ')}</code>],
-      ['Status', (row) => row.sync_status, 'wide'],
+      ['Status', (row) => statusOf(row.sync_status)[1], 'wide'],
     ]}
   />
 );

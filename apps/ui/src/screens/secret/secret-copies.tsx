@@ -6,6 +6,7 @@ import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import type { Place } from '../../secrets/store.ts';
+import { statusOf } from '../admin/sync-health.ts';
 import type { Known } from './use-secret.ts';
 
 const STATUS = 'sys/sync/associations/destinations';
@@ -41,7 +42,7 @@ export function SecretCopies({ place, secret, version }: SecretCopiesProps): Rea
           <Link to="/sync" search={{ destination }}>
             {destination}
           </Link>{' '}
-          <span className={reason ? 'bad' : undefined}>{status}</span>
+          <span className={reason ? 'bad' : undefined}>{statusOf(status)[1]}</span>
           <br />
           <code>{names.join(', ')}</code> {reason && <small>{reason}</small>}
         </p>
