@@ -130,11 +130,10 @@ describe('the start page', () => {
     for (const text of ['v1, deleted', /v1, (just|\d)/, 'bastion', 'Not checked: certificates in pki/.'])
       await see(text);
     assert.deepEqual(await textsOf('Your secrets'), [
-      'old/deep/one not versioned',
-      'secret/shop/prod/api Needs approval version unknown',
-      'secret/people/ann version unknown',
-      'secret/shop/dev/api v1, AGE',
-      'secret/shop/dev/worker v1, deleted',
+      ...['old/deep/', 'one not versioned'],
+      ...['secret/shop/prod/ Compare', 'api Needs approval version unknown'],
+      ...['secret/people/', 'ann version unknown'],
+      ...['secret/shop/dev/ Compare', 'api v1, AGE', 'worker v1, deleted'],
     ]);
     assert.deepEqual(await textsOf('Credentials and certificates'), [
       'app Database user from database/ Generate',
@@ -276,7 +275,7 @@ describe('the start page', () => {
     });
     await become('ann');
     await see('View all');
-    assert.deepEqual((await textsOf('Your secrets')).slice(0, 2), ['secret/shop/dev/api', 'secret/shop/dev/worker']);
+    assert.deepEqual((await textsOf('Your secrets')).slice(0, 3), ['secret/shop/dev/ Compare', 'api', 'worker']);
   });
 
   it('fits the whole navigation of a root token, and locks by keyboard', async () => {

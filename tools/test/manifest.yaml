@@ -630,6 +630,7 @@ tasks:
   interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
   interface/partial-access: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/projects: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/promotion: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }

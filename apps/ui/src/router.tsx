@@ -6,6 +6,7 @@ import { accessRoutes } from './screens/access/routes.ts';
 import { adminRoutes } from './screens/admin/routes.ts';
 import { identityRoutes } from './screens/identity/routes.ts';
 import { incidentRoutes } from './screens/incident/routes.ts';
+import { projectRoutes } from './screens/projects/routes.ts';
 import { replicationRoutes } from './screens/replication/routes.ts';
 import { setupRoutes } from './screens/setup/routes.ts';
 import { toolRoutes } from './screens/tools/routes.ts';
@@ -124,6 +125,7 @@ const routes = root.addChildren([
     validateSearch: ({ at, name }: Record<string, unknown>): AskedEngine => ({ at: text(at), name: text(name) }),
     component: lazyRouteComponent(() => import('./screens/engines/engine.tsx'), 'Engine'),
   }),
+  ...projectRoutes,
   ...identityRoutes,
   ...accessRoutes,
   ...setupRoutes,

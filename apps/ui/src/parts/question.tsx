@@ -15,6 +15,8 @@ interface QuestionProps {
   readonly act: () => Promise<unknown>;
   readonly close: () => void;
   readonly closeLabel?: string;
+  /** Starts the message of a failure, for an action that can stop halfway. */
+  readonly failed?: string;
 }
 
 /** Asks before something is done. Focus goes in, Escape closes, focus returns. */
@@ -38,7 +40,7 @@ export function Question(props: QuestionProps): ReactElement {
       await asConfirmed(act);
       close();
     } catch (error) {
-      setState({ isBusy: false, failure: notDone('Nothing was changed.', error) });
+      setState({ isBusy: false, failure: notDone(props.failed ?? 'Nothing was changed.', error) });
     }
   };
   return (

@@ -1,11 +1,24 @@
-import { queryOptions } from '@tanstack/react-query';
-import type { QueryClient } from '@tanstack/react-query';
-import { ProjectError, groupPath, isName, optionalRequest, projectOf, read, settingsName } from '@coffer/projects';
+import { queryOptions, useQuery } from '@tanstack/react-query';
+import type { QueryClient, UseQueryResult } from '@tanstack/react-query';
+import {
+  ProjectError,
+  groupPath,
+  isName,
+  optionalRequest,
+  projectOf,
+  read,
+  roleName,
+  rolesOf,
+  settingsName,
+} from '@coffer/projects';
 import type { Project, ProjectRequest, SendRequest } from '@coffer/projects';
 import { ApiError, Cancelled } from '../api/api-error.ts';
 import { callText } from '../api/call.ts';
+import { namespace, signInNamespace } from '../api/namespace.ts';
 import { ifMatch } from '../api/preconditions.ts';
+import { showWarnings } from '../api/site-warnings.ts';
 import { accessTo } from '../secrets/access.ts';
+import { useSession } from '../session/session.ts';
 import type { Session } from '../session/session.ts';
 
 const CAPABILITIES = { GET: 'read', LIST: 'list', POST: 'update', DELETE: 'delete' } as const;
@@ -36,7 +49,9 @@ const sender =
         ...(signal && { signal }),
         ...(request.ifMatch !== undefined && { headers: ifMatch(request.ifMatch) }),
       });
-      return { status: 200, etag, data: text === '' ? undefined : (JSON.parse(text) as { data?: unknown }).data };
+      const { data, warnings } = JSON.parse(text || '{}') as { data?: unknown; warnings?: string[] | null };
+      if (method === 'POST' && !isOptional) showWarnings(warnings ?? []);
+      return { status: 200, etag, data };
     } catch (error) {
       // The UI has its own handling of closed dialogs, retries and unknown outcomes.
       if (!(error instanceof ApiError) || error instanceof Cancelled || error.isPassing || error.isUnknown) throw error;
@@ -73,7 +88,7 @@ export const projectQuery = (name: string) =>
     staleTime: STALE_MS,
   });
 
-export const policiesOf = (session: Session | null | undefined): readonly string[] => [
+const policiesOf = (session: Session | null | undefined): readonly string[] => [
   ...(session?.policies ?? []),
   ...(session?.identity_policies ?? []),
 ];
@@ -82,9 +97,10 @@ const namesIn = (objects: readonly string[]): readonly string[] =>
   objects.flatMap((object) => (object.startsWith(settingsName('')) && object.split('.')[1]) || []).sort();
 
 /** The session's own projects, then the others that it may read. Only names, so that many cost no more requests. */
-export function projectNamesQuery(session: Session | null | undefined) {
+export function useProjectNames(): UseQueryResult<readonly string[]> {
+  const session = useSession().data;
   const own = namesIn([...policiesOf(session), ...Object.values(session?.external_namespace_policies ?? {}).flat()]);
-  return queryOptions({
+  return useQuery({
     queryKey: ['projects', 'names', own],
     queryFn: async ({ client, signal }): Promise<readonly string[]> => {
       const list = { method: 'LIST', path: 'identity/group/name' } as const;
@@ -95,4 +111,19 @@ export function projectNamesQuery(session: Session | null | undefined) {
     },
     staleTime: STALE_MS,
   });
+}
+
+/** The session's policy names apply only to the namespace of its token. */
+export function useOwnRoles(project: Project | null | undefined): string {
+  const policies = policiesOf(useSession().data);
+  if (!project || namespace() !== signInNamespace()) return '';
+  return rolesOf(project)
+    .filter((role) => policies.includes(roleName(project.name, role)))
+    .join(', ');
+}
+
+/** A change to a project can also change the session's own policies, and add a mount. */
+export function refreshProjects(client: QueryClient): void {
+  for (const key of ['capabilities', 'session', 'mounts', 'projects'])
+    void client.invalidateQueries({ queryKey: [key] });
 }

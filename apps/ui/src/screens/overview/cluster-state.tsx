@@ -16,6 +16,7 @@ import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { ago, listed, moment } from '../../words/time.ts';
 import { ExposedSecrets } from '../incident/exposed-secrets.tsx';
+import { OwnProjects } from '../projects/project-list.tsx';
 import { LastHour } from './last-hour.tsx';
 import { evidenceOf, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
@@ -72,6 +73,7 @@ export function ClusterState({ searchesAll }: { readonly searchesAll: boolean })
       {conditions.length > 0 && <ConditionList conditions={conditions} />}
       {needs.length > 0 && <Warnings needs={needs} />}
       <ExposedSecrets />
+      <OwnProjects />
       <LastHour />
       {raft && <Nodes raft={raft} />}
       <div className="columns">

@@ -9,6 +9,7 @@ import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { Credentials } from '../credentials/credentials.tsx';
 import { EXPOSED } from '../incident/incident-api.ts';
+import { OwnProjects } from '../projects/project-list.tsx';
 import { AdminTasks } from './admin-tasks.tsx';
 import { ClusterState } from './cluster-state.tsx';
 import { Expiring } from './expiring.tsx';
@@ -39,9 +40,12 @@ export function Overview(): ReactElement {
       {OPERATOR_PATHS.some((path) => may(path, 'read', 'list', 'sudo')) ? (
         <ClusterState searchesAll={searchesAll} />
       ) : (
-        <PageHead title="Overview">
-          <p>What you can use{namespace() && ` in ${namespace()}`}, and what needs your attention.</p>
-        </PageHead>
+        <>
+          <PageHead title="Overview">
+            <p>What you can use{namespace() && ` in ${namespace()}`}, and what needs your attention.</p>
+          </PageHead>
+          <OwnProjects />
+        </>
       )}
       <Waiting />
       <div className="own-work">

@@ -1,16 +1,20 @@
 import type { ReactElement } from 'react';
 import { useQueries, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
+import { environmentPath } from '@coffer/projects';
 import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { keepsVersions, mountOf, useMounts } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
 import { Conditions } from '../../parts/conditions.tsx';
 import { Wait } from '../../parts/wait.tsx';
+import { projectQuery, useProjectNames } from '../../projects/queries.ts';
+import { projectOf } from '../../secrets/environments.ts';
 import { grantingRules, mayWriteIn, useRules } from '../../secrets/granted.ts';
 import { dataPath, isGone, metadataQuery } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import { ago, count, listed } from '../../words/time.ts';
+import { START_PAGE_MAX } from '../projects/project-list.tsx';
 import { folderSearch } from '../secrets/crumbs.tsx';
 import { foundSecretsQuery } from './find-secrets.ts';
 import { chooseRows, fullPath } from './secret-rows.ts';
@@ -26,7 +30,9 @@ function placeOf(mounts: readonly Mount[], rule: string): Place | [] {
   return mount && rule.startsWith(root) ? { mount, path: rule.slice(root.length) } : [];
 }
 
-/** A few of the token's secrets, from all KV mounts. It reads no value. */
+const folderOf = (place: Place): string => fullPath(place).replace(/[^/]*$/, '');
+
+/** A few of the token's secrets, except those of the projects above. It reads no value. */
 export function OwnSecrets(): ReactElement {
   const { rules = {}, prefix, isPending } = useRules();
   const mounts = (useMounts().data ?? []).filter(({ type }) => type === 'kv');
@@ -34,22 +40,33 @@ export function OwnSecrets(): ReactElement {
     rule.startsWith(prefix) ? placeOf(mounts, rule.slice(prefix.length)) : [],
   );
   const found = useQuery(foundSecretsQuery());
+  const names = useProjectNames();
+  const projects = useQueries({ queries: (names.data ?? []).slice(0, START_PAGE_MAX).map(projectQuery) });
+  const shown = projects.flatMap(({ data }) => data?.environments.map(({ name }) => environmentPath(data, name)) ?? []);
+  const others = (places: readonly Place[] = []): readonly Place[] =>
+    places.filter((place) => !shown.some((path) => `${fullPath(place)}/`.startsWith(`${path}/`)));
   const chosen = useQuery({
-    queryKey: ['overview', 'secret rows', found.dataUpdatedAt, granted.map(fullPath)],
-    queryFn: ({ client, signal }) => chooseRows(client, found.data?.secrets ?? [], granted, signal),
-    enabled: found.isSuccess && !isPending,
+    queryKey: ['overview', 'secret rows', found.dataUpdatedAt, granted.map(fullPath), shown],
+    queryFn: ({ client, signal }) => chooseRows(client, others(found.data?.secrets), others(granted), signal),
+    enabled: found.isSuccess && !isPending && ![names, ...projects].some((query) => query.isPending),
     placeholderData: (previous) => previous,
     staleTime: Infinity,
   });
   const error = found.error ?? chosen.error;
   const { rows = [], total = 0 } = chosen.data ?? {};
   const isPartial = found.data?.isPartial ?? false;
+  const isEmpty = chosen.data && !error && !isPartial && total === 0;
   const writable = mounts.find((mount) => mayWriteIn({ ...mount, path: prefix + mount.path }, rules));
   return (
     <section aria-label="Your secrets">
-      <h2>Your secrets {rows.length > 0 && <Link to="/secrets">View all</Link>}</h2>
+      <h2>
+        Your secrets {shown.length > 0 && <small>outside these projects</small>}{' '}
+        {rows.length > 0 && <Link to="/secrets">View all</Link>}
+      </h2>
       {error ? <p className="warn">Your secrets could not be listed. {sentenceOf(error)}</p> : !chosen.data && <Wait />}
-      {rows.length > 0 && <SecretTable rows={rows} />}
+      {[...Map.groupBy(rows, folderOf)].map(([folder, group]) => (
+        <SecretTable key={folder} folder={folder} rows={group} />
+      ))}
       {rows.some(({ mount, hasMetadata }) => keepsVersions(mount) && !hasMetadata) && (
         <p className="foot">A secret whose metadata you may not read may have been deleted.</p>
       )}
@@ -60,15 +77,18 @@ export function OwnSecrets(): ReactElement {
         </p>
       )}
       {chosen.data && isPartial && total === rows.length && <p className="warn">Not all mounts could be searched.</p>}
-      {chosen.data && !error && !isPartial && total === 0 && (
+      {isEmpty && shown.length > 0 && <p className="read">None found.</p>}
+      {isEmpty && shown.length === 0 && (
         <NoSecrets hasMount={mounts.length > 0} writable={writable} granted={granted} />
       )}
     </section>
   );
 }
 
-function SecretTable({ rows }: { readonly rows: readonly SecretRow[] }): ReactElement {
+function SecretTable({ folder, rows }: { readonly folder: string; readonly rows: readonly SecretRow[] }): ReactElement {
   const metadata = useQueries({ queries: rows.map((row) => ({ ...metadataQuery(row), enabled: row.hasMetadata })) });
+  const [first] = rows;
+  const project = first && projectOf(first.path);
   const isDated = rows.some(({ hasMetadata }) => hasMetadata);
   const versionOf = ({ mount }: SecretRow, at: number): string => {
     const { data, isLoading } = metadata[at] ?? {};
@@ -78,13 +98,22 @@ function SecretTable({ rows }: { readonly rows: readonly SecretRow[] }): ReactEl
     return `v${String(data.current_version)}, ${latest.destroyed ? 'destroyed' : isGone(latest) ? 'deleted' : ago(latest.created_time)}`;
   };
   return (
-    <ul className="entries">
+    <ul className="entries in-folder">
+      <li>
+        <Link className="strong" to="/secrets" search={folderSearch(folder)}>
+          {folder}
+        </Link>
+        {first && project !== undefined && (
+          <Link to="/secrets" search={folderSearch(first.mount.path + project)}>
+            Compare
+          </Link>
+        )}
+      </li>
       {rows.map((row, at) => (
         <li key={fullPath(row)}>
           <span>
-            <span className="hint">{row.mount.path}</span>
-            <Link to="/secret/$" params={{ _splat: fullPath(row) }}>
-              {row.path}
+            <Link to="/secret/$" params={{ _splat: fullPath(row) }} aria-label={row.path}>
+              {fullPath(row).slice(folder.length)}
             </Link>
           </span>
           <Conditions of={row.conditions} />

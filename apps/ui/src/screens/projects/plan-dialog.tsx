@@ -1,0 +1,59 @@
+import { useState } from 'react';
+import type { ReactElement, ReactNode } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { applyPlan } from '@coffer/projects';
+import type { Plan, Step } from '@coffer/projects';
+import { Question } from '../../parts/question.tsx';
+import { callProjects, refreshProjects } from '../../projects/queries.ts';
+import { RowAction } from '../admin/actions.tsx';
+
+interface PlanDialogProps {
+  readonly title: string;
+  readonly action: string;
+  readonly plan: Plan;
+  /** Returns to the form. */
+  readonly back?: () => void;
+  readonly applied: () => unknown;
+  readonly close: () => void;
+  readonly children?: ReactNode;
+}
+
+const textOf = ({ request: { method, path, body } }: Step): string =>
+  `${method} ${path}\n${typeof body?.policy === 'string' ? body.policy : body ? JSON.stringify(body, null, 2) : ''}`;
+
+/** Previews a plan's writes and applies them. After a failed or held write, it continues with that write. */
+export function PlanDialog({ plan, back, applied, children, ...question }: PlanDialogProps): ReactElement {
+  const client = useQueryClient();
+  const [done, setDone] = useState(0);
+  const { steps, conflicts, warnings } = plan;
+  const act = async (): Promise<void> => {
+    try {
+      const rest = { ...plan, steps: steps.slice(done) };
+      await callProjects(client, (send) => applyPlan(send, rest, () => setDone((before) => before + 1)));
+    } finally {
+      refreshProjects(client);
+    }
+    await applied();
+  };
+  const takesAway = steps.some(({ action }) => action === 'delete');
+  return (
+    <Question {...question} act={act} takesAway={takesAway} isReady={conflicts.length === 0} failed="Not completed.">
+      <div className="project-plan">
+        {children}
+        {[...conflicts, ...warnings].map((text, at) => (
+          <p key={text} className={at < conflicts.length ? 'refused' : 'warn'}>
+            {text}
+          </p>
+        ))}
+        {steps.map((step) => (
+          <details key={step.object}>
+            <summary>{`${step.action} ${step.object}`}</summary>
+            <pre className="snippet">{textOf(step)}</pre>
+          </details>
+        ))}
+        <p role="status">{steps.length === 0 ? 'Nothing to change.' : `${done} of ${steps.length} changes made.`}</p>
+        {back && <RowAction verb="Back" of="to the form" run={back} />}
+      </div>
+    </Question>
+  );
+}

@@ -1,0 +1,67 @@
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
+import { DEFAULT_ENVIRONMENTS, DEFAULT_MOUNT, planProject, policyPath, roleName } from '@coffer/projects';
+import type { Project } from '@coffer/projects';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { callProjects } from '../../projects/queries.ts';
+import type { Open } from '../admin/actions.tsx';
+import { FormDialog } from '../admin/form-dialog.tsx';
+import type { Field } from '../admin/form-field.tsx';
+import { itemsOf } from '../admin/form-values.ts';
+import { PlanDialog } from './plan-dialog.tsx';
+
+type Values = Readonly<Record<'name' | 'mount' | 'environments' | 'protect', string> & { force: boolean }>;
+
+const FIELDS: readonly Field<Values>[] = [
+  { name: 'name', label: 'Name', isKey: true, isRequired: true },
+  { name: 'environments', label: 'Environments', hint: 'In the order of promotion. They can be added, not removed.' },
+  { name: 'protect', label: 'Protected environments', hint: 'Such as prod. Each change there needs approval.' },
+  { name: 'mount', label: 'KV mount', isKey: true },
+  { name: 'force', label: 'Force', hint: 'Like -force: overwrite manual edits, and accept earlier policy holders.' },
+];
+
+export function useMayManage(name: string, capability: 'update' | 'delete'): boolean {
+  const path = policyPath(roleName(name, 'owner'));
+  return useCapabilities([path]).may(path, capability);
+}
+
+const protectedIn = (project?: Project): readonly string[] =>
+  project?.environments.flatMap(({ name, isProtected }) => (isProtected ? name : [])) ?? [];
+
+const valuesOf = (project?: Project): Values => ({
+  name: project?.name ?? '',
+  mount: project?.mount ?? DEFAULT_MOUNT,
+  environments: (project?.environments.map(({ name }) => name) ?? DEFAULT_ENVIRONMENTS).join(', '),
+  protect: protectedIn(project).join(', '),
+  force: false,
+});
+
+interface ProjectFormProps {
+  readonly project?: Project | undefined;
+  readonly initial?: Values;
+  readonly open: Open;
+  readonly close: () => void;
+}
+
+export function ProjectForm({ project, initial = valuesOf(project), open, close }: ProjectFormProps): ReactElement {
+  const client = useQueryClient();
+  const navigate = useNavigate();
+  const save = async (values: Values): Promise<void> => {
+    const protect = itemsOf(values.protect);
+    const unprotect = protectedIn(project).filter((name) => !protect.includes(name));
+    const options = { ...values, environments: itemsOf(values.environments), protect, unprotect };
+    const plan = await callProjects(client, (send) => planProject(send, options));
+    const result = valuesOf(plan.project);
+    const back = (): void => open((close) => <ProjectForm {...{ project, open, close }} initial={values} />);
+    const applied = (): Promise<void> => navigate({ to: '/project/$', params: { _splat: result.name } });
+    open((close) => (
+      <PlanDialog title={`Preview of ${result.name}`} action="Apply" {...{ plan, back, applied, close }}>
+        <p>{`Environments: ${result.environments}. Protected: ${result.protect || 'none'}.`}</p>
+        {unprotect.length > 0 && <p className="warn">This ends the protection of {unprotect.join(', ')}.</p>}
+      </PlanDialog>
+    ));
+  };
+  const title = project ? `Edit ${project.name}` : 'New project';
+  return <FormDialog action="Preview" fields={FIELDS} isEdit={Boolean(project)} {...{ title, initial, save, close }} />;
+}
