@@ -36,13 +36,14 @@ const ann = await user(
     control_group = { factor "a" { identity { group_names = ["approvers"] approvals = 1 } } }
   }
   path "sys/policies/acl/open" { capabilities = ["read", "update"] }
-  path "kv/open/*" { capabilities = ["create", "read", "update", "delete"] }
+  path "kv/open/*" { capabilities = ["create", "read", "update", "delete", "list"] }
   path "sys/control-group/run" { capabilities = ["update"] }`,
 );
 const bob = await user('bob', 'path "sys/control-group/authorize" { capabilities = ["update"] }');
 await must('identity/group', { name: 'approvers', member_entity_ids: [bob.entity_id] });
 for (const type of ['kv', 'kv-v2', 'transit', 'totp', 'rabbitmq', 'pki']) await must(`sys/mounts/${type}`, { type });
 for (const type of ['userpass', 'approle']) await must(`sys/auth/${type}`, { type });
+await must('sys/auth/jobs', { type: 'approle' });
 await must('transit/keys/a');
 await must('kv/open/a', { n: 0 });
 
@@ -138,6 +139,46 @@ describe('a held write', () => {
       expect((await send(rootToken, path, {}, 'read')).status).toBe(404);
     },
   );
+
+  const rules =
+    (name: string) =>
+    (n: number): Call => [`sys/policies/acl/${name}`, { policy: `# ${String(n)}` }];
+  const DEPENDENCIES: readonly (readonly [held: Call, write: (n: number) => Call, setUp?: Call])[] = [
+    [['auth/token/create/b'], setting('auth/token/roles/b', 'token_period')],
+    [['auth/token/create/c'], rules('c'), ['auth/token/roles/c', { allowed_policies: 'c' }]],
+    [['identity/group/name/d', { policies: 'D' }], rules('d')],
+    [
+      ['identity/group/name/e', { member_entity_ids: [bob.entity_id] }],
+      rules('e'),
+      ['identity/group/name/e', { policies: 'e' }],
+    ],
+    [['auth/jobs/role/f/secret-id'], rules('f'), ['auth/jobs/role/f', { token_policies: 'f' }]],
+    [['sys/secrets/copy', { from: 'kv/open/g', to: 'kv/open/h' }], setting('kv/open/g', 'n')],
+    [['sys/secrets/move', { from: 'kv/open/i/', to: 'kv/open/j/' }], (n) => [`kv/open/i/${String(n)}`, { n }]],
+  ];
+  for (const [call, write, setUp] of DEPENDENCIES)
+    it(`to ${call[0]} depends on ${write(1)[0]}`, async () => {
+      if (setUp) await must(...setUp);
+      await must(...write(1));
+      const stale = await approved(...call);
+      await must(...write(2));
+      const fresh = await approved(...call);
+      expect(await unwrap(stale)).toMatchObject(CONFLICT);
+      // Neither the same policy nor a renewal is a change.
+      if (write(2)[0].startsWith('sys/policies')) await must(...write(2));
+      await must('auth/token/renew', { token: ann.client_token });
+      await expectServed(fresh);
+    });
+
+  it('does not move a mount that was replaced', async () => {
+    const move: Call = ['sys/remount', { from: 'old', to: 'moved' }];
+    await must('sys/mounts/old', { type: 'kv' });
+    const stale = await approved(...move);
+    await must('sys/mounts/old', {}, 'delete');
+    await must('sys/mounts/old', { type: 'kv' });
+    expect(await unwrap(stale)).toMatchObject(CONFLICT);
+    expect((await unwrap(await approved(...move))).status).toBe(200);
+  });
 
   it('fails through sys/control-group/run', async () => {
     const plain = pipeline.handle.bind(pipeline);

@@ -3,8 +3,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
+import { jest } from '@jest/globals';
+import { systemClock } from '@coffer/kernel';
+import { PluginRegistry } from '@coffer/sdk-nest';
 import { until } from '@coffer/testing';
 import { decodeBase32, passcodeAt, stepAt } from '@coffer/totp';
+import { MemoryStore } from '../sync/memory-store.fixture.ts';
 import { LABEL_HEADER, ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
 
 type Data = Readonly<Record<string, unknown>>;
@@ -95,13 +99,13 @@ describe('a review', () => {
     expect((await reader.act('review', held)).data).toMatchObject({ versions, outdated: false, can_approve: true });
   });
 
-  it('shows nothing of a deleted version, and only the field names of other requests', async () => {
+  it('shows nothing of a deleted version, and no keys of other requests', async () => {
     await root('DELETE', 'kv2/data/app');
     const undelete = await writer.hold(['POST', 'kv2/undelete/app', { versions: [1] }]);
     expect((await reader.act('review/values', undelete)).data).toMatchObject({ versions: [1], changes: [] });
     const other = await writer.hold(['POST', 'kv2/config', { max_versions: 3 }]);
     expect((await reader.act('review', other)).data).toMatchObject({ fields: ['max_versions'], changes: null });
-    expect((await reader.act('review/values', other)).status).toBe(400);
+    expect((await reader.act('review/values', other)).status).toBe(200);
   });
 
   it('compares values only if the approver or the requester may read them', async () => {
@@ -228,6 +232,119 @@ describe('a review', () => {
     for (const who of [lead, await user(WRITE, writer), await user(rule('sys/control-group/*', 'update'))])
       expect((await who.list()).text).toContain('private');
   });
+});
+
+const admin = await user(
+  ['sys/polic*', 'sys/sync/*', 'identity/*', 'auth/token/create']
+    .map((path) => rule(path, 'create update patch delete', approval()))
+    .join('') +
+    rule('sys/policies/acl/open', 'read update') +
+    rule('kv2/*', 'read'),
+  { isLead: false },
+);
+const auditor = await user(APPROVE + rule('sys/policies/acl/*', 'read') + rule('identity/*', 'read'));
+const listed = async (who: typeof lead, { accessor }: { accessor: string }) =>
+  ((await who.list()).data.key_info as Data)[accessor];
+const DETAILS = { 'x-coffer-details': 'true' };
+
+describe('a review outside KV', () => {
+  it.each<[Write, string, string | null]>([
+    [['POST', 'sys/policies/acl/P', { policy: btoa('# new') }], '-# old\n+# new\n', '# new'],
+    [['POST', 'sys/policy/p', { rules: '# new' }], '-# old\n+# new\n', '# new'],
+    [['PATCH', 'sys/policies/acl/p', { ttl: 60 }], ' # old\n', null],
+    [['DELETE', 'sys/policies/acl/p'], '-# old\n', ''],
+    [['POST', 'sys/policies/rollback/acl/open', { revision: 1 }], '-# old\n+# first\n', null],
+  ])('shows the diff of %j only to a reader of the policy', async (write, diff, text) => {
+    const path = `team/sys/policies/acl/${write[1].endsWith('open') ? 'open' : 'p'}`;
+    for (const policy of ['# first', '# old']) await server.write(path, { policy });
+    const held = await admin.hold(write);
+    expect((await auditor.act('review', held)).data).toMatchObject({ policy: { diff }, outdated: false });
+    for (const who of [lead, admin])
+      expect((await who.act('review/values', held)).data.policy).toMatchObject({ diff: null, text });
+    await server.write(path, { policy: '# other' });
+    expect(await listed(admin, held)).toMatchObject({ status: 'pending', outdated: true });
+  });
+
+  it('shows that a write removes the expiration of a policy', async () => {
+    await server.write('team/sys/policies/acl/p', { policy: '#', expiration: '2200-01-01T00:00:00Z' });
+    const { data } = await auditor.act('review', await admin.hold(['POST', 'sys/policies/acl/p', { policy: '#' }]));
+    expect(data.field_changes).toEqual([{ field: 'expiration', from: '2200-01-01T00:00:00.000Z', to: null }]);
+  });
+
+  it('has old values only for a read without conditions, and audits that', async () => {
+    await server.write('team/identity/group', { name: 'g', policies: 'stored' });
+    const held = await admin.hold(['POST', 'identity/group', { name: 'g', policies: 'a,b', typo: 'value-1' }]);
+    expect((await auditor.act('review', held, {}, { [LABEL_HEADER]: 'group' })).data.field_changes).toEqual([
+      { field: 'name', from: 'g', to: 'g' },
+      { field: 'policies', from: ['stored'], to: ['a', 'b'] },
+      { field: 'typo', to: '[hidden]' },
+    ]);
+    expect(server.audited('group').map(({ request }) => request.path)).toContain('identity/group/name/g');
+    for (const more of [approval(), 'mfa_methods = ["phone"]']) {
+      const { data } = await (await user(APPROVE + rule('identity/*', 'read', more))).act('review', held);
+      expect(data.field_changes).toContainEqual({ field: 'policies', to: ['a', 'b'] });
+    }
+    expect(
+      (await (await user(APPROVE + rule('identity/*', 'deny'))).act('review', held)).data.field_changes,
+    ).toBeNull();
+  });
+
+  it("binds an association and an ETag to the destination's credentials, but not to the secret", async () => {
+    const path = 'sys/sync/destinations/gh/a';
+    jest
+      .spyOn(PluginRegistry.prototype, 'syncDestination')
+      .mockImplementation(() => new MemoryStore(systemClock, true));
+    await server.write(`team/${path}`, {
+      access_token: 'first',
+      repository_owner: 'a',
+      repository_name: 'b',
+    });
+    const etag = async () => String((await root('GET', path, undefined, DETAILS)).headers['x-coffer-etag']);
+    const held = await admin.hold(['POST', `${path}/associations/set`, { mount: 'kv2', secret_name: 'app' }]);
+    await lead.act('authorize', held);
+    await root(...PUT);
+    expect((await lead.act('review', held)).data).toMatchObject({
+      outdated: false,
+      field_changes: [{ to: 'kv2' }, { to: 'app' }],
+    });
+    const condition = { 'x-coffer-if-match': await etag() };
+    for (const status of [200, 400])
+      expect((await root('POST', path, { access_token: 'second' }, condition)).status).toBe(status);
+    expect((await admin.act('run', held)).text).toContain('out of date');
+    expect(await listed(lead, held)).toMatchObject({ status: 'failed', outdated: true });
+  });
+});
+
+it('tells a reader of metadata that a patch is out of date, holds it again, and keeps its record', async () => {
+  const developer = await user(WRITE + rule('kv2/metadata/*', 'read'), { isLead: false });
+  const stale = await developer.hold(['PATCH', PUT[1], { data: { PORT: 'value-82' }, options: { cas: 1 } }], {
+    'x-coffer-reason': 'New proxy',
+  });
+  const put = await developer.hold(PUT);
+  await lead.act('authorize', stale);
+  expect((await developer.act('run', stale, { resend: true })).text).toContain('not known to be out of date');
+  await root(...PUT);
+  expect(await listed(developer, put)).toMatchObject({ status: 'pending', outdated: true });
+  expect((await developer.act('run', put)).text).toContain('out of date');
+  expect((await developer.act('run', put, { resend: true })).text).toContain('only a KV patch');
+  const { wrap_info: held } = await developer.act('run', stale, { resend: true });
+  expect(await listed(developer, stale)).toMatchObject({ status: 'withdrawn' });
+  expect((await developer.act('run', held)).text).toContain('needs further approval');
+  await lead.act('authorize', held);
+  await developer.act('run', held, {}, { [LABEL_HEADER]: 'applied' });
+
+  expect([await changesFor(reader, held), await changesFor(lead, held)]).toEqual(['PORT changed', 'PORT overwritten']);
+  expect((await developer.act('review', held)).data).toMatchObject({ status: 'run', fields: ['PORT'], changes: null });
+  const entry = { approval: { approvers: [{ entity_id: lead.entity_id }], reason: 'New proxy' } };
+  expect(server.audited('applied').filter(({ request }) => request.path === PUT[1])).toMatchObject([entry, entry]);
+  await (await user(rule('kv*', 'patch'), { ...developer, isLead: false })).send('PATCH', PUT[1], { data: SENT });
+  const { data } = await root('GET', 'kv2/metadata/app', undefined, DETAILS);
+  expect(data.versions).toMatchObject({
+    3: { created_by: { approved_by: [expect.any(String)], reason: 'New proxy' } },
+    4: {},
+  });
+  expect(data).not.toHaveProperty('versions.4.created_by.reason');
+  expect((await root('GET', 'kv2/metadata/app')).text).not.toContain('New proxy');
 });
 
 describe('an approved write', () => {

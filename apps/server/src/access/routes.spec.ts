@@ -1,5 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import { jest } from '@jest/globals';
+import { isShownField } from '@coffer/core-authorizer';
 import { Secret, assert, systemClock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import { PluginRegistry } from '@coffer/sdk-nest';
@@ -147,6 +148,37 @@ const on = <T>(route: string, work: Promise<T>): Promise<T> =>
   work.catch((cause: unknown) => {
     throw new Error(`${route}: ${String(cause)}`, { cause });
   });
+
+/** Text fields that sound secret, and that approvers see. Declare a new one `secret`, or add it here. */
+const NOT_SECRET = `
+  access_key allowed_managed_keys audit_non_hmac_request_keys audit_non_hmac_response_keys aws_access_key_id
+  aws_s3_kms_key bundle ca_bundle ca_pem code_challenge code_challenge_method connect_timeout credential_type
+  crypto_key crypto_key_version eab_key_id endpoint_root_ca_truststore_pem ext_key_usage ext_key_usage_oids
+  global_kms_key hybrid_key_type_ec hybrid_key_type_pqc identity_token_audience identity_token_key jwks_ca_pem
+  jwt_issuer_url jwt_signing_algorithm jwt_supported_algs jwt_type jwt_validation_pubkeys key key_id key_id_format
+  key_label key_name key_ref key_ring key_type key_usage key_vault_uri kms_key kms_key_id managed_key_id
+  managed_key_name max_connection_lifetime oidc_discovery_ca_pem passthrough_request_headers password_authentication
+  password_policy pem_keys pgp_key pgp_keys pkcs12_encoder postal_code private_key_format public_key
+  renew_token_accessor salt_length secondary_public_key secret_id_bound_cidrs secret_name secret_name_template
+  secrets_location signature_context token_bound_cidrs token_default_audiences token_label token_policies token_type
+  tsig_key_name
+`.split(/\s+/);
+
+it('shows approvers no field that sounds secret, unless it is known not to be', () => {
+  const sounds =
+    /pass|secret|token|key|cred|pem|bundle|code|otp|pin$|jwt|text|nonce|salt|seed|mac$|private|dsn|conn|bearer/i;
+  const shown = routesOf(server, ROOT_NAMESPACE)
+    .filter(({ declared }) => !declared.unauthenticated)
+    .flatMap(({ declared }) => Object.entries(declared.fields))
+    .flatMap((entry) => [entry, ...Object.entries(entry[1].members ?? {})])
+    .filter(([name, one]) => one.kind.includes('string') && sounds.test(name) && isShownField(name, one));
+  expect(
+    [...new Set(shown.map(([name]) => name))]
+      .filter((name) => !NOT_SECRET.includes(name))
+      .sort()
+      .join(' '),
+  ).toBe('');
+});
 
 describe('route-table.txt', () => {
   it('classifies every route that the server declares, and no other', async () => {

@@ -810,6 +810,8 @@ type KvListDetailedMetadataByPathResult = Envelope & {
           readonly last_updated_by?: {
             readonly actor: string;
             readonly client_name?: string;
+            readonly approved_by?: readonly string[];
+            readonly reason?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
@@ -824,6 +826,8 @@ type KvListDetailedMetadataByPathResult = Envelope & {
                 readonly created_by: {
                   readonly actor: string;
                   readonly client_name?: string;
+                  readonly approved_by?: readonly string[];
+                  readonly reason?: string;
                   readonly client_id?: string;
                   readonly entity_id?: string;
                   readonly operation: string;
@@ -831,6 +835,8 @@ type KvListDetailedMetadataByPathResult = Envelope & {
                 readonly deleted_by: {
                   readonly actor: string;
                   readonly client_name?: string;
+                  readonly approved_by?: readonly string[];
+                  readonly reason?: string;
                   readonly client_id?: string;
                   readonly entity_id?: string;
                   readonly operation: string;
@@ -874,6 +880,8 @@ type KvReadMetadataByPathResult = Envelope & {
     readonly last_updated_by: {
       readonly actor: string;
       readonly client_name?: string;
+      readonly approved_by?: readonly string[];
+      readonly reason?: string;
       readonly client_id?: string;
       readonly entity_id?: string;
       readonly operation: string;
@@ -888,6 +896,8 @@ type KvReadMetadataByPathResult = Envelope & {
           readonly created_by: {
             readonly actor: string;
             readonly client_name?: string;
+            readonly approved_by?: readonly string[];
+            readonly reason?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
@@ -895,6 +905,8 @@ type KvReadMetadataByPathResult = Envelope & {
           readonly deleted_by: {
             readonly actor: string;
             readonly client_name?: string;
+            readonly approved_by?: readonly string[];
+            readonly reason?: string;
             readonly client_id?: string;
             readonly entity_id?: string;
             readonly operation: string;
@@ -1108,6 +1120,7 @@ type SysListControlGroupReviewsResult = Envelope & {
           readonly accessor: string;
           readonly status:
             'pending' | 'approved' | 'rejected' | 'withdrawn' | 'revoked' | 'expired' | 'started' | 'run' | 'failed';
+          readonly outdated: boolean | null;
           readonly client_name: string;
           readonly approved_by: readonly string[];
           readonly reason: string | null;
@@ -2635,6 +2648,7 @@ type SysWriteControlGroupReviewResult = Envelope & {
     readonly accessor: string;
     readonly status:
       'pending' | 'approved' | 'rejected' | 'withdrawn' | 'revoked' | 'expired' | 'started' | 'run' | 'failed';
+    readonly outdated: boolean | null;
     readonly client_name: string;
     readonly approved_by: readonly string[];
     readonly reason: string | null;
@@ -2652,7 +2666,8 @@ type SysWriteControlGroupReviewResult = Envelope & {
       readonly reason: string;
     } | null;
     readonly fields: readonly string[];
-    readonly outdated: boolean | null;
+    readonly field_changes: readonly { readonly field: string; readonly from?: unknown; readonly to: unknown }[] | null;
+    readonly policy: { readonly name: string; readonly text: string | null; readonly diff: string | null } | null;
     readonly changes:
       | readonly {
           readonly key: string;

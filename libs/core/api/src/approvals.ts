@@ -55,6 +55,10 @@ export interface HeldRequest {
   readonly wrapTtlSeconds?: number;
   /** For a write: its object when it was held. Never returned to a client. */
   readonly target?: TargetState | undefined;
+  /** For a write: what it depends on. It is apart from `target`, which release 0.5.0 compares with its own. */
+  readonly dependencies?: TargetState | undefined;
+  /** What it would have changed when it was held. It has no values, and stays with the outcome. */
+  readonly summary?: ChangeSummary | undefined;
   /** Of the mount that had its path. */
   readonly mountUuid?: string;
   /** The secret that it changes, and whether its sender could read that without approval. */
@@ -90,6 +94,16 @@ export interface HeldRequest {
 export interface TargetState {
   /** Of the storage entries that reading it takes, by key. */
   readonly entries: Readonly<Record<string, string>>;
-  /** Of the result of that read, if it takes none from its transaction. */
+  /** Of the result of that read, if it takes none from its transaction. For dependencies: of all entries. */
   readonly result?: string;
+}
+
+/** A `SecretChange` without its values, and the names that the request sends. */
+export interface ChangeSummary {
+  readonly fails?: boolean | undefined;
+  readonly version?: number | undefined;
+  readonly versions?: readonly number[] | undefined;
+  readonly fields: readonly string[];
+  readonly changes?:
+    readonly { readonly key: string; readonly change: 'added' | 'changed' | 'removed' | 'unchanged' }[] | undefined;
 }

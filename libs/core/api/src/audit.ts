@@ -5,6 +5,7 @@ import type { AuditDeviceRecord } from './cluster-record.ts';
 import type { Decision } from './decision.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { TokenEntry } from './tokens.ts';
+import type { HeldRequest } from './approvals.ts';
 
 /** Which names of a request's fields an audit line may show: any other may be a part of the body that was misread. */
 export interface AuditedNames {
@@ -47,6 +48,8 @@ export interface AuditEvent {
   readonly notes?: unknown[];
   /** Of a response. Undefined only where the response of an older release is replayed. */
   readonly events?: readonly RequestEvent[] | undefined;
+  /** Of a request that a control group has released. */
+  readonly approval?: Pick<HeldRequest, 'accessor' | 'authorizations' | 'reason'> | undefined;
   /** Of a copy in another namespace: the ID of the one to which the request was sent. */
   readonly originNamespaceId?: string | undefined;
 }

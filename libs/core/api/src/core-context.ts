@@ -1,9 +1,9 @@
-import type { JsonObject, Operation, RequestContext, Response } from '@coffer/sdk';
+import type { JsonObject, Operation, RequestContext, Response, WriteReview } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Access, Authorized, Principal } from './authorization.ts';
 import type { Decision } from './decision.ts';
-import type { LiveMount } from './mount-table.ts';
+import type { LiveMount, Route } from './mount-table.ts';
 import type { Located } from './namespaces.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { TokenEntry } from './tokens.ts';
@@ -34,6 +34,19 @@ export interface SubrequestTarget extends Located {
    * again, and the policies count that it had when that request began.
    */
   readonly outlivesToken?: boolean;
+}
+
+/** Reads at other routes for a review, as the caller and without effects. The handler must authorize what it shows. */
+export interface Inspector {
+  /** Undefined if the route has no plain read, or that fails. @param decision the caller's, for that read */
+  read(
+    tx: Transaction,
+    route: Route,
+    namespace: Located['namespace'],
+    decision: Decision | undefined,
+  ): Promise<Response['data']>;
+  /** See `PathSpec.review`. */
+  review(tx: Transaction, route: Route, held: HeldRequest): Promise<WriteReview | undefined>;
 }
 
 /**
@@ -88,6 +101,8 @@ export interface CoreRequestContext extends RequestContext {
   readonly noteUnwrapped?: (content: Response) => void;
   /** Only for paths of built-in mounts that need `sudo`. */
   readonly subrequest?: Subrequest | undefined;
+  /** Only for paths with `checksOtherPaths`. */
+  readonly inspector?: Inspector | undefined;
   /** Wraps the response, whether or not the client asked for that. The shorter TTL counts. */
   readonly wrapResponse?: (ttlSeconds: number) => void;
   /** The handler refuses for the caller's rules: the answer tells where to ask for the reason, if the caller may. */

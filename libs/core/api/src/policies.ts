@@ -74,6 +74,8 @@ export interface StoredPolicy {
 export interface PolicyStore {
   get(namespace: NamespaceRef, name: string): MaybePromise<StoredPolicy | undefined>;
   list(namespace: NamespaceRef): MaybePromise<readonly string[]>;
+  /** The storage key whose entry changes with a policy, but not when the same policy is written again. */
+  revisionKey(namespace: NamespaceRef, name: string): string;
   /**
    * Compiled and cached by (namespace id, names and versions, template values).
    *

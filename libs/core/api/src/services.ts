@@ -4,6 +4,7 @@ import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { PartVerdict, RoutedRequest } from './part-stage.ts';
 import type { ShownBy, TokenEntry } from './tokens.ts';
+import type { Route } from './mount-table.ts';
 
 /** The entity of a login. */
 export interface LoginEntity {
@@ -188,9 +189,9 @@ export interface Wrapping {
   /** The request and the client that obtained a wrapping token. */
   originOf(reader: Pick<Transaction, 'getParsed'>, saltedId: string): Promise<WrappingOrigin | undefined>;
   /** Keeps a request until others have approved it. Who unwraps the token then has it done. */
-  hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo>;
+  hold(tx: Transaction, held: HeldRequest, request: Request, route?: Route): Promise<WrapInfo>;
   /** Records that a released request has run, or why it failed. @param error must not contain any of its data */
-  finish(accessor: string, error: string | undefined): Promise<void>;
+  finish(accessor: string, error: string | undefined, isOutdated?: boolean): Promise<void>;
 }
 
 export interface WrappingOrigin {

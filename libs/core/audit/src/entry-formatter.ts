@@ -116,11 +116,23 @@ export class EntryFormatter {
       end += mount === '' ? `,"response":{${own.slice(1)}}` : `,"response":{${mount}${own}}`;
       if (events) end += events.length === 0 ? ',"events":[]' : `,"events":${inertJson(events)}`;
     }
+    if (event.approval) end += `,"approval":${this.#approvalOf(event.approval, data)}`;
     if (originNamespaceId !== undefined) end += `,"origin_namespace_id":${inertText(originNamespaceId)}`;
     if (error !== undefined) end += `,"error":${inertJson(OWN_REASONS.has(error) ? error : data.text(error))}`;
     if (request.forwardedFrom !== undefined)
       end += type === 'request' ? `,"forwarded_from":${inertJson(request.forwardedFrom)}` : ',"forwarded":true';
     return `${end}}`;
+  }
+
+  #approvalOf({ accessor, authorizations, reason }: NonNullable<AuditEvent['approval']>, data: ShownData): string {
+    return inertJson({
+      accessor: accessor && this.#callers.accessor(accessor, data),
+      approvers: authorizations.map(({ entityId, entityName, clientName = entityName }) => ({
+        entity_id: entityId,
+        client_name: data.name(clientName),
+      })),
+      reason: data.clear(reason ?? ''),
+    });
   }
 
   #mountOf({ mount, isBuiltIn = false }: AuditEvent, data: ShownData): MountTexts {

@@ -29,6 +29,7 @@ export const ENTRY_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
     ),
   ],
   ['events', []],
+  ['approval', names('accessor approvers reason')],
   ['origin_namespace_id', []],
   ['forwarded', []],
   ['forwarded_from', []],

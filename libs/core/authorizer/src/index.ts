@@ -19,3 +19,4 @@ export * from './unknown-policies.ts';
 export * from './writer.ts';
 export { isRoleAlias, publicAliasNames } from './alias-names.ts';
 export * from './token-type.ts';
+export * from './shown-value.ts';

@@ -10,13 +10,15 @@ export function servedPaths<S>(
   paths: readonly PathDeclaration<S>[],
   service: () => S,
 ): readonly PathDeclaration<unknown>[] {
-  return paths.map(({ operations, exists, target, ...rest }) => ({
+  return paths.map(({ operations, exists, target, dependsOn, review, ...rest }) => ({
     ...rest,
     operations: Object.fromEntries(
       Object.entries(operations).map(([name, operation]) => [name, served(operation, service)]),
     ) as Partial<Record<Operation, OperationDeclaration<unknown, Fields>>>,
     ...(exists ? { exists: (_, fields, context) => exists(service(), fields, context) } : {}),
     ...(target === undefined ? {} : { target: target && ((_, fields, context) => target(service(), fields, context)) }),
+    ...(dependsOn && { dependsOn: (_, fields, context) => dependsOn(service(), fields, context) }),
+    ...(review && { review: (_, fields, context) => review(service(), fields, context) }),
   }));
 }
 

@@ -146,6 +146,7 @@ const createPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: { ...entityFields, create_only: createOnlyField },
     help: { synopsis: 'Creates or updates an entity.' },
     target: (_: null, sent, context) => findEntity(sent, context),
+    review: (_: null, { id, name = '' }) => ({ readPath: id ? `entity/id/${id}` : `entity/name/${name}` }),
     update: {
       summary: 'Create or update an entity',
       response: savedEntityResponse,

@@ -2,6 +2,7 @@ import type {
   Authorization,
   Decision,
   HeldRequest,
+  Inspector,
   LoginAttempt,
   Principal,
   RequiredMfa,
@@ -129,6 +130,7 @@ export interface RoutedRun extends CallerRun {
   unwrapped?: Response;
   conditionalWrite?: ConditionalWrite;
   heldWrite?: HeldWrite | undefined;
+  inspector?: Inspector;
   /** Of what depends on the target, as it was before the handler first ran. */
   removalWarnings?: readonly string[];
   workDone?: WorkDone;

@@ -4,10 +4,9 @@ import { loopShare, withoutEndSlashes } from '@coffer/kernel';
 import { lostAccessRecord } from '@coffer/sdk';
 import type { LostRecordDescribers, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
-import { historyKey } from './history/policy-history.ts';
 import { builtIn, load, parseLoaded } from './loaded-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
-import { POLICY_RECORDS, recordKey } from './policy-service.ts';
+import { POLICY_RECORDS, historyKey, recordKey } from './policy-service.ts';
 import { isDeny } from './rule.ts';
 import type { PathRule } from './rule.ts';
 

@@ -14,6 +14,7 @@ import type { NamespaceRef, PathDeclaration, RequestContext, Response, ResponseW
 import { coreContext } from '@coffer/core-authorizer';
 import type { CoreRemoval, StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
+import { dependsOnPolicy, reviewPolicy } from './held-policy.ts';
 import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 import { policyResponse } from './responses.ts';
@@ -205,6 +206,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: { ...policyFields, rules: { ...policyFields.rules, usedBy: [] } },
     help: { synopsis: 'Reads, writes and deletes an ACL policy.' },
     auditPublicFields: ['name', 'policy'],
+    dependsOn: dependsOnPolicy,
+    review: (policies: PolicyService, { name, policy }, context) => reviewPolicy(policies, context, name, policy),
     rootNamespaceOnly: false,
     harmless: 'reads',
     read: {
@@ -272,6 +275,9 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: policyFields,
     help: { synopsis: 'Reads, writes and deletes an ACL policy (legacy path).' },
     auditPublicFields: ['name', 'policy', 'rules'],
+    dependsOn: dependsOnPolicy,
+    review: (policies: PolicyService, { name, policy, rules }, context) =>
+      reviewPolicy(policies, context, name, policy ?? rules),
     rootNamespaceOnly: false,
     harmless: 'reads',
     read: {

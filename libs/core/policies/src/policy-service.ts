@@ -1,8 +1,9 @@
+import { hash } from 'node:crypto';
 import { BoundedCache, isCorrupt, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, foldName, legacy200, policyName } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, Warn } from '@coffer/sdk';
-import { changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
+import { POLICY_HISTORY, changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import type {
   Acl,
@@ -158,6 +159,10 @@ export class PolicyService implements PolicyStore {
       const dated = (root?: LoadedPolicy) => ({ ...loaded.stored, modifiedMs: root?.stored.modifiedMs ?? 0 });
       return dated(await this.#load(ROOT_NAMESPACE.id, 'default'));
     });
+  }
+
+  revisionKey(namespace: NamespaceRef, name: string): string {
+    return historyKey(namespace.id, policyName(name));
   }
 
   /**
@@ -517,6 +522,10 @@ function checkAndSet(before: StoredPolicy | undefined, cas: number | undefined, 
 }
 
 const recordsOf = (namespaceId: string): string => `${placeOf(namespaceId)}${POLICY_RECORDS}${namespaceId}/`;
+
+/** Hashed, since a name may be as long as a key. */
+export const historyKey = (namespaceId: string, name: string): string =>
+  placeOf(namespaceId) + POLICY_HISTORY + hash('sha256', name, 'hex');
 
 /** Names are one segment, whatever they hold. */
 export const recordKey = (namespaceId: string, name: string): string =>

@@ -38,6 +38,15 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       const to = await placeOf(service, coreContext(context), 'to', fields.to);
       for (const [, name] of await namesOf(from, to)) await to.view.get(to.tree.prefix + name);
     },
+    dependsOn: async (service: SecretsService, fields, context): Promise<undefined> => {
+      if (fields.dry_run) return;
+      const from = await placeOf(service, coreContext(context), 'from', fields.from);
+      const to = await placeOf(service, coreContext(context), 'to', fields.to);
+      for (const [source, target] of await namesOf(from, to)) {
+        await from.view.get(from.tree.prefix + source);
+        await to.view.get(to.tree.prefix + target);
+      }
+    },
     update: {
       summary,
       response: transferResponse,

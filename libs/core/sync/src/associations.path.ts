@@ -13,7 +13,7 @@ import { removalWarnings } from './left-copies.ts';
 import { ACTIONS } from './ownership.ts';
 import { awaitsReplacement, expectedAction, isBeingRemoved, itemsOf, keysOf, readItem } from './plan.ts';
 import type { Item, PlanInput } from './plan.ts';
-import { DEFAULT_CONFIG, config, destinations, readerIn, sourceId, viewIn } from './records.ts';
+import { DEFAULT_CONFIG, config, destinations, githubApps, readerIn, sourceId, viewIn } from './records.ts';
 import type { Association, Destination, Target } from './records.ts';
 import { checkType, destinationFields, sourceFields, viewOf } from './route-fields.ts';
 import { authorizeSource, mountOf, readSource, sentAccessor } from './source.ts';
@@ -220,6 +220,14 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
         'With take_over alone, it takes over the associations whose owner is unknown or has lost the right.',
     },
     effect: 'ordinary',
+    // The secret's value does not count: the approval is for its later values too.
+    dependsOn: async ({ deps }: SyncService, { type, name, mount }, context) => {
+      const core = coreContext(context);
+      const { settings } = await destinationOf(core, type, name);
+      if (settings.app_name) await githubApps.has(viewOf(core), settings.app_name);
+      const source = deps.router.mount(core.request.namespace, asFolder(mount));
+      return source && deps.mounts.stillServes(core.transaction, source.entry);
+    },
     update: {
       summary: 'Associate a secret with a destination',
       response,

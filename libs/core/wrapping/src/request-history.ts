@@ -101,7 +101,7 @@ export class RequestHistory {
     for (const old of kept.slice(0, 1 - KEPT_PER_REQUESTER)) await remove(tx, own.nameOf(old), own.dueMsOf(old));
     for (const index of [DUE, own]) tx.put(index.key(atMs + KEPT_MS, keyOf(accessor)), EMPTY);
     const authorizations = held.authorizations.map((given) => ({ ...given, by: undefined }));
-    const emptied = { ...held, data: {}, target: undefined, authorizations };
+    const emptied = { ...held, data: {}, target: undefined, dependencies: undefined, authorizations };
     await this.#put(tx, { accessor, held: emptied, createdMs, ttlSeconds, outcome: { ...outcome, atMs } });
   }
 
@@ -116,12 +116,12 @@ export class RequestHistory {
   }
 
   /** See `Wrapping.finish`. */
-  finish(accessor: string, error: string | undefined): Promise<void> {
+  finish(accessor: string, error: string | undefined, isOutdated?: boolean): Promise<void> {
     return this.#deps.transactor.run(async (tx) => {
       const record = await this.find(tx, accessor);
       if (record?.outcome?.status !== 'started') return;
       const status = error === undefined ? 'run' : 'failed';
-      await this.#put(tx, { ...record, outcome: { ...record.outcome, status, reason: error } });
+      await this.#put(tx, { ...record, outcome: { ...record.outcome, status, reason: error, isOutdated } });
     });
   }
 

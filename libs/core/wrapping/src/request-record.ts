@@ -11,6 +11,8 @@ export interface Outcome {
   readonly by?: { readonly entityId: string; readonly clientName: string };
   /** Its reason, or that of a failure. */
   readonly reason?: string | undefined;
+  /** It failed, or was sent again, because it was out of date. */
+  readonly isOutdated?: boolean | undefined;
 }
 
 /** A held request. Once it has an outcome, it has no data. */

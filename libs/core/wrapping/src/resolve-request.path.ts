@@ -1,14 +1,18 @@
-import { coreContext, countsFor, mfaFor } from '@coffer/core-authorizer';
-import type { Access, Principal, TokenEntry } from '@coffer/core-api';
+import { coreContext, countsFor, isApproved, mfaFor } from '@coffer/core-authorizer';
+import type { Access, HeldRequest, Principal, TokenEntry } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { JsonObject, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
+import { previewOf } from './change-summary.ts';
+import { outdatedFor, routeOf } from './outdated.ts';
+import type { RouteDeps } from './outdated.ts';
 import { BORROWS_RULES, UNWRAP, actsInPerson, isBoundTo, principalOf, roleOf, unwrapBy } from './participants.ts';
 import type { Mfa } from './participants.ts';
 import { REASON_CHARACTERS_MAX, checkReason } from './reason.ts';
-import { AUTHORIZE, approvalAccesses, approverOf } from './valid-approvals.ts';
+import { AUTHORIZE, approvalAccesses, approverOf, validApprovals } from './valid-approvals.ts';
 import { NOT_PENDING } from './wrapping-service.ts';
 import type { WrappedRequest } from './wrapping-service.ts';
 import { actorOf } from './request-record.ts';
@@ -61,8 +65,36 @@ async function asApprover(deps: ControlGroups, { principal, wrapped }: Found, co
   return mfaAs(context, ...(await approvalAccesses(deps, context.request, held)));
 }
 
+/**
+ * Withdraws an outdated patch, and returns it without approvals, so that the pipeline holds it again. Any other write
+ * would undo the change that made it out of date. @throws RequestError `bad-request`
+ */
+async function takeForResend(
+  deps: ControlGroups & RouteDeps,
+  found: Found,
+  context: RequestContext,
+): Promise<HeldRequest> {
+  const { transaction, nowMs } = coreContext(context);
+  const { held } = found.wrapped;
+  const route = await routeOf(deps, held);
+  const preview = route && previewOf(route, held);
+  if (!route || preview?.action !== 'patch')
+    throw badRequest('resend: only a KV patch can be sent again: repeat the change instead');
+  const { version } = await preview.effect(new MountView(transaction, route.mount.storagePrefix), nowMs);
+  const options = held.data.options as JsonObject | null | undefined;
+  const data = options?.cas === undefined ? held.data : { ...held.data, options: { ...options, cas: version } };
+  const by = actorOf(found.principal.token, held);
+  await deps.wrapping.discard(transaction, found, {
+    status: 'withdrawn',
+    by,
+    reason: 'Requested again',
+    isOutdated: true,
+  });
+  return { ...held, data, authorizations: [] };
+}
+
 /** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
-export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
+export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & RouteDeps>[] = [
   definePath('control-group/reject', {
     fields: {
       ...fields,
@@ -96,7 +128,12 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
   }),
   definePath('control-group/run', {
-    fields,
+    fields: {
+      ...fields,
+      resend: field.bool('Replace an out-of-date KV patch with a new request, which needs new approvals.', {
+        sinceFormat: 7,
+      }),
+    },
     destructive: { update: [] },
     help: {
       synopsis: 'Runs an approved request with the calling token, and returns its response.',
@@ -113,12 +150,20 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups>[] = [
     effect: 'irreversible',
     update: {
       summary: 'Run an approved request',
-      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+      handler: async (deps: ControlGroups & RouteDeps, { accessor, resend }, context): Promise<Response> => {
         const { transaction, release, stepUp } = coreContext(context);
         const found = await find(deps, accessor, context);
         const mfa = await asRequester(deps, found, context);
         if (!mfa) throw new RequestError('permission-denied', 'only its wrapping token lets you run this request');
-        const approved = await deps.wrapping.unwrap(transaction, found);
+        const { held } = found.wrapped;
+        const hasApprovals = isApproved(held.controlGroup, await validApprovals(deps, held));
+        const outdated = await outdatedFor(deps, held, { role: 'requester', approved: hasApprovals }, context);
+        if (resend && !outdated) throw badRequest('resend: the request is not known to be out of date');
+        if (outdated && !resend && !hasApprovals)
+          throw badRequest('the request is out of date, and cannot be applied: request approval again');
+        const approved = await (resend
+          ? takeForResend(deps, found, context)
+          : deps.wrapping.unwrap(transaction, found));
         assert('controlGroup' in approved && release !== undefined, 'a held request is released by the pipeline');
         const caller = found.principal.token;
         // An accessor is no secret, so a stolen token must not profit from the MFA that another token passed.

@@ -48,6 +48,7 @@ export const summaryShape = {
     'approved',
     ...CLOSED_STATUSES,
   ]),
+  outdated: schema.bool('Whether it fails because its object or a dependency has changed; null if unknown.').nullable(),
   client_name: schema.string('Name of the requester, for display.'),
   approved_by: schema.strings('Names of the approvers, for display.'),
   reason: schema.string("The requester's reason; null unless the caller is requester or approver.").nullable(),
@@ -70,7 +71,7 @@ export const summaryShape = {
     .nullable(),
 };
 
-export const changeShape = {
+const changeShape = {
   key: schema.string('Name of the key.'),
   change: schema.enum('`overwritten`: not compared, as neither caller nor requester may read the secret.', [
     'added',
@@ -84,8 +85,21 @@ export const changeShape = {
 };
 
 export const changesShape = {
-  fields: schema.strings('Names of the keys or fields that an open request sends.'),
-  outdated: schema.bool('Whether its object has changed, so that it would fail; null if unknown.').nullable(),
+  fields: schema.strings('Names of the keys or fields that it sends.'),
+  field_changes: schema
+    .array('The fields of an open request that changes no KV secret.', {
+      field: schema.string('Name of the field.'),
+      from: schema.any('The stored value, if the caller may read it without conditions.').optional(),
+      to: schema.any('The new value; null resets it. `[hidden]` replaces all that may be secret.'),
+    })
+    .nullable(),
+  policy: schema
+    .object('The ACL policy that an open request changes.', {
+      name: schema.string('Its name.'),
+      text: schema.string('Its new text; empty for a deletion, and null if the caller may not know it.').nullable(),
+      diff: schema.string('All lines, each after "-", "+" or a space; null unless the caller may read it.').nullable(),
+    })
+    .nullable(),
   changes: schema.array('What it does to the keys of a KV secret; null if unknown.', changeShape).nullable(),
   current_version: schema.int('The version that `changes` compares with.').nullable(),
   versions: schema.array('The versions that it deletes, restores or destroys.', schema.int()).nullable(),

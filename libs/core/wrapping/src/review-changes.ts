@@ -1,70 +1,64 @@
-import { isDeepStrictEqual } from 'node:util';
-import { coreContext, forbids, mfaFor } from '@coffer/core-authorizer';
-import type { Dependents, HeldRequest, Mounts, Quotas, RequiredMfa, Route, Router } from '@coffer/core-api';
-import { MountView, entryRevision } from '@coffer/core-records';
-import { parseExactJson } from '@coffer/kernel';
-import { RequestError, badRequest, coerceFields } from '@coffer/sdk';
-import type { Infer, RequestContext, SecretChange, WritePreview } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
+import { coreContext, forbids, mfaFor, permits } from '@coffer/core-authorizer';
+import type { Dependents, HeldRequest, RequiredMfa } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { Infer, RequestContext, SecretChange } from '@coffer/sdk';
+import { compareKeys, previewOf } from './change-summary.ts';
+import type { KeyChanges } from './change-summary.ts';
+import { isOutdated, readPathsOf, routeOf } from './outdated.ts';
 import type { Role } from './participants.ts';
-import type { changeShape, changesShape } from './responses.ts';
+import type { changesShape } from './responses.ts';
+import { recordRead, reviewFields } from './review-fields.ts';
+import type { FieldDeps } from './review-fields.ts';
 
-export interface ChangeDeps {
-  readonly router: Pick<Router, 'route'>;
+export interface ChangeDeps extends FieldDeps {
   readonly dependents: () => Dependents;
-  readonly mounts: () => Pick<Mounts, 'awaken'>;
-  readonly quotas: () => Pick<Quotas, 'countAccess'>;
 }
 
-type Changes = Infer<typeof changesShape>;
+/** It has `outdated` where the stored secret shows more than a list checks, such as a version that has expired. */
+type Changes = Infer<typeof changesShape> & { readonly outdated?: true };
 
-/** Nothing is known: of a closed request, for example. */
-export const NO_CHANGES: Changes = {
+const NO_CHANGES: Changes = {
   fields: [],
-  outdated: null,
   changes: null,
+  field_changes: null,
+  policy: null,
   current_version: null,
   versions: null,
   can_read_values: false,
 };
 
-function previewOf({ path, captures }: Route, held: HeldRequest): WritePreview | undefined {
-  if (!path?.preview || !['update', 'patch', 'delete'].includes(held.operation)) return undefined;
-  return path.preview(coerceFields(path.fields, captures, held.data, true).values, held);
-}
+/** If neither may read, "unchanged" would let an approver confirm the guesses of a requester. */
+const visibleKeys = (changes: KeyChanges, held: HeldRequest, mayRead: boolean): Changes['changes'] =>
+  mayRead || held.secret?.isReadable
+    ? changes
+    : changes.map(({ key, change }) => ({ key, change: change.endsWith('changed') ? 'overwritten' : change }));
 
-/** Null if only running it can tell. */
-async function isOutdated(tx: Transaction, { target }: HeldRequest, route: Route): Promise<boolean | null> {
-  const entries = Object.entries(target?.entries ?? {});
-  if (entries.length === 0) return null;
-  let changed = 0;
-  for (const [key, revision] of entries) if ((await entryRevision(tx, key)) !== revision) changed++;
-  if (changed === 0) return false;
-  // Some entries may belong to other objects, such as the mount's settings.
-  return route.path?.preview || changed === entries.length ? true : null;
-}
+const keysWithValues = (effect: SecretChange): Changes['changes'] =>
+  compareKeys(effect).map(({ key, change }) => ({
+    key,
+    change,
+    ...(['changed', 'removed'].includes(change) && { from: effect.before[key] }),
+    ...(['changed', 'added'].includes(change) && { to: effect.after[key] }),
+  }));
 
-/** Gives objects one kind of prototype, which a strict comparison looks at. */
-const reparsed = (value: unknown): unknown => parseExactJson(JSON.stringify(value));
-
-function compare({ before, after }: SecretChange, detail: 'keys' | 'equality' | 'values'): Infer<typeof changeShape>[] {
-  const [from, to] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
-  const changeOf = (key: string): Infer<typeof changeShape>['change'] => {
-    if (!from.has(key)) return 'added';
-    if (!to.has(key)) return 'removed';
-    if (detail === 'keys') return 'overwritten';
-    return isDeepStrictEqual(reparsed(from.get(key)), reparsed(to.get(key))) ? 'unchanged' : 'changed';
-  };
-  return [...new Set([...from.keys(), ...to.keys()])].sort().map((key) => {
-    const change = changeOf(key);
-    const isShown = detail === 'values' && change !== 'unchanged';
-    return {
-      key,
-      change,
-      ...(isShown && from.has(key) && { from: from.get(key) }),
-      ...(isShown && to.has(key) && { to: to.get(key) }),
-    };
-  });
+/** The keys of a closed request, by the same rules as while it was open. */
+export async function closedChanges(
+  deps: ChangeDeps,
+  held: HeldRequest,
+  role: Role,
+  context: RequestContext,
+): Promise<Changes> {
+  const { fields = [], changes, version = null, versions = null } = held.summary ?? {};
+  const route = await routeOf(deps, held);
+  const path = route && readPathsOf(held, route)[0];
+  const sent = { ...NO_CHANGES, fields };
+  if (!changes || !path) return sent;
+  const caller = { principal: coreContext(context).principal };
+  const read = { namespace: held.namespace, path, operation: 'read' } as const;
+  const mayRead = permits(caller, read);
+  if (!mayRead && (role !== 'approver' || forbids(caller, read))) return sent;
+  return { ...sent, changes: visibleKeys(changes, held, mayRead), current_version: version, versions };
 }
 
 /**
@@ -85,18 +79,16 @@ export async function reviewChanges(
 ): Promise<Changes> {
   const core = coreContext(context);
   const { namespace } = held;
-  await deps.mounts().awaken(namespace);
-  const found = deps.router.route(namespace, held.path);
-  const route = found && (held.mountUuid ?? found.mount.entry.uuid) === found.mount.entry.uuid ? found : undefined;
+  const route = await routeOf(deps, held);
   if (route?.mount.behind || route?.mount.unavailable !== undefined)
     throw new RequestError('unavailable', "the request's mount is not available; try again", { retryAfterSeconds: 1 });
   const preview = route && previewOf(route, held);
   const path = route && preview ? route.mount.prefix + preview.readPath : held.path;
   const read = { namespace, path, operation: 'read' } as const;
   const mfa = mfaFor({ principal: core.principal }, read);
-  if (withValues && !mfa)
+  if (withValues && preview && !mfa)
     throw new RequestError('permission-denied', `permission denied: values need read on "${path}" without approval`);
-  if (withValues && mfa) await core.stepUp([...routeMfa, ...mfa]);
+  if (withValues) await core.stepUp([...routeMfa, ...((preview && mfa) ?? [])]);
   const mayRead = withValues || mfa?.length === 0;
   // A requester may have named other paths, to which it has no access.
   const showsDependents = route && (role === 'approver' || !route.path?.checksOtherPaths);
@@ -107,28 +99,22 @@ export async function reviewChanges(
     fields: (preview?.sentKeys ?? Object.keys(held.data)).toSorted(),
     can_read_values: preview !== undefined && mfa !== undefined,
   };
+  if (!route) return sent;
+  if (!preview) return { ...sent, ...(await reviewFields(deps, held, { route, role }, context)) };
   // Up to here, nothing depends on the stored values.
   if (!mayRead && (role !== 'approver' || forbids({ principal: core.principal }, read))) return sent;
-  let outdated = route ? await isOutdated(core.transaction, held, route) : true;
-  const view = route && !outdated && new MountView(core.transaction, route.mount.storagePrefix);
-  const effect = view ? await preview?.effect(view, context.nowMs) : undefined;
-  if (effect?.fails) outdated = true;
-  if (!route || !effect || outdated) {
-    if (withValues) throw badRequest(outdated ? 'the request is out of date' : 'the request changes no KV secret');
-    return { ...sent, outdated, can_read_values: false };
+  const view = new MountView(core.transaction, route.mount.storagePrefix);
+  const effect = (await isOutdated(core.transaction, held, route))
+    ? undefined
+    : await preview.effect(view, context.nowMs);
+  if (!effect || effect.fails) {
+    if (withValues) throw badRequest('the request is out of date');
+    return { ...sent, outdated: true, can_read_values: false };
   }
-  if (withValues) {
-    await deps
-      .quotas()
-      .countAccess(namespace.id === core.request.namespace.id ? core.request : { ...core.request, namespace }, path);
-    await core.auditAccesses?.([{ ...read, mount: route.mount }]);
-  }
-  // If neither may read, "unchanged" would let an approver confirm the guesses of a requester.
-  const detail = withValues ? 'values' : mayRead || held.secret?.isReadable ? 'equality' : 'keys';
+  if (withValues) await recordRead(deps, read, route, context);
   return {
     ...sent,
-    outdated,
-    changes: compare(effect, detail),
+    changes: withValues ? keysWithValues(effect) : visibleKeys(compareKeys(effect), held, mayRead),
     current_version: effect.version ?? null,
     versions: effect.versions ?? null,
   };

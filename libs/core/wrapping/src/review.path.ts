@@ -5,6 +5,7 @@ import { RequestError, badRequest, definePath, field, listResponse, pageFields, 
 import type { Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
+import { outdatedFor } from './outdated.ts';
 import { BORROWS_RULES, callerRole, isBoundTo, principalOf, unwrapBy } from './participants.ts';
 import type { Role } from './participants.ts';
 import { describeRequest } from './pending-requests.path.ts';
@@ -12,7 +13,7 @@ import type { PendingRequestDeps } from './pending-requests.path.ts';
 import type { RequestRecord } from './request-record.ts';
 import { reviewResponse, summaryShape } from './responses.ts';
 import { PENDING, REVIEW, STATUS, mfaToSee, requirePassable, requireReviewer } from './review-access.ts';
-import { NO_CHANGES, reviewChanges } from './review-changes.ts';
+import { closedChanges, reviewChanges } from './review-changes.ts';
 import type { ChangeDeps } from './review-changes.ts';
 import { AUTHORIZE } from './valid-approvals.ts';
 
@@ -40,6 +41,9 @@ async function summarize(
     accessor,
     caller_role: role,
     status: outcome?.status ?? (described.approved ? 'approved' : 'pending'),
+    outdated: outcome
+      ? (outcome.isOutdated ?? null)
+      : await outdatedFor(deps, held, { role, approved: described.approved }, context),
     client_name: shown?.clientName ?? described.request_entity.aliases[0] ?? held.entityName,
     approved_by: described.authorizations.map(
       (one) => nameOf(one.entity_id) ?? one.entity_aliases[0] ?? one.entity_name,
@@ -83,7 +87,7 @@ async function review(deps: ReviewDeps, accessor: string | undefined, withValues
     throw new RequestError('permission-denied', 'only the requester and the approvers can review a request');
   if (record.outcome && withValues) throw badRequest('the request is closed, and its values are deleted');
   const changes = record.outcome
-    ? NO_CHANGES
+    ? await closedChanges(deps, record.held, role, context)
     : await reviewChanges(deps, { ...record.held, accessor: record.accessor }, { role, withValues, routeMfa }, context);
   return { data: { ...(await summarize(deps, record, role, context)), ...changes } };
 }
@@ -139,7 +143,7 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
   definePath('control-group/review', {
     fields,
     help: {
-      synopsis: 'Returns the reason of a request, and the keys that it changes or its outcome.',
+      synopsis: 'Returns the reason of a request, what it changes, and its outcome.',
       description: `For its requester and its approvers. ${REQUIRES}`,
     },
     checksOtherPaths: true,
@@ -155,7 +159,8 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
     fields,
     help: {
       synopsis: 'Returns the review of a held KV write, with the old and new values.',
-      description: 'Also requires read on the secret, without approval. It is audited as such a read.',
+      description:
+        'Also requires read on the secret, without approval, and is audited as such. Other requests show no more.',
     },
     checksOtherPaths: true,
     ...BORROWS_RULES,

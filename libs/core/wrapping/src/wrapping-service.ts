@@ -15,6 +15,7 @@ import { EMPTY } from '@coffer/core-scheduler';
 import type {
   Authorizer,
   HeldRequest,
+  Route,
   TokenBelongings,
   TokenEntry,
   TokenStore,
@@ -24,6 +25,7 @@ import type {
   WrappingOrigin,
 } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
+import { summarizeChange } from './change-summary.ts';
 import { holdingSeconds } from './holding-time.ts';
 import { reasonOf } from './reason.ts';
 import type { RequestHistory } from './request-history.ts';
@@ -204,8 +206,8 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     return released ?? response;
   }
 
-  finish(accessor: string, error: string | undefined): Promise<void> {
-    return this.history.finish(accessor, error);
+  finish(accessor: string, error: string | undefined, isOutdated?: boolean): Promise<void> {
+    return this.history.finish(accessor, error, isOutdated);
   }
 
   /** Deletes a held request without running it, and revokes its wrapping token. */
@@ -230,7 +232,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     return { path, held, saltedTokenId: held?.saltedTokenId ?? charge?.owner, entityId: (held ?? charge)?.entityId };
   }
 
-  async hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo> {
+  async hold(tx: Transaction, held: HeldRequest, request: Request, route?: Route): Promise<WrapInfo> {
     const ttlSeconds = Math.min(
       await holdingSeconds(tx, held.controlGroup, request.namespace),
       this.#deps.ttlSecondsMax,
@@ -238,6 +240,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     const sender = await this.#deps.tokens.inTransaction(tx, held.saltedTokenId);
     const whole = {
       ...held,
+      summary: route && (await summarizeChange(tx, route, held, this.#deps.clock.nowMs())),
       reason: reasonOf(request) || held.reason,
       ...(sender && { clientName: clientName(sender, held.namespace) }),
       ...(sender?.laterMakerIds && { laterMakerIds: sender.laterMakerIds }),

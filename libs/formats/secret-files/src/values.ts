@@ -7,11 +7,24 @@ export const isObject = (value: unknown): value is Values => value instanceof Ob
 /** Control and invisible characters, and `##[`, which starts a command anywhere in a line of GitHub Actions' log. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#\[)/gu;
 
-/** JSON on one line, with nothing that a terminal or a CI runner would act on. */
-export const displayJson = (value: unknown): string =>
-  JSON.stringify(value).replaceAll(UNSAFE, (char) =>
+/** A line with nothing that a terminal or a CI runner would act on, and nothing invisible. */
+const displayLine = (line: string): string =>
+  line.replaceAll(UNSAFE, (char) =>
     char.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),
   );
+
+/** The same for a value, as JSON. */
+export const displayJson = (value: unknown): string => displayLine(JSON.stringify(value));
+
+/** The same for each line of a text. */
+export const displayLines = (text: string): readonly string[] =>
+  text === ''
+    ? []
+    : text
+        .replace(/\r?\n$/, '')
+        .replaceAll('\t', '  ')
+        .split(/\r?\n/)
+        .map(displayLine);
 
 /** Whether a key has only letters, digits, `_`, `.` and `-`. */
 export const isPlainKey = (key: string): boolean => /^[\p{L}\p{N}_.-]+$/u.test(key);

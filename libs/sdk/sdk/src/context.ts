@@ -13,6 +13,8 @@ export interface Caller {
   readonly displayName: string;
   /** Its name for people, such as `worker (AppRole)`. External plugins do not get it. */
   readonly clientName?: () => string;
+  /** For a request that a control group has released. External plugins do not get it. */
+  readonly approval?: { readonly approvers: readonly string[]; readonly reason: string } | undefined;
   readonly entityId: string;
   /**
    * What is known of the entity, for templates; undefined for a token without one. What logins say of an alias is that

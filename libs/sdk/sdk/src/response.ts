@@ -31,6 +31,8 @@ export interface WrapInfo {
 /** What a handler answers. `undefined` in its place: 404 for read and list, 204 for the rest. */
 export interface Response {
   readonly data?: Readonly<Record<string, unknown>>;
+  /** Part of a read's ETag, so that it covers what `data` masks. It must change with every write. */
+  readonly revision?: string | undefined;
   /** Log the caller in: the pipeline makes the token. */
   readonly login?: LoginAuth;
   /** A token made already (by the token store itself). */

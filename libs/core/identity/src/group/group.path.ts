@@ -56,6 +56,16 @@ const byId = async (id: string, context: RequestContext) =>
 const byName = (name: string, context: RequestContext) =>
   groupByName(transactionOf(context), context.request.namespace.id, name);
 
+/** New members get the policies that the group has, unless the request replaces them. */
+async function dependsOn(
+  _: null,
+  sent: GroupChange & { readonly id?: string | undefined },
+  context: RequestContext,
+): Promise<readonly string[] | undefined> {
+  const group = await (sent.id ? byId(sent.id, context) : byName(sent.name ?? '', context));
+  return sent.policies ?? group?.policies ?? [];
+}
+
 async function show(
   deps: IdentityPathDeps,
   group: StoredGroup | undefined,
@@ -131,12 +141,14 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   ];
 }
 
-export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
+function createAndListPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group', {
       fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates a group.' },
       target: (_: null, { id, name }, context) => (id ? byId(id, context) : name && byName(name, context)),
+      dependsOn,
+      review: (_: null, { id, name = '' }) => ({ readPath: id ? `group/id/${id}` : `group/name/${name}` }),
       update: {
         summary: 'Create or update a group',
         removes: (_: null, { id, name }, { namespace }) =>
@@ -154,9 +166,16 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       },
     }),
     ...listPaths(deps),
+  ];
+}
+
+export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
+  return [
+    ...createAndListPaths(deps),
     definePath('group/id/:id', {
       fields: { ...fields, id: field.name('ID of the group.') },
       help: { synopsis: 'Reads, updates or deletes a group.' },
+      dependsOn,
       read: {
         summary: 'Read a group',
         response: groupResponse,
@@ -178,6 +197,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     definePath('group/name/:name+', {
       fields: { ...fields, name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
+      dependsOn: (_: null, sent, context) => dependsOn(null, { ...sent, id: undefined }, context),
       read: {
         summary: 'Read a group',
         response: groupResponse,

@@ -8,7 +8,7 @@ import { TEMPLATE_RULES, oidcRoles } from './records.ts';
 
 const fields = {
   name: field.name('Name of the role.', { word: true }),
-  key: field.string('Name of the key that signs its tokens.', { required: true }),
+  key: field.string('Name of the key that signs its tokens.', { required: true, secret: false }),
   template: field.string('JSON template for additional claims, optionally base64-encoded.'),
   ttl: field.duration('TTL of the tokens. Default: 24h.'),
   client_id: field.string('Client ID, used as the aud claim. Generated if omitted.'),

@@ -27,6 +27,7 @@ async function etagOf({ services, route, request }: ServingRun, response: Respon
   const secret = services.barrier.derive('etag', KEY_BYTES, services.barrier.derivationVersion());
   const hmac = usingThenWipe(secret.reveal(), (key) => createHmac('sha256', key));
   const place = [request.namespace.id, route.mount.entry.uuid, route.relativePath];
+  if (response?.revision) place.push(response.revision);
   const content = jsonChunks([...place, response?.status ?? 200, response?.data ?? null], '');
   await forEachSharing(content, (chunk) => void hmac.update(chunk));
   return hmac.digest('base64url');

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { HeldRequest, TargetState } from '@coffer/core-api';
-import { entryRevision } from '@coffer/core-records';
+import { TOKEN_KEYS, entryRevision, isRecordOf } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { RunningTransaction } from '@coffer/storage';
@@ -9,7 +9,12 @@ import type { ServingRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
 import { plainReader, rehearseRead } from './rehearsed-read.ts';
 
-const CONFLICT = 'the object has changed since this request was made, so nothing was written: request approval again';
+const DEPENDENCY =
+  'the request is out of date: something that it depends on has changed since this request was made, so it did not ' +
+  'run: request approval again';
+const CONFLICT =
+  'the request is out of date: the object has changed since this request was made, so nothing was written: ' +
+  'request approval again';
 const REPLACED = 'the mount was replaced since this request was made, so it did not run: request approval again';
 const UNCHECKED =
   'Coffer could not check whether this request overwrote changes that were made while it waited for approval.';
@@ -48,6 +53,37 @@ export async function targetState(run: ServingRun, tx: Transaction): Promise<Tar
   return { entries };
 }
 
+/** A moved folder has thousands of entries. Lists check this many, and running checks the digest of all. */
+const STORED_DEPENDENCIES_MAX = 200;
+/** These fields exclude policies, match them by a pattern, or search by one. */
+const GRANTS_NO_POLICY = /^disallowed_|_glob$|^policy$/;
+
+const sentPolicies = ({ path, fields }: ServingRun): readonly string[] =>
+  Object.entries(path.fields)
+    .filter(([name, { spelling }]) => spelling === 'policy-name' && !GRANTS_NO_POLICY.test(name))
+    .flatMap(([name]) => (fields[name] ?? []) as string | string[]);
+
+/** See `PathSpec.dependsOn`. A write also depends on the policies that its fields grant. Has no effects. */
+export async function dependencyState(run: ServingRun, tx: Transaction): Promise<TargetState | undefined> {
+  const { path, request, route, services } = run;
+  if (!isWrite(run) || route.mount.entry.external) return undefined;
+  assert(tx instanceof RunningTransaction, 'a transaction records its reads');
+  const start = tx.keysRead.length;
+  const found = path.dependsOn && (await rehearseRead(run, tx, path.dependsOn));
+  const policies = [...sentPolicies(run), ...(Array.isArray(found) ? (found as string[]) : [])];
+  const keys = new Set([
+    // The requester may renew its token, or collect with another one.
+    ...tx.keysRead.slice(start).filter((key) => !isRecordOf(key, TOKEN_KEYS)),
+    ...(request.operation === 'delete' ? [] : policies).map((name) =>
+      services.policies.revisionKey(request.namespace, name),
+    ),
+  ]);
+  if (keys.size === 0 && !path.dependsOn) return undefined;
+  const entries = await Array.fromAsync([...keys].sort(), async (key) => [key, await entryRevision(tx, key)] as const);
+  const result = hash('sha256', JSON.stringify([entries, typeof found === 'string' && found]), 'base64url');
+  return { result, entries: Object.fromEntries(entries.slice(0, STORED_DEPENDENCIES_MAX)) };
+}
+
 /**
  * Check-and-set for a write that a control group has released. Both steps run in the transaction that writes: the
  * request's own, or the first that its handler starts. They throw RequestError `bad-request` if the object has changed.
@@ -77,10 +113,19 @@ export class HeldWrite {
 
   async beforeWrite(tx: Transaction): Promise<void> {
     // The read may start a transaction of its own.
-    if (!this.#held || this.#isReading) return;
+    if (this.#isReading) return;
     this.#isReading = true;
-    this.#current = await targetState(this.#run, tx).finally(() => (this.#isReading = false));
-    if (!this.#current || this.#current.result !== this.#held.result) throw new OutdatedError(CONFLICT);
+    await this.#compare(tx).finally(() => (this.#isReading = false));
+  }
+
+  async #compare(tx: Transaction): Promise<void> {
+    if (this.#held) {
+      this.#current = await targetState(this.#run, tx);
+      if (!this.#current || this.#current.result !== this.#held.result) throw new OutdatedError(CONFLICT);
+    }
+    const dependencies = this.#run.held?.dependencies;
+    if (dependencies && dependencies.result !== (await dependencyState(this.#run, tx))?.result)
+      throw new OutdatedError(DEPENDENCY);
   }
 
   /** A handler may fail first, such as on `cas`, because the secret has changed. Clients still get its message. */

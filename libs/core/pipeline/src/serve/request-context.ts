@@ -1,7 +1,7 @@
 import { clientName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Caller, LeaseEnd, OffLoopWork, Operation, Request, Warn } from '@coffer/sdk';
-import type { Access, CoreRequestContext, LiveMount, TokenEntry } from '@coffer/core-api';
+import type { Access, CoreRequestContext, HeldRequest, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { isHiddenFromScan, permits } from '@coffer/core-authorizer';
 import { headersFor, leaseEnd } from '@coffer/core-engine-host';
@@ -59,6 +59,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
       run.request = { ...run.request, wrapTtlSeconds: Math.min(ttlSeconds, run.request.wrapTtlSeconds ?? ttlSeconds) };
     },
     subrequest: run.subrequest,
+    inspector: run.inspector,
     declareEffect: run.declareEffect,
     auditAccesses: (accesses) => auditAccesses(run, accesses),
     auditIn: (target, withData) => auditIn(run, target, withData),
@@ -121,12 +122,18 @@ function accessIn({ request, route }: RoutedRun, path: string, operation: Operat
   };
 }
 
+function approvalOf({ authorizations, reason = '' }: HeldRequest): Caller['approval'] {
+  const approvers = authorizations.map((given) => given.clientName ?? given.entityName);
+  return approvers.length > 0 ? { approvers, reason } : undefined;
+}
+
 function callerOf(run: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
   const { services, request } = run;
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     clientName: () => clientName(token, request.namespace),
+    approval: run.held && approvalOf(run.held),
     entityId: token.entityId,
     entity: () => services.identity.entityOf(token, request.namespace),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,

@@ -77,6 +77,7 @@ function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: Req
     atMs,
     notes: (run.auditNotes ??= []),
     events: error ? (error.status >= 500 ? ['server-error'] : []) : answered?.events,
+    approval: run.authorizations?.length ? run.held : undefined,
     originNamespaceId: undefined,
   };
 }
@@ -156,6 +157,7 @@ export async function auditIn(run: AuditedRun, target: string, withData = false)
     return {
       request: { ...request, namespace, ...(!withData && { data: {} }), ...(isOtherTenant && { headers: {} }) },
       token: isOtherTenant ? undefined : token,
+      ...((isOtherTenant || !withData) && { approval: undefined }),
       mount: mount?.entry,
       isBuiltIn: mount?.builtIn !== undefined,
       response: withData ? response : undefined,

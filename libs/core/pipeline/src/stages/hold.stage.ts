@@ -5,7 +5,7 @@ import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
-import { targetState } from '../serve/held-write.ts';
+import { dependencyState, targetState } from '../serve/held-write.ts';
 import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
 
@@ -26,7 +26,9 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   // Its sender would be unknown, and could approve it by another token.
   if (!entity) throw badRequest('control group approval requires a token with an entity: log in first');
   const { namespace, path, data, wrapTtlSeconds } = request;
-  const binding = ['request', 'token'].find((value) => value === request.headers[APPROVAL_HEADER]);
+  // A request that is held again can be collected as before.
+  const before = run.held?.isBoundToEntity ? 'request' : run.held?.isBoundToToken && 'token';
+  const binding = ['request', 'token'].find((value) => value === (before || request.headers[APPROVAL_HEADER]));
   const held: HeldRequest = {
     namespace,
     path,
@@ -52,9 +54,10 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     if (!(await services.tokens.stillGood(transaction, token))) throw new RequestError('invalid-token');
     await run.conditionalWrite?.check(transaction);
     const target = await targetState(run, transaction);
+    const dependencies = await dependencyState(run, transaction);
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
-    const wrapInfo = await services.wrapping.hold(transaction, { ...held, target }, request);
+    const wrapInfo = await services.wrapping.hold(transaction, { ...held, target, dependencies }, request, run.route);
     const response = { wrapInfo, ...(binding && { headers: { [APPROVAL_HEADER]: binding } }) };
     return { ...answer(run, response, [whoseApproval(controlGroup)]), events: ['held'] };
   });

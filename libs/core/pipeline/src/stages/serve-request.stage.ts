@@ -7,6 +7,7 @@ import type { Request } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import { ConditionalWrite, IF_MATCH_HEADER, wantsEtag, withEtag } from '../serve/conditional-write.ts';
+import { inspectorOf } from '../serve/inspector.ts';
 import type { StageContext } from '../stage.ts';
 import { hold } from './hold.stage.ts';
 import { requireHandler } from './locate.stage.ts';
@@ -32,6 +33,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
     assert(controlGroup !== undefined && mfaMethods.length === 0, 'MFA is validated before a request is served');
     return forOneUse(run, () => hold(run, controlGroup));
   }
+  if (run.path.checksOtherPaths) run.inspector = inspectorOf(run);
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
   const work = (): Promise<Outcome> =>

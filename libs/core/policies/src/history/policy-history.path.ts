@@ -3,6 +3,7 @@ import { coreContext, permits, reauthorize } from '@coffer/core-authorizer';
 import { clientName, isoTime } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
+import { dependsOnPolicy } from '../held-policy.ts';
 import type { PolicyService, PolicyWrite } from '../policy-service.ts';
 import { lineDiff } from './line-diff.ts';
 import { PolicyHistory } from './policy-history.ts';
@@ -148,6 +149,15 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     sinceFormat: 5,
     actsAs: ({ name }) => [['read', `policies/acl/${name}`]],
     target: (policies: PolicyService, { name }, { request }) => policies.get(request.namespace, name),
+    dependsOn: dependsOnPolicy,
+    review: async (policies: PolicyService, { name, revision }, context) => {
+      const [history, revisions] = await open(context, name);
+      const text = (await history.policyAt(find(revisions, 'revision', revision)))?.text;
+      if (text === undefined) return undefined;
+      const diff = lineDiff((await policies.get(context.request.namespace, name))?.text ?? '', text);
+      const textPath = `policies/history/acl/${name}`;
+      return { readPath: `policies/acl/${name}`, policy: { name, text, diff, textPath } };
+    },
     update: {
       summary: 'Roll back a policy',
       response: returns.empty,

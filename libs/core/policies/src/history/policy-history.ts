@@ -4,7 +4,7 @@ import type { CoreRequestContext, StoredPolicy } from '@coffer/core-api';
 import { clientName, isCorrupt } from '@coffer/kernel';
 import { legacy200 } from '@coffer/sdk';
 import { builtIn, parseLoaded } from '../loaded-policy.ts';
-import { recordKey } from '../policy-service.ts';
+import { historyKey, recordKey } from '../policy-service.ts';
 
 /** One change of a policy. */
 export interface Revision {
@@ -26,9 +26,6 @@ export interface Revision {
 
 const HISTORY_FORMAT = 5;
 
-/** Hashed, since a name may be as long as a key. */
-export const historyKey = (namespaceId: string, name: string): string =>
-  placeOf(namespaceId) + POLICY_HISTORY + hash('sha256', name, 'hex');
 const REVISIONS_MAX = 20;
 /** For each namespace: some programs create and delete a policy for each job. */
 const DELETED_MAX = 100;

@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
-import { withEndSlash } from '@coffer/kernel';
+import { withEndSlash, withoutEndSlashes } from '@coffer/kernel';
 import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { MoveEnd, Mounts, NamespaceTree } from '@coffer/core-api';
 import { mountRemoval } from './mount-removal.ts';
@@ -37,6 +37,13 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
       help: { synopsis: 'Moves a mount.' },
       sudo: true,
       rootNamespaceOnly: false,
+      dependsOn: async (_: unknown, { from }, { request }) => {
+        const { table, namespace, path } = await endOf(namespaces(), request.namespace, from);
+        await mounts().awaken(namespace);
+        return mounts()
+          .list(table, namespace)
+          .find((entry) => entry.path === withEndSlash(withoutEndSlashes(path)))?.uuid;
+      },
       update: {
         summary: 'Move a mount',
         response: remountResponse,

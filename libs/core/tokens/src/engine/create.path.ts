@@ -316,10 +316,22 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
   return { auth: authOf(created.entry, created.token.reveal(), token.ttlSeconds, identityPolicies) };
 }
 
+/** Reads the role, and returns the policies that the token gets if the request names none. */
+async function dependsOn(
+  _: null,
+  sent: { readonly policies: readonly string[]; readonly role_name?: string },
+  { view, caller }: RequestContext,
+): Promise<readonly string[] | undefined> {
+  const role = sent.role_name ? await roles.get(view, sent.role_name) : undefined;
+  if (sent.policies.length > 0) return undefined;
+  return role?.allowedPolicies.length ? role.allowedPolicies : caller?.policies;
+}
+
 export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('create', {
       fields: createFields,
+      dependsOn,
       help: { synopsis: 'Creates a child of the calling token.' },
       effect: 'ordinary',
       harmless: true,
@@ -333,6 +345,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     }),
     definePath('create-orphan', {
       fields: createFields,
+      dependsOn,
       help: {
         synopsis: 'Creates an orphan token, which has no parent.',
         description: 'Access to this path is sufficient: sudo is not required.',
@@ -353,6 +366,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         no_parent: { ...createFields.no_parent, usedBy: [] },
         role_name: field.name('Name of the role.'),
       },
+      dependsOn,
       help: { synopsis: 'Creates a token with the settings of a token role.' },
       effect: 'ordinary',
       harmless: true,

@@ -98,9 +98,16 @@ async function issue(
   };
 }
 
+const rolePolicies = async (
+  _: AppRole,
+  sent: { readonly role_name: string },
+  { view }: RequestContext,
+): Promise<readonly string[] | undefined> => (await roles.get(view, roleKey(sent.role_name)))?.parameters.policies;
+
 const secretIdPath = definePath('role/:role_name/secret-id', {
   fields: issueFields,
   issues: issuedSecretId,
+  dependsOn: rolePolicies,
   help: { synopsis: 'Issues secret IDs of a role, and lists their accessors.' },
   effect: 'ordinary',
   update: {
@@ -122,6 +129,7 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
 const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   fields: secretIdFields,
   issues: issuedSecretId,
+  dependsOn: rolePolicies,
   help: { synopsis: 'Registers a custom secret ID.' },
   effect: 'ordinary',
   update: {

@@ -33,8 +33,11 @@ export const roleFields = {
   bound_claims_type: field.string("How bound_claims are matched: 'string', or 'glob' with * as a wildcard."),
   bound_claims: field.map(
     'Required claims, by name or JSON pointer. Each maps to a value, or to a list of which one must match.',
+    { secret: false },
   ),
-  claim_mappings: field.keyValues('Claims to copy into token and alias metadata, by name or JSON pointer.'),
+  claim_mappings: field.keyValues('Claims to copy into token and alias metadata, by name or JSON pointer.', {
+    secret: false,
+  }),
   oauth2_metadata: field.commaStrings(
     "Provider tokens to copy into token metadata: 'access_token', 'id_token', 'refresh_token'.",
   ),

@@ -22,6 +22,7 @@ const credsFields = {
 const credsAt = (pattern: 'creds/:name' | 'sts/:name') =>
   definePath(pattern, {
     fields: credsFields,
+    dependsOn: (_: Aws, { name }, { view }) => roles.has(view, name),
     help: { synopsis: 'Generates AWS credentials.' },
     effect: 'ordinary',
     read: { summary: 'New credentials', runs: 'active', handler: makeCreds },

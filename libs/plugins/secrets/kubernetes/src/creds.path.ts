@@ -58,6 +58,7 @@ export const credsPath = definePath('creds/:name', {
     ttl: field.duration('TTL of the token.'),
     audiences: field.commaStrings('Audiences of the token.'),
   },
+  dependsOn: (_: Cluster, { name }, { view }) => roles.has(view, name),
   help: { synopsis: 'Generates a service account token and, depending on the role, the service account.' },
   secretAnswer: true,
   effect: 'ordinary',

@@ -17,6 +17,8 @@ const versionShape = {
 export const authorShape = {
   actor: schema.string('Display name of the token.'),
   client_name: schema.string('Name of the client. Only with the header `X-Coffer-Details: true`.').optional(),
+  approved_by: schema.strings('Names of the approvers, if it needed approval. Only with that header.').optional(),
+  reason: schema.string('The reason that they were given. Only with that header.').optional(),
   client_id: schema.string('ID of the client.').optional(),
   entity_id: schema.string('ID of its entity.').optional(),
   operation: schema.string('The operation that made the change.'),

@@ -48,6 +48,7 @@ export const mintPath = definePath('role/:name/mintjwt', {
     audience: field.commaStrings('Audiences of the JWT-SVID.', { required: true, default: [] }),
   },
   work: 'credential-signing',
+  dependsOn: (_: MountContext, { name }, { view }) => roles.has(view, name),
   help: { synopsis: 'Issues a JWT-SVID for the caller.' },
   secretAnswer: true,
   effect: 'ordinary',

@@ -60,6 +60,7 @@ export const credsPath = definePath('creds/:role', {
     username: field.string("Username on the host. Default: the role's default_user.", { default: '' }),
     ip: field.string('IP address of the host.', { default: '' }),
   },
+  dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
   help: {
     synopsis: 'Generates a one-time password (OTP) for a host.',
     description: 'The host validates the OTP at verify, usually through vault-ssh-helper.',

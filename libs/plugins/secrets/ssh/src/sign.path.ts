@@ -71,6 +71,7 @@ export const signPath = definePath('sign/:role', {
     ...termFields,
   },
   work: 'credential-signing',
+  dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
   help: { synopsis: 'Signs an SSH public key.' },
   update: {
     summary: 'The signed certificate',
@@ -95,6 +96,7 @@ export const issuePath = definePath('issue/:role', {
     ...termFields,
   },
   work: 'credential-signing',
+  dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
   help: {
     synopsis: 'Generates an SSH key pair with a certificate.',
     description: 'The private key is returned once and not stored. Prefer sign if the client can generate its own key.',

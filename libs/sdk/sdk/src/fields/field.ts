@@ -67,7 +67,7 @@ export interface FieldOptions<D> {
   readonly sinceFormat?: SinceFormat;
   /**
    * Never shown: masked in forms, HMACed in the audit log whatever the mount is tuned to. `false`: its name sounds like
-   * a secret's, but it is none.
+   * a secret's, but it is none. Approvers see such a field, or a map, only with `false`.
    */
   readonly secret?: boolean;
   /** Shown in OpenAPI; not enforced (as in Vault): the handler refuses what it cannot use. */

@@ -63,7 +63,7 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     // The handler's precise field types are checked where it is declared; the table forgets them.
     if (declared) operations[operation] = declared as unknown as OperationDeclaration<E, Fields>;
   }
-  const { fields, help, exists, target, preview, actsAs } = spec;
+  const { fields, help, exists, target, dependsOn, review, preview, actsAs } = spec;
   const traits: PathTraits = spec;
   return Object.freeze({
     ...pickTraits(traits),
@@ -73,6 +73,8 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     operations: Object.freeze(operations),
     ...(exists ? { exists: exists as unknown as NonNullable<PathDeclaration<E>['exists']> } : {}),
     ...(target === undefined ? {} : { target: target as unknown as NonNullable<PathDeclaration<E>['target']> }),
+    ...(dependsOn ? { dependsOn: dependsOn as unknown as NonNullable<PathDeclaration<E>['dependsOn']> } : {}),
+    ...(review ? { review: review as unknown as NonNullable<PathDeclaration<E>['review']> } : {}),
     ...(preview ? { preview: preview as unknown as NonNullable<PathDeclaration<E>['preview']> } : {}),
     ...(actsAs ? { actsAs: actsAs as unknown as NonNullable<PathDeclaration<E>['actsAs']> } : {}),
   });

@@ -12,7 +12,7 @@ import type { CompatibilityRule } from '../compatibility.ts';
 import type { Removal, RemovalContext } from './removal.ts';
 import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
-import type { Previewer } from './write-preview.ts';
+import type { Previewer, WriteReview } from './write-preview.ts';
 import type { RequestWork } from '../work/work-kind.ts';
 
 export type Handler<E, F extends Fields> = (
@@ -204,6 +204,8 @@ export type OperationTable<E, F extends Fields> = {
  */
 export type OrdinaryAccess = readonly [operation: Operation, path: string, parameters?: Request['data']];
 
+type Reader<E, F extends Fields, T> = (engine: E, fields: FieldValues<F>, context: RequestContext) => MaybePromise<T>;
+
 export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, PathTraits {
   readonly fields: F;
   readonly help: { readonly synopsis: string; readonly description?: string };
@@ -219,7 +221,15 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    */
   readonly target?: false | ((engine: E, fields: FieldValues<F>, context: RequestContext) => unknown);
   /**
-   * Describes a write, patch or delete of a secret to its approvers, who otherwise see the names of its fields. The
+   * As `target`, for all that decides what a write does, such as the role of a credential. Every entry that it reads
+   * counts. It may return a list of ACL policies that count too, or an ID that must stay the same.
+   * Ignored in an external plugin.
+   */
+  readonly dependsOn?: Reader<E, F, readonly string[] | string | boolean | undefined>;
+  /** For approvers, where the fields and this path's `read` do not describe a write. Ignored in an external plugin. */
+  readonly review?: Reader<E, F, WriteReview | undefined>;
+  /**
+   * Describes a write, patch or delete of a secret to its approvers, who otherwise see its non-secret fields. The
    * path's `target` must read nothing but that secret.
    */
   readonly preview?: Previewer<FieldValues<F>>;
@@ -243,6 +253,8 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly operations: Readonly<Partial<Record<Operation, OperationDeclaration<E, Fields>>>>;
   readonly exists?: (engine: E, fields: FieldValues<Fields>, context: RequestContext) => MaybePromise<boolean>;
   readonly target?: false | ((engine: E, fields: FieldValues<Fields>, context: RequestContext) => unknown);
+  readonly dependsOn?: Reader<E, Fields, readonly string[] | string | boolean | undefined>;
+  readonly review?: Reader<E, Fields, WriteReview | undefined>;
   readonly preview?: Previewer<FieldValues<Fields>>;
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
 }

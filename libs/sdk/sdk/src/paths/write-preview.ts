@@ -30,3 +30,20 @@ export interface SecretChange {
 
 /** See `PathSpec.preview`. */
 export type Previewer<V> = (fields: V, request: Pick<Request, 'operation' | 'data'>) => WritePreview | undefined;
+
+/** See `PathSpec.review`. Paths are below the mount. */
+export interface WriteReview {
+  /** A `read` of it returns the stored object. */
+  readonly readPath: string;
+  /** Limits that the write resets if it omits them. Default: `resetsLimits` of the operation. */
+  readonly resets?: readonly string[] | undefined;
+  /** For a write to an ACL policy. */
+  readonly policy?: {
+    readonly name: string;
+    /** The text after the write; empty for a deletion. */
+    readonly text: string;
+    readonly diff: string;
+    /** The path that returns `text`, if the request does not send it. */
+    readonly textPath?: string | undefined;
+  };
+}

@@ -15,7 +15,9 @@ export const clientFields = {
   name: field.name('Name of the client.', { word: true }),
   redirect_uris: field.commaStrings('Allowed redirect URIs.'),
   assignments: field.commaStrings(`Assignments that define who may authenticate, or ${ALLOW_ALL} for everyone.`),
-  key: field.string("Name of the key that signs the client's tokens. Cannot be changed later. Default: default."),
+  key: field.string("Name of the key that signs the client's tokens. Cannot be changed later. Default: default.", {
+    secret: false,
+  }),
   id_token_ttl: field.duration('TTL of ID tokens. Default: 24h.'),
   access_token_ttl: field.duration('TTL of access tokens. Default: 24h.'),
   client_type: field.string('Client type: confidential (has a client secret) or public. Cannot be changed later.', {

@@ -8,7 +8,8 @@ import type { authorShape } from '../responses.ts';
 export function authorOf({ caller }: RequestContext, operation: AuthorOperation): Author | undefined {
   if (!caller) return undefined;
   const [actor, name] = [caller.displayName, caller.clientName?.()];
-  return { actor, client_id: caller.entityId, operation, ...(name && name !== actor && { clientName: name }) };
+  const author = { actor, client_id: caller.entityId, operation, ...(name && name !== actor && { clientName: name }) };
+  return caller.approval ? { ...author, approval: caller.approval } : author;
 }
 
 /**
@@ -47,6 +48,7 @@ export function describeAuthor(author: Author | undefined, request: Request): In
   const hasEntity = client_id !== '' && !client_id.endsWith('=');
   const named = wantsDetails(request) && {
     client_name: author.clientName ?? clientName({ displayName: actor, namespace: request.namespace }),
+    ...(author.approval && { approved_by: author.approval.approvers, reason: author.approval.reason }),
   };
   return { actor, client_id, ...named, ...(hasEntity ? { entity_id: client_id } : {}), operation };
 }

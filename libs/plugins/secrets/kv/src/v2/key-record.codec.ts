@@ -23,7 +23,7 @@ const NOBODY = 0;
 /** The author that made the version in the row before. */
 const AS_BEFORE = 1;
 type PackedAuthor =
-  | readonly [actor: string, clientId: string, Author['operation'], clientName?: string]
+  | readonly [actor: string, clientId: string, Author['operation'], clientName?: string, Author['approval']?]
   | typeof NOBODY
   | typeof AS_BEFORE;
 type Row = readonly [
@@ -73,17 +73,19 @@ function parsePlain(text: string): KeyRecord {
 
 function packAuthor(author: Author | undefined, before?: Author): PackedAuthor {
   if (!author) return NOBODY;
-  const { actor, client_id, operation, clientName } = author;
+  const { actor, client_id, operation, clientName, approval } = author;
+  if (approval) return [actor, client_id, operation, clientName ?? actor, approval];
   const isSame = actor === before?.actor && client_id === before.client_id && operation === before.operation;
-  if (isSame && clientName === before.clientName) return AS_BEFORE;
-  // Older releases ignore the name.
+  if (isSame && clientName === before.clientName && !before.approval) return AS_BEFORE;
+  // Older releases ignore the name and the approval.
   return clientName === undefined ? [actor, client_id, operation] : [actor, client_id, operation, clientName];
 }
 
 function unpackAuthor(packed: PackedAuthor, before?: Author): Author | undefined {
   if (packed === NOBODY) return undefined;
   if (packed === AS_BEFORE) return before;
-  const [actor, client_id, operation, clientName] = packed;
+  const [actor, client_id, operation, clientName, approval] = packed;
+  if (approval) return { actor, client_id, operation, clientName: clientName ?? actor, approval };
   return clientName === undefined ? { actor, client_id, operation } : { actor, client_id, operation, clientName };
 }
 

@@ -1,6 +1,6 @@
 import { isoTime } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
-import type { Collection, DataOf, ReadableView } from '@coffer/sdk';
+import type { Caller, Collection, DataOf, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
 import type { Kv2 } from './kv2.ts';
 import type { versionResponse } from '../responses.ts';
@@ -29,6 +29,8 @@ export interface Author {
   readonly actor: string;
   /** Since 0.5.0, where it differs from `actor`. */
   readonly clientName?: string;
+  /** Since 0.6.0, for a request that waited for approval. */
+  readonly approval?: Caller['approval'];
   /** Its entity; '' for a token without one. */
   readonly client_id: string;
   /** An `AuthorOperation`, or in imported versions whatever Vault recorded, such as `upgrade`. */

@@ -170,6 +170,7 @@ const issuePath = (place: Place) =>
       parameter_set: roleFields.parameter_set,
     },
     issues: issuedCertificate,
+    dependsOn: (_: Pki, { role }, { view }) => roles.has(view, role),
     help: { synopsis: 'Issues a certificate with a new private key.' },
     effect: 'ordinary',
     update: {
@@ -193,6 +194,7 @@ const signPath = (place: Place) =>
   definePath(`${place}sign/:role`, {
     fields: { ...roleName, ...csrField, ...subjectFields, ...timeFields, ...answerFields, ...refOf(place) },
     issues: issuedCertificate,
+    dependsOn: (_: Pki, { role }, { view }) => roles.has(view, role),
     help: { synopsis: 'Signs a CSR within the constraints of a role.' },
     effect: 'ordinary',
     update: {
