@@ -12,9 +12,13 @@ const held = (capability) =>
   `control_group = { factor "f" { controlled_capabilities = ["${capability}"], identity { group_names = ["leads"] } } }`;
 const POLICIES = {
   ann: `path "secret/data/api" { capabilities = ["read", "update"], ${held('update')} }
+    path "secret/data/prod" { capabilities = ["patch"], ${held('patch')} }
+    path "secret/metadata/prod" { capabilities = ["read"] }
+    path "sys/policies/acl/*" { capabilities = ["update"], ${held('update')} }
     path "old/*" { capabilities = ["read"], ${held('read')} }
     path "secret/data/bank" { capabilities = ["read"], ${held('read')} }`,
   bob: `path "sys/control-group/authorize" { capabilities = ["update"] }
+    path "sys/policies/*" { capabilities = ["read", "update"] }
     path "secret/data/api" { capabilities = ["read"] }`,
 };
 const REASON = 'Größer, 100% <b>needed</b>';
@@ -65,7 +69,7 @@ before(async () => {
   await write('sys/namespaces/team');
   await write('team/sys/mounts/secret', { type: 'kv-v2' });
   await write('team/sys/auth/userpass', { type: 'userpass' });
-  for (const name of ['api', 'bank'])
+  for (const name of ['api', 'bank', 'prod'])
     await write(`team/secret/data/${name}`, { data: { PORT: '80', DATABASE_URL: 'postgres://db', MODE: 'a' } });
   for (const [name, policy] of Object.entries(POLICIES)) {
     await write(`team/sys/policies/acl/${name}`, { policy });
@@ -154,4 +158,46 @@ it('is reviewed and run in the browser, which outdates another request', async (
   await back(ann);
   await see(ann, 'Start from version 2');
   assert.deepEqual(await ann.getByRole('main').getByRole('heading').allTextContents(), ['Approvals', 'Your requests']);
+});
+
+it('shows the diff of a policy, and who gains access', async () => {
+  const policy = (path) => `path "${path}" {\n  capabilities = ["read"]\n}\n`;
+  await write('team/sys/policies/acl/app', { policy: policy('secret/data/app'), ttl: '1h' });
+  const accessor = await request('write', '-reason=Fix a typo', 'sys/policies/acl/app', `policy=${policy('secret/*')}`);
+  const { stdout } = await cli('bob', 'approval', 'show', '-show-values', accessor);
+  assert.match(
+    stdout,
+    /\n-path "secret\/data\/app" \{\n\+path "secret\/\*" \{\n[^]*this policy alone\) +secret\/\S* +read/,
+  );
+  assert.match((await cli('ann', 'approval', 'show', accessor)).stdout, /\n>path[^]*Unknown who gains/);
+  const bob = await inboxOf('bob');
+  await bob.getByRole('row', { name: 'Fix a typo' }).getByRole('link').click();
+  await see(bob.getByRole('deletion'), 'secret/data/app');
+  await see(bob, 'Who gains access');
+  await picture(bob, 'approval-policy');
+});
+
+it('requests an outdated patch again, and records its approval with the version', async () => {
+  const outdate = () => write('team/secret/data/prod', { data: { PORT: '1' } });
+  const first = await request('kv', 'patch', '-reason=New proxy', 'secret/prod', 'PORT=8443');
+  await outdate();
+  await request('approval', 'resend', first);
+  await outdate();
+  const ann = await inboxOf('ann');
+  await ann.getByRole('link', { name: 'Approvals 1 pending' }).waitFor();
+  await picture(ann, 'approval-states');
+  await ann.getByRole('row', { name: 'Out of date. You must request it again.' }).getByRole('link').click();
+  await press(ann, 'Request again');
+  await see(ann, 'Waiting for approval.');
+  const accessor = new URL(ann.url()).searchParams.get('request');
+  await cli('bob', 'approval', 'approve', accessor);
+  await see(ann, 'Approved, not yet applied. You must run it by');
+  await cli('ann', 'approval', 'collect', accessor);
+  await see(ann, 'Applied. Approved by bob');
+  await see(ann, 'PORT');
+  const { stdout } = await cli('ann', 'kv', 'metadata', 'get', 'secret/prod');
+  assert.match(stdout, /Version 4[^]*\napproved_by +bob \(userpass\)\n[^]*\nreason +New proxy/);
+  assert.doesNotMatch(stdout, /client_name/);
+  await ann.getByRole('link', { name: 'Open the secret' }).click();
+  await see(ann, 'approved by bob (userpass): New proxy');
 });

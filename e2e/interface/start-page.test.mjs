@@ -209,19 +209,19 @@ describe('the start page', () => {
     assert.equal(new X509Certificate((await runCopied()).certificate).subject, 'CN=shop.example.com');
   });
 
-  it('counts a request for its requester and its approver, and shows the outcome', async () => {
+  it('counts a request only for its approver, and shows the outcome', async () => {
     const as = (name) => ({ url: server.url, token: logins[name].client_token });
     const { accessor } = (await must(as('ann'), 'GET', 'team-a/secret/data/shop/prod/api')).wrap_info;
     await must(as('bob'), 'POST', 'team-a/sys/control-group/reject', { accessor });
     await press('Overview');
     await press('Generate: prod in database/');
     await press('Request access');
-    await page.locator('.pending-count').waitFor();
+    await see('Waiting for approval.');
     await page.reload();
-    await page.getByRole('link', { name: 'Approvals 1 pending' }).waitFor();
     await items('Your requests')
       .filter({ hasText: /shop\/prod\/api.*Rejected/ })
       .waitFor();
+    assert.equal(await page.locator('.pending-count').count(), 0);
     await become('bob');
     await page.getByRole('link', { name: 'Approvals 1 pending' }).waitFor();
     await items('Waiting for your review')

@@ -1,6 +1,6 @@
 import type { Data, KeyInfo } from '@coffer/api-types';
 import { visibleLine } from '@coffer/kernel';
-import { displayJson, displayKey } from '@coffer/secret-files';
+import { displayJson, displayKey, displayLines } from '@coffer/secret-files';
 import { titledTable } from '../output/table.ts';
 import { dependentLines } from './dependents.ts';
 
@@ -10,12 +10,48 @@ export type Review = Data<'POST sys/control-group/review'>;
 const subjectOf = ({ secret, namespace_path: namespace, request_operation, request_path }: Summary): string =>
   secret ? `${secret.action} ${namespace}${secret.mount}${secret.name}` : `${request_operation} ${request_path}`;
 
+const STATES = {
+  pending: 'Waiting for approval',
+  approved: 'Approved, not yet applied',
+  run: 'Applied',
+  started: 'Result unknown',
+  rejected: 'Not applied',
+  withdrawn: 'Not applied',
+  revoked: 'Not applied',
+  expired: 'Not applied',
+  failed: 'Not applied',
+};
+
+/** What has become of the change. Scripts read `status`, so this is printed beside it. */
+function stateOf({ status, outdated, request_operation: operation, client_name, expire_time }: Summary): string {
+  if (outdated) return 'Out of date';
+  const isRead = ['read', 'list', 'scan'].includes(operation);
+  const state = isRead
+    ? STATES[status].replace('applied', 'collected').replace('Applied', 'Collected')
+    : STATES[status];
+  return status === 'approved' ? `${state}: ${client_name} must collect it by ${expire_time}` : state;
+}
+
+const cell = (value: unknown): string => (value === undefined ? '' : displayJson(value));
+
+/** Continues a long line after its mark and a backslash. If the terminal wrapped it, its text could forge a mark. */
+const wrapped = (line: string): string => line.replaceAll(/.{78}(?=.)/gu, `$&\n${line.charAt(0)}\\`);
+
+/** Each line begins with a mark, so that no text can pass for a removed line or for the end of the policy. */
+function policyText({ name, text, diff }: NonNullable<Review['policy']>): string {
+  const title = `Policy ${displayKey(name)}`;
+  if (diff !== null) return [`${title}:`, ...displayLines(diff).map(wrapped)].join('\n');
+  if (!text) return `${title}: you may not read the text that this request removes or keeps.`;
+  const lines = displayLines(text).map((line) => wrapped(`>${line}`));
+  return [`${title}, new text (you may not read the current one):`, ...lines].join('\n');
+}
+
 /** A table of requests. */
 export const listText = (requests: readonly Summary[]): string =>
   titledTable(
-    ['Accessor', 'Status', 'Request', 'Requester', 'Reason'],
+    ['Accessor', 'Status', 'Request', 'Requester', 'Reason', 'State'],
     requests.map((one) =>
-      [one.accessor, one.status, subjectOf(one), one.client_name, one.reason ?? ''].map(visibleLine),
+      [one.accessor, one.status, subjectOf(one), one.client_name, one.reason ?? '', stateOf(one)].map(visibleLine),
     ),
   );
 
@@ -31,8 +67,13 @@ export function reviewText(review: Review, withValues: boolean): string {
     Requester: review.client_name,
     Reason: review.reason,
     Status: review.status + (outcome?.client_name ? ` by ${outcome.client_name}` : ''),
+    State: stateOf(review),
     Because: outcome?.reason,
-    'Out of date': review.outdated && 'its object is not as it expects, so it will fail',
+    'Out of date': review.outdated && !outcome && 'its object is not as it expects, so it will fail',
+    'Request again':
+      review.outdated &&
+      review.can_collect &&
+      (review.secret?.action === 'patch' ? `run "approval resend ${review.accessor}"` : 'repeat the command'),
     Approvals: progress.join(', '),
     'Approved by': review.approved_by.join(', '),
     Created: review.creation_time,
@@ -42,10 +83,15 @@ export function reviewText(review: Review, withValues: boolean): string {
     Sends: !changes && review.fields.join(', '),
   };
   const rows = Object.entries(facts).flatMap(([name, value]) => (value ? [[name, visibleLine(value)]] : []));
-  const head = [titledTable(['Field', 'Value'], rows), ...dependentLines(review)].join('\n\n');
+  const fields = review.field_changes?.map(({ field, from, to }) => [displayKey(field), cell(from), cell(to)]) ?? [];
+  const head = [
+    titledTable(['Field', 'Value'], rows),
+    ...dependentLines(review),
+    ...(fields.length > 0 ? [titledTable(['Parameter', 'Before', 'After'], fields)] : []),
+    ...(review.policy ? [policyText(review.policy)] : []),
+  ].join('\n\n');
   if (!changes?.length) return head;
   const titles = ['Key', 'Status', ...(withValues ? ['Before', 'After'] : [])];
-  const cell = (value: unknown): string => (value === undefined ? '' : displayJson(value));
   const keys = changes.map(({ key, change, from, to }) =>
     [displayKey(key), change, cell(from), cell(to)].slice(0, titles.length),
   );

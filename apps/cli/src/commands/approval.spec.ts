@@ -2,6 +2,8 @@ import { expect, it } from '@jest/globals';
 import type { ApiRequest } from '@coffer/api-client';
 import type { CommandContext } from '../command.ts';
 import { approvalCommands } from './approval.ts';
+import { listText, reviewText } from './approval-text.ts';
+import type { Review } from './approval-text.ts';
 
 it.each([
   [true, ['a site is behind'], 'Success!'],
@@ -19,4 +21,41 @@ it.each([
     lines.push(String(error));
   }
   expect(lines).toEqual([expect.stringContaining(expected)]);
+});
+
+const REVIEW = {
+  accessor: 'a',
+  status: 'approved',
+  request_operation: 'update',
+  request_path: 'p',
+  client_name: 'ann',
+  reason: 'why',
+  expire_time: 'noon',
+  factors: [],
+  approved_by: [],
+  fields: [],
+} as unknown as Review;
+
+it('lists the state of a change after the released columns', () => {
+  expect(
+    listText([REVIEW, { ...REVIEW, outdated: true }])
+      .split('\n')
+      .slice(2)
+      .map((line) => line.split(/ {2,}/)),
+  ).toEqual([
+    ['a', 'approved', 'update p', 'ann', 'why', 'Approved, not yet applied: ann must collect it by noon'],
+    ['a', 'approved', 'update p', 'ann', 'why', 'Out of date'],
+  ]);
+});
+
+it('lets no policy text hide or forge a line', () => {
+  const text = '# a\r-b\u001b[1A\u202e\u2028\n-c';
+  const shown = (diff: string | null) =>
+    reviewText({ ...REVIEW, policy: { name: 'p', text, diff } }, false)
+      .split('\n')
+      .slice(-2);
+  const first = String.raw`# a\u000d-b\u001b[1A\u202e\u2028`;
+  expect(shown(`${'+#'.padEnd(80)}-deny`)[1]).toBe('+\\  -deny');
+  expect(shown(null)).toEqual([`>${first}`, '>-c']);
+  expect(shown(`+${text.replace('\n', '\n+')}\n`)).toEqual([`+${first}`, '+-c']);
 });

@@ -1,6 +1,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
+import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, failure, withErrorPrefix } from '../command-error.ts';
 import { DETAILS_HEADERS } from '../details.ts';
@@ -48,20 +49,47 @@ const list: Command = {
   },
 };
 
+/** The preview of a held policy change, as `policy test` prints it. */
+async function impactOf({ client }: CommandContext, { policy, namespace_path: namespace }: Review): Promise<string> {
+  if (typeof policy?.text !== 'string') return '';
+  const unknown = '\nUnknown who gains or loses access:';
+  const own = (client.settings.namespace ?? '').replace(/^(root)?\//, '');
+  if (!namespace.startsWith(own)) return `${unknown} the request is in another namespace.`;
+  const path = `${namespace.slice(own.length)}sys/policies/trial/acl/${policy.name}`;
+  try {
+    const response = await client.send({
+      method: 'POST',
+      path,
+      body: { policy: policy.text },
+      headers: NEVER_HELD,
+      wrapTtl: '',
+    });
+    const { trialText } = await import('./policy/policy-trial.ts');
+    return `\nWho gains or loses access:\n${trialText(response?.data as unknown as Parameters<typeof trialText>[0])}`;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    const needed = `that needs update on ${path} and on the policy, without approval.`;
+    return `${unknown} ${visibleLine(error.status === 403 ? needed : error.errors.join('; '))}`;
+  }
+}
+
 const show: Command = {
   name: 'approval show',
   synopsis: 'Shows what a request changes, or its outcome',
-  help: 'Shows the reason and status of a request, and the keys that it adds, changes and removes.',
+  help: 'Shows the reason and status of a request, and the keys, fields or policy lines that it changes.',
   ...BY_ACCESSOR,
   output: 'format',
-  flags: [{ name: 'show-values', kind: 'bool', help: 'Show the old and new values. This reads the secret.' }],
+  flags: [{ name: 'show-values', kind: 'bool', help: 'Show the old and new values of a KV secret. This reads it.' }],
   async run(context) {
     const { flags, print } = context;
     const [failed, withValues] = ['Error reading the request', flags.bool('show-values')];
     const response = await withErrorPrefix(failed, send(context, withValues ? 'review/values' : 'review'));
     if (!response?.data) throw new CommandError(`${failed}: the response has no data`);
     const review = response.data as unknown as Review;
-    if (!print.value(review)) print.line((await import('./approval-text.ts')).reviewText(review, withValues));
+    if (print.value(review)) return 0;
+    print.line((await import('./approval-text.ts')).reviewText(review, withValues));
+    const impact = await impactOf(context, review);
+    if (impact) print.line(impact);
     return 0;
   },
 };
@@ -77,7 +105,7 @@ const approve: Command = {
       if (error instanceof ApiError && error.status < 500) return undefined;
       throw failure('Error reading the request', error);
     });
-    if (review?.data?.outdated)
+    if (review?.data?.outdated && !review.data.outcome)
       throw new CommandError('The request is out of date, and would fail. Reject it instead.');
     const response = await withErrorPrefix(
       'Error approving the request',
@@ -87,7 +115,9 @@ const approve: Command = {
     // Before 0.5.0, a warning is the only sign of an approval that does not count.
     if (!data || !(data.counted ?? !response?.warnings?.length))
       throw new CommandError('Your approval was not recorded.');
-    const next = data.approved ? 'The requester can now collect it.' : 'It needs further approvals.';
+    const next = data.approved
+      ? 'The requester can now collect it. Until then, nothing changes.'
+      : 'It needs further approvals.';
     context.print.line(`Success! Approved the request. ${next}`);
     return 0;
   },
@@ -131,4 +161,20 @@ const collect: Command = {
   },
 };
 
-export const approvalCommands: readonly Command[] = [list, show, approve, reject, collect];
+const resend: Command = {
+  name: 'approval resend',
+  synopsis: 'Requests an out-of-date KV patch again',
+  help: 'Replaces your out-of-date KV patch with a new request for the same keys and values. It needs new approvals.',
+  ...BY_ACCESSOR,
+  output: 'field',
+  async run(context) {
+    const failed = 'Error sending the request again';
+    // An older server would ignore "resend", and apply a request that is still valid.
+    const review = await withErrorPrefix(failed, send(context, 'review'));
+    if (!review?.data?.outdated) throw new CommandError(`${failed}: it is not known to be out of date`);
+    const response = await withErrorPrefix(failed, send(context, 'run', { resend: true }));
+    return response ? context.print.secret(response) : 0;
+  },
+};
+
+export const approvalCommands: readonly Command[] = [list, show, approve, reject, collect, resend];

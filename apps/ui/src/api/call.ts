@@ -107,9 +107,15 @@ export async function call(method: Method, path: string, options: CallOptions): 
 }
 
 /** @returns the response of the request that was held @throws ApiError */
-export async function runApproved({ accessor, subject }: Pick<OwnRequest, 'accessor' | 'subject'>): Promise<Response> {
+export async function runApproved(
+  { accessor, subject }: Pick<OwnRequest, 'accessor' | 'subject'>,
+  resend?: true,
+): Promise<Response> {
   const response = await withStepUp(subject, (headers) =>
-    sendOnce('POST', 'sys/control-group/run', JSON.stringify({ accessor }), { headers, namespace: signInNamespace() }),
+    sendOnce('POST', 'sys/control-group/run', JSON.stringify({ accessor, resend }), {
+      headers,
+      namespace: signInNamespace(),
+    }),
   );
   forgetRequest(accessor);
   return response;

@@ -1,5 +1,8 @@
+import type { KeyInfo } from '@coffer/api-types';
 import { namespace } from '../api/namespace.ts';
-import type { RequestSummary } from './use-waiting.ts';
+
+/** A request that a control group holds, or its outcome. Its page is `/approvals?request=ACCESSOR`. */
+export type RequestSummary = KeyInfo<'LIST sys/control-group/reviews'>;
 
 const ACTIONS = {
   write: 'Change',
@@ -22,20 +25,35 @@ export function titleOf({
   return `${verb} ${path.slice(namespace().length).replace(/^\//, '')}`;
 }
 
-/** Its state, as a sentence. */
-export function statusOf({ status, outcome, approved_by: approvers }: RequestSummary): string {
-  const names = approvers.join(', ');
-  return {
-    pending: `Waiting for approval.${names && ` So far: ${names}.`}`,
-    approved: `Approved by ${names}.`,
-    rejected: `Rejected by ${outcome?.client_name ?? ''}.`,
-    withdrawn: 'Withdrawn.',
-    revoked: 'Its wrapping token was revoked.',
-    expired: 'Expired.',
-    started: 'Started. Its result is unknown.',
-    run: `Done. Approved by ${names}.`,
-    failed: 'Failed.',
-  }[status];
+export const isRead = ({ request_operation: operation }: RequestSummary): boolean =>
+  ['read', 'list', 'scan'].includes(operation);
+
+export const needsReview = (request: RequestSummary): boolean => request.can_approve && !request.outdated;
+
+/** Whether the user can review it, apply it or request it again. */
+export const needsAction = (request: RequestSummary): boolean =>
+  needsReview(request) || (request.can_collect && (request.approved || request.outdated === true));
+
+/** What has become of the change, and who must act. */
+export function statusOf(request: RequestSummary): readonly [state: string, detail?: string] {
+  const { status, outcome, outdated } = request;
+  const names = request.approved_by.join(', ');
+  const requester = request.caller_role === 'requester' ? 'You' : request.client_name;
+  if (outdated) return ['Out of date.', outcome ? 'It was not applied.' : `${requester} must request it again.`];
+  const [verb, done, state] = isRead(request) ? ['open', 'opened', 'Opened.'] : ['run', 'applied', 'Applied.'];
+  const deadline = new Date(request.expire_time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+  const texts = {
+    pending: ['Waiting for approval.', names && `So far: ${names}.`],
+    approved: [`Approved, not yet ${done}.`, `${requester} must ${verb} it by ${deadline}. Approved by ${names}.`],
+    rejected: [`Rejected by ${outcome?.client_name ?? ''}.`],
+    withdrawn: ['Withdrawn.'],
+    revoked: ['Revoked.', `It was not ${done}.`],
+    expired: ['Expired.', `It was not ${done}.`],
+    started: ['Started.', 'Its result is unknown.'],
+    run: [state, `Approved by ${names}.`],
+    failed: ['Failed.'],
+  } as const;
+  return texts[status];
 }
 
 /** `1 of 2 from leads` */

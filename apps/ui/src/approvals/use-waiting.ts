@@ -2,16 +2,16 @@ import { useSyncExternalStore } from 'react';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useLocation } from '@tanstack/react-router';
-import type { KeyInfo } from '@coffer/api-types';
 import { ApiError } from '../api/api-error.ts';
 import { askList } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { namespace, signInNamespace } from '../api/namespace.ts';
 import { requestChanges } from '../api/own-requests.ts';
 import { useSession } from '../session/session.ts';
+import { needsAction, needsReview } from './request-text.ts';
+import type { RequestSummary } from './request-text.ts';
 
-/** A request that a control group holds, or its outcome. Its page is `/approvals?request=ACCESSOR`. */
-export type RequestSummary = KeyInfo<'LIST sys/control-group/reviews'>;
+export type { RequestSummary };
 
 const GRANTING = ['sys/control-group/request', 'sys/control-group/authorize'];
 const PENDING = 'sys/control-group/requests/';
@@ -45,12 +45,12 @@ export function useRequests(withClosed: boolean, enabled: boolean): UseQueryResu
   });
 }
 
-interface Waiting extends Readonly<Record<'toReview' | 'own', readonly RequestSummary[] | undefined>> {
+interface Waiting extends Readonly<Record<'toReview' | 'toActOn', readonly RequestSummary[] | undefined>> {
   readonly isPending: boolean;
   readonly error: Error | null;
 }
 
-/** The open requests that wait for the user's review, and the user's own. Each is undefined if it is not known. */
+/** The open requests that wait for the user's review, or for any action. Each is undefined if it is not known. */
 export function useWaiting(): Waiting {
   // A token without an entity can neither request nor approve.
   const hasNoEntity = useSession().data?.entity_id === '';
@@ -61,7 +61,7 @@ export function useWaiting(): Waiting {
   return {
     isPending: isPending && mayList !== false && !hasNoEntity,
     error: hasNoEntity ? null : error,
-    toReview: open?.filter((one) => one.can_approve),
-    own: open?.filter((one) => one.caller_role === 'requester'),
+    toReview: open?.filter(needsReview),
+    toActOn: open?.filter(needsAction),
   };
 }

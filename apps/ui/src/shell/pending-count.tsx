@@ -1,10 +1,9 @@
 import type { ReactElement } from 'react';
 import { useWaiting } from '../approvals/use-waiting.ts';
 
-/** Counts the requests to review and the user's own open ones. An unknown number is not shown. */
+/** Counts the requests that the user can act on. An unknown number is not shown. */
 export function PendingCount(): ReactElement | null {
-  const { toReview = [], own = [] } = useWaiting();
-  const pending = new Set([...toReview, ...own]).size;
+  const pending = useWaiting().toActOn?.length ?? 0;
   return pending === 0 ? null : (
     <span className="pending-count">
       {pending}

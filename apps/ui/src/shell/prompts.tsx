@@ -125,7 +125,7 @@ function pendingState({ data, error }: ReturnType<typeof useReview>): {
   // The server decides.
   if (error) return { isGone: false, mayRun: true, text: `The status is unknown. ${sentenceOf(error)}` };
   if (!data) return { isGone: false, mayRun: false, text: 'Checking the status.' };
-  const text = statusOf(data) + (data.outdated ? ' It is out of date, and will fail.' : '');
+  const text = statusOf(data).join(' ');
   return { isGone: data.outcome !== null, mayRun: data.status === 'approved', text };
 }
 

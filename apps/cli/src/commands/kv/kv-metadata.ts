@@ -1,3 +1,4 @@
+import { visibleLine } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { DETAILS_HEADERS } from '../../details.ts';
@@ -86,6 +87,20 @@ function writer(name: string, method: 'PUT' | 'PATCH', synopsis: string, flags: 
 const versionCell = (key: string, value: unknown): string =>
   typeof value === 'object' && value !== null ? JSON.stringify(value) : cell(key, value);
 
+/** Gives the approval of a version rows of its own, and leaves its authors as Vault prints them. */
+function withApprovalRows(record: Readonly<Record<string, unknown>>, keepsNames: boolean): Record<string, unknown> {
+  const rows = { ...record };
+  for (const [key, prefix] of Object.entries({ created_by: '', deleted_by: 'deletion_', last_updated_by: 'last_' })) {
+    if (!record[key]) continue;
+    const { approved_by: approvers, reason, ...author } = record[key] as Record<string, unknown>;
+    if (!keepsNames) delete author.client_name;
+    rows[key] = author;
+    if (Array.isArray(approvers)) rows[`${prefix}approved_by`] = visibleLine(approvers.join(', '));
+    if (typeof reason === 'string' && reason) rows[`${prefix}reason`] = visibleLine(reason);
+  }
+  return rows;
+}
+
 const get: Command = {
   name: 'kv metadata get',
   synopsis: 'Retrieves key metadata from the KV store',
@@ -106,7 +121,7 @@ const get: Command = {
     if (at.version === 1) throw new CommandError('Metadata not supported on KV Version 1', 1);
     const path = kvApiPath(at, 'metadata');
     const query = flags.bool('attribution') ? { attribution: 'true' } : {};
-    const headers = flags.bool('client-name') ? DETAILS_HEADERS : {};
+    const headers = flags.bool('client-name') || print.format === 'table' ? DETAILS_HEADERS : {};
     const answer = await withErrorPrefix(
       `Error reading ${path}`,
       orMissing(client.send({ method: 'GET', path, query, headers })),
@@ -120,11 +135,11 @@ const get: Command = {
       return 2;
     }
     print.line(`${heading('Metadata Path', path)}\n${path}\n`);
-    const below = metadataTable(rest);
+    const below = metadataTable(withApprovalRows(rest, flags.bool('client-name')));
     print.line(`${heading('Metadata', below)}\n${below}`);
     const all = versions as Readonly<Record<string, Readonly<Record<string, unknown>>>>;
     for (const version of Object.keys(all).sort((a, b) => Number(a) - Number(b))) {
-      const record = all[version] ?? {};
+      const record = withApprovalRows(all[version] ?? {}, flags.bool('client-name'));
       const table = titledTable(
         ['Key', 'Value'],
         Object.keys(record)

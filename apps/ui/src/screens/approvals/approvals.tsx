@@ -3,7 +3,8 @@ import type { ReactElement, ReactNode } from 'react';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
-import { progressOf, statusOf, titleOf } from '../../approvals/request-text.ts';
+import { needsReview, progressOf, titleOf } from '../../approvals/request-text.ts';
+import { Status } from '../../approvals/status.tsx';
 import { useMayList, useRequests } from '../../approvals/use-waiting.ts';
 import type { RequestSummary } from '../../approvals/use-waiting.ts';
 import { ActForm } from '../../parts/act-form.tsx';
@@ -74,8 +75,8 @@ const COLUMNS: readonly Column<RequestSummary>[] = [
     title: 'Status',
     cell: (row) => (
       <>
-        {statusOf(row)}
-        <small>{row.outcome ? row.outcome.reason : progressOf(row)}</small>
+        <Status request={row} />
+        <small>{row.outcome ? row.outcome.reason : !row.outdated && progressOf(row)}</small>
       </>
     ),
   },
@@ -136,7 +137,7 @@ function Lists({
     <>
       <List
         title="To review"
-        rows={requests.filter((one) => one.can_approve)}
+        rows={requests.filter(needsReview)}
         empty={mayApprove ? 'No pending requests need your review.' : ''}
       />
       <List
@@ -144,7 +145,7 @@ function Lists({
         rows={as('requester')}
         empty={mayApprove ? '' : 'No recent requests. When an action needs approval, you can request it there.'}
       />
-      <List title="Reviewed or closed" rows={as('approver').filter((one) => !one.can_approve)} />
+      <List title="Reviewed or closed" rows={as('approver').filter((one) => !needsReview(one))} />
       <List title="Other pending requests" rows={as('none')} actions={revoke} />
       {dialog}
     </>

@@ -32,35 +32,33 @@ function versionsText({ secret, versions, current_version: current }: Review): s
   return secret.action === 'delete' ? `It deletes ${named}, which can be undone.` : `It destroys ${named} for good.`;
 }
 
-const KeyTable = ({ rows, hasValues }: { readonly rows: KeyChanges; readonly hasValues: boolean }): ReactElement => (
+interface Row {
+  readonly key: string;
+  readonly change?: keyof typeof LABELS | undefined;
+  readonly from?: unknown;
+  readonly to?: unknown;
+}
+
+export const KeyTable = ({ rows }: { readonly rows: readonly Row[] }): ReactElement => (
   <table className="review-changes">
-    <thead>
-      <tr>
-        <th>Key</th>
-        <th>Change</th>
-        {hasValues && <th>Value</th>}
-      </tr>
-    </thead>
     <tbody>
       {rows.map(({ key, change, from, to }) => (
         <tr key={key}>
           <th scope="row">
             <code>{displayKey(key)}</code>
           </th>
-          <td data-change={change}>{LABELS[change]}</td>
-          {hasValues && (
-            <td>
-              {from !== undefined && <del>{displayJson(from)}</del>}
-              {to !== undefined && <ins>{displayJson(to)}</ins>}
-            </td>
-          )}
+          <td data-change={change}>{change && LABELS[change]}</td>
+          <td className="review-diff">
+            {from !== undefined && <del>{displayJson(from)}</del>}
+            {to !== undefined && <ins>{displayJson(to)}</ins>}
+          </td>
         </tr>
       ))}
     </tbody>
   </table>
 );
 
-/** What an open request would change. Values are read on request, and shown for half a minute. */
+/** The keys that a request changes. Values are read on request, and shown for half a minute. */
 export function Changes({ review }: { readonly review: Review }): ReactElement | undefined {
   const { accessor, fields, secret, can_read_values: mayRead } = review;
   const [values, hold] = useBriefly<KeyChanges>();
@@ -84,7 +82,7 @@ export function Changes({ review }: { readonly review: Review }): ReactElement |
         {changes ? versionsText(review) : <code>{fields.map(displayKey).join(', ')}</code>}{' '}
         {counts.length > 0 && `Keys: ${counts.join(', ')}.`}
       </p>
-      {rows.length > 0 && <KeyTable rows={rows} hasValues={values !== undefined} />}
+      {rows.length > 0 && <KeyTable rows={rows} />}
       {mayRead && (!changes || rows.length > 0) && (
         <button
           type="button"
@@ -94,7 +92,7 @@ export function Changes({ review }: { readonly review: Review }): ReactElement |
           {values ? 'Hide values' : 'Show values'}
         </button>
       )}
-      {!mayRead && rows.length > 0 && (
+      {!mayRead && !review.outcome && rows.length > 0 && (
         <p className="hint">
           Values are hidden, because you cannot read this secret directly.{' '}
           {rows.some(({ change }) => change === 'overwritten') && 'An overwritten key may keep its value.'}

@@ -1,11 +1,12 @@
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
-import { Link } from '@tanstack/react-router';
+import { Link, useNavigate } from '@tanstack/react-router';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { encodePath, runApproved } from '../../api/call.ts';
 import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
 import { Reason } from '../../approvals/reason.tsx';
-import { progressOf, statusOf, titleOf } from '../../approvals/request-text.ts';
+import { isRead, progressOf, titleOf } from '../../approvals/request-text.ts';
+import { Status } from '../../approvals/status.tsx';
 import { useReview } from '../../approvals/use-review.ts';
 import type { Review } from '../../approvals/use-review.ts';
 import { nowMs } from '../../clock.ts';
@@ -13,6 +14,7 @@ import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { DependentList } from '../../parts/dependents.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { ago, lasts } from '../../words/time.ts';
 import { useDialog } from '../admin/actions.tsx';
@@ -20,6 +22,7 @@ import type { Open } from '../admin/actions.tsx';
 import { useDone } from '../admin/use-done.ts';
 import { Changes } from './changes.tsx';
 import { Approve, Reject } from './dialogs.tsx';
+import { FieldChanges } from './field-changes.tsx';
 import { RunResult, resultOf } from './run-result.tsx';
 import type { Result } from './run-result.tsx';
 
@@ -59,7 +62,7 @@ export function ReviewPage({ accessor }: { readonly accessor: string }): ReactEl
       {review && <Details review={review} />}
       {result && <RunResult result={result} isSecretWrite={Boolean(data?.secret)} close={clear} />}
       {review && !review.outcome && <Actions review={review} open={open} show={setResult} />}
-      {review?.status === 'run' && <SecretLink review={review} />}
+      {review && (review.status === 'run' || (review.outdated && !canResend(review))) && <SecretLink review={review} />}
       {dialog}
     </>
   );
@@ -68,17 +71,23 @@ export function ReviewPage({ accessor }: { readonly accessor: string }): ReactEl
 const Details = ({ review }: { readonly review: Review }): ReactElement => (
   <>
     <Reason text={review.reason} />
-    {review.outdated && (
+    {review.outdated && !review.outcome && (
       <p className="trouble" role="alert">
-        Out of date. {review.secret ? 'The secret' : 'Its target'} is not as this request expects it, so it cannot run.
-        It has to be requested again.
+        Out of date. {review.secret ? 'The secret' : 'Something that it depends on'} is not as this request expects it,
+        so it cannot run.
       </p>
     )}
-    {!review.outcome && <Changes key={String(review.outdated)} review={review} />}
+    {review.field_changes ? (
+      <FieldChanges review={review} />
+    ) : (
+      <Changes key={String(review.can_read_values)} review={review} />
+    )}
     <DependentList report={review} />
     <section>
       <h2>Status</h2>
-      <p role="status">{statusOf(review)}</p>
+      <p role="status">
+        <Status request={review} />
+      </p>
       <Reason text={review.outcome?.reason} />
       <p className="hint">
         {review.outcome
@@ -90,7 +99,7 @@ const Details = ({ review }: { readonly review: Review }): ReactElement => (
 );
 
 function SecretLink({
-  review: { secret, namespace_path, caller_role },
+  review: { secret, namespace_path, caller_role, outdated, outcome },
 }: {
   readonly review: Review;
 }): ReactElement | undefined {
@@ -99,9 +108,30 @@ function SecretLink({
   return (
     <p className="row review-actions">
       <a className="button" href={href}>
-        Open the secret
+        {outdated && !outcome ? 'Request again in the secret' : 'Open the secret'}
       </a>
     </p>
+  );
+}
+
+const canResend = ({ can_collect: isOwn, secret }: Review): boolean => isOwn && secret?.action === 'patch';
+
+function RequestAgain({ review }: { readonly review: Review }): ReactElement {
+  const navigate = useNavigate();
+  const resend = async (): Promise<void> => {
+    const response = await runApproved({ accessor: review.accessor, subject: titleOf(review) }, true);
+    const { wrap_info: held } = (await response.json()) as { readonly wrap_info: { readonly accessor: string } | null };
+    say(held ? 'Requested the same change again.' : 'The change no longer needs approval, and was applied.');
+    await navigate({ to: '/approvals', search: held ? { request: held.accessor } : {} });
+  };
+  return (
+    <button
+      type="button"
+      className="button primary"
+      onClick={() => void resend().catch((error: unknown) => say(sentenceOf(error)))}
+    >
+      Request again
+    </button>
   );
 }
 
@@ -115,8 +145,12 @@ function Actions({ review, open, show }: ActionsProps): ReactElement {
   const { accessor, outdated, can_collect: isOwn } = review;
   const done = useDone('approvals');
   if (review.caller_role === 'requester' && !isOwn)
-    return <p className="review-actions">Once it is approved, collect it with the client that sent it.</p>;
-  const verb = ['read', 'list', 'scan'].includes(review.request_operation) ? 'Open' : 'Run';
+    return (
+      <p className="review-actions">
+        {outdated ? 'Request it again' : 'Once it is approved, collect it'} with the client that sent it.
+      </p>
+    );
+  const verb = isRead(review) ? 'Open' : 'Run';
   const run = async (): Promise<void> => {
     show(await resultOf(review.request_path, await runApproved({ accessor, subject: titleOf(review) })));
     done('The request has run.');
@@ -137,6 +171,7 @@ function Actions({ review, open, show }: ActionsProps): ReactElement {
           Approve…
         </button>
       )}
+      {outdated && canResend(review) && <RequestAgain review={review} />}
       {isOwn && review.approved && !outdated && (
         <button type="button" className="button primary" onClick={() => open(confirmRun)}>
           {verb}…

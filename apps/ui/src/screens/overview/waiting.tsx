@@ -1,7 +1,8 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { sentenceOf } from '../../api/api-error.ts';
-import { statusOf, titleOf } from '../../approvals/request-text.ts';
+import { needsReview, titleOf } from '../../approvals/request-text.ts';
+import { Status } from '../../approvals/status.tsx';
 import { useMayList, useRequests } from '../../approvals/use-waiting.ts';
 import type { RequestSummary } from '../../approvals/use-waiting.ts';
 import { useSession } from '../../session/session.ts';
@@ -17,7 +18,7 @@ export function Waiting(): ReactElement {
   const own = data.filter((one) => one.caller_role === 'requester');
   return (
     <>
-      <Requests title="Waiting for your review" requests={data.filter((one) => one.can_approve)} />
+      <Requests title="Waiting for your review" requests={data.filter(needsReview)} />
       <Requests
         title="Your requests"
         requests={[...own.filter((one) => !one.outcome), ...own.filter((one) => one.outcome)]}
@@ -48,7 +49,7 @@ function Requests({
               </Link>{' '}
               <small>{ago(request.creation_time)}</small>
             </span>
-            <span>{request.can_approve ? `From ${request.client_name}` : statusOf(request)}</span>
+            <span>{request.can_approve ? `From ${request.client_name}` : <Status request={request} />}</span>
           </li>
         ))}
       </ul>

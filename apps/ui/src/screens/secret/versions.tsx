@@ -119,7 +119,14 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
 
 /** Versions that older releases wrote may have no author. */
 const By = ({ author }: { readonly author: Metadata['last_updated_by'] }): ReactElement | null =>
-  author && <small> by {author.client_name ?? author.actor}</small>;
+  author && (
+    <small>
+      {' '}
+      by {author.client_name ?? author.actor}
+      {author.approved_by && `, approved by ${author.approved_by.join(', ')}`}
+      {author.reason && <bdi>: {author.reason}</bdi>}
+    </small>
+  );
 
 interface ActProps {
   readonly name: string;
