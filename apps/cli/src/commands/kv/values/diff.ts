@@ -2,7 +2,7 @@ import { REFERENCE_PROBLEMS, describeReference } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
-import { NoSecret } from '../../../run/environment-path.ts';
+import { NoSecret, listBelow } from '../../../run/environment-path.ts';
 import { environmentResolver } from '../../../run/references.ts';
 import type { Secret } from '../../../run/references.ts';
 import { referenceScope } from '../../../run/run-options.ts';
@@ -28,7 +28,7 @@ type Entry = readonly [secret: string, key: string, value: unknown, path: string
 
 const withoutValues = ({ path, state, version }: StoredSecret): object => ({ path, state, version });
 
-async function readSide(context: CommandContext, argument: string, mayBeAbsent: boolean): Promise<Side> {
+async function readSide(context: CommandContext, argument: string, from?: Side): Promise<Side> {
   const environment = await locateEnvironment(context, argument, 'read');
   const { label, roots, isNamed } = environment;
   const warn = warningsTo(context);
@@ -40,9 +40,11 @@ async function readSide(context: CommandContext, argument: string, mayBeAbsent: 
       seen.set(at.path, secret);
       return secret;
     }).catch((error: unknown) => {
-      if (mayBeAbsent && error instanceof NoSecret && error.reason !== 'denied') return [];
+      if (from && error instanceof NoSecret && error.reason !== 'denied') return [];
       throw error;
     });
+    if (found.length === 0 && (from?.isFolder || isNamed) && !(await listBelow(context.probe, root.path)))
+      throw new CommandError(`No secret is at ${root.path}, and you may not list it, so its keys are unknown.`);
     if (found.length === 0)
       warn(`${root.path} ${seen.get(root.path)?.state === 'deleted' ? 'is deleted' : 'does not exist'}.`);
     secrets.push(...found);
@@ -103,8 +105,8 @@ async function markReferences(
 /** `kv diff`. The second argument may be absent, as before its first promotion. @returns the exit code */
 export async function runDiff(context: CommandContext): Promise<number> {
   const { args, print } = context;
-  const from = await readSide(context, args[0] ?? '', false);
-  const to = await readSide(context, args[1] ?? '', true);
+  const from = await readSide(context, args[0] ?? '');
+  const to = await readSide(context, args[1] ?? '', from);
   const isMerged = !from.isFolder || to.isNamed || (!to.isFolder && to.secrets.length > 0);
   const before = await entriesOf(context, from, isMerged);
   const after = await entriesOf(context, to, isMerged);

@@ -24,6 +24,7 @@ function respond({ path, query }: ApiRequest): object {
   const error = (status: number, body = {}) =>
     Object.assign(Object.create(ApiError.prototype) as ApiError, { status, errors: [], body });
   const below = Object.keys(STORED).filter((each) => each.startsWith(`${name}/`));
+  if (query?.list && name === 'unlisted') throw error(403);
   if (query?.list) return { data: { keys: below.map((each) => each.slice(name.length + 1)) } };
   if (route === 'data' && name.startsWith('prod')) throw error(403);
   const data = { [route]: STORED[name], metadata: { version: 3 } };
@@ -102,4 +103,8 @@ it.each([
 
 it.each(['recursive', 'reference_scope'])('names a wrong %s in the project file', async (field) => {
   await expect(kv('diff one two', { [field]: 'yes' })).rejects.toThrow(`"${field}" must be`);
+});
+
+it('does not take a folder that it may not list for an empty one', async () => {
+  await expect(kv('diff kv/a kv/unlisted')).rejects.toThrow('its keys are unknown');
 });
