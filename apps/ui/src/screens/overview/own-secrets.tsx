@@ -55,6 +55,7 @@ export function OwnSecrets(): ReactElement {
   const error = found.error ?? chosen.error;
   const { rows = [], total = 0 } = chosen.data ?? {};
   const isPartial = found.data?.isPartial ?? false;
+  const isDated = rows.some(({ hasMetadata }) => hasMetadata);
   const isEmpty = chosen.data && !error && !isPartial && total === 0;
   const writable = mounts.find((mount) => mayWriteIn({ ...mount, path: prefix + mount.path }, rules));
   return (
@@ -65,7 +66,7 @@ export function OwnSecrets(): ReactElement {
       </h2>
       {error ? <p className="warn">Your secrets could not be listed. {sentenceOf(error)}</p> : !chosen.data && <Wait />}
       {[...Map.groupBy(rows, folderOf)].map(([folder, group]) => (
-        <SecretTable key={folder} folder={folder} rows={group} />
+        <SecretTable key={folder} folder={folder} rows={group} isDated={isDated} />
       ))}
       {rows.some(({ mount, hasMetadata }) => keepsVersions(mount) && !hasMetadata) && (
         <p className="foot">A secret whose metadata you may not read may have been deleted.</p>
@@ -85,11 +86,12 @@ export function OwnSecrets(): ReactElement {
   );
 }
 
-function SecretTable({ folder, rows }: { readonly folder: string; readonly rows: readonly SecretRow[] }): ReactElement {
+type SecretTableProps = Readonly<{ folder: string; rows: readonly SecretRow[]; isDated: boolean }>;
+
+function SecretTable({ folder, rows, isDated }: SecretTableProps): ReactElement {
   const metadata = useQueries({ queries: rows.map((row) => ({ ...metadataQuery(row), enabled: row.hasMetadata })) });
   const [first] = rows;
   const project = first && projectOf(first.path);
-  const isDated = rows.some(({ hasMetadata }) => hasMetadata);
   const versionOf = ({ mount }: SecretRow, at: number): string => {
     const { data, isLoading } = metadata[at] ?? {};
     if (!data) return isLoading ? '' : keepsVersions(mount) ? 'version unknown' : 'not versioned';
