@@ -95,15 +95,16 @@ const isListed = (role: Role, { namespace }: ServiceAccount): boolean => matches
 export async function checkNamespaceLabels(
   engine: Kubernetes,
   account: ServiceAccount,
+  reviewedJwt: string | undefined,
   { role, api }: Door,
   signal: AbortSignal,
 ): Promise<void> {
   if (role.namespaceSelector === '' || isListed(role, account)) return;
   const wanted = parseSelector(role.namespaceSelector);
-  const labels = await asked(engine, () => api.namespaceLabels(account.namespace, signal));
+  const labels = await asked(engine, () => api.namespaceLabels(account.namespace, reviewedJwt, signal));
   if (!labels)
     engine.complaints.log(
-      'failed to read the labels of a namespace: check that the token reviewer has `get` on namespaces',
+      'failed to read the labels of a namespace: check that the token reviewer has `get` on namespaces. Without a reviewer, the client needs it',
       {
         namespace: account.namespace,
       },

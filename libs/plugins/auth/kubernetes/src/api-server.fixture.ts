@@ -23,6 +23,7 @@ export class ApiServer {
   readonly asked: string[] = [];
   /** What the reviewer may read; a usual one may only review. */
   mayRead = true;
+  clientsMayRead = false;
   /** Takes the place of all answers. */
   instead: ((response: ServerResponse) => void) | undefined;
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -85,7 +86,8 @@ export class ApiServer {
       const { spec } = JSON.parse(body) as { spec: { token: string; audiences?: string[] } };
       return [201, { kind: 'TokenReview', status: this.#review(spec.token, spec.audiences) }];
     }
-    if (!this.mayRead || bearer !== REVIEWER) return [403, { kind: 'Status', status: 'Failure', code: 403 }];
+    if (!(bearer === REVIEWER ? this.mayRead : this.clientsMayRead))
+      return [403, { kind: 'Status', status: 'Failure', code: 403 }];
     const [, namespace = '', name] =
       /^GET \/api\/v1\/namespaces\/([^/]+)(?:\/serviceaccounts\/([^/]+))?$/.exec(target) ?? [];
     const account = this.accounts.get(`${namespace}/${name ?? ''}`);

@@ -64,9 +64,9 @@ export class KubernetesApi {
     return { authenticated: true, account: { namespace, name, uid: typeof uid === 'string' ? uid : '' } };
   }
 
-  /** @returns undefined where the reviewer may not look, or there is none */
-  async namespaceLabels(namespace: string, signal: AbortSignal): Promise<Json | undefined> {
-    const found = await this.#read(apiPath`/api/v1/namespaces/${namespace}`, this.#reviewer, signal);
+  /** @param token is used if there is no reviewer @returns undefined if the namespace is missing or forbidden */
+  async namespaceLabels(namespace: string, token: string | undefined, signal: AbortSignal): Promise<Json | undefined> {
+    const found = await this.#read(apiPath`/api/v1/namespaces/${namespace}`, this.#reviewer ?? token, signal);
     return typeof found === 'object' ? record(record(found.metadata).labels) : undefined;
   }
 

@@ -127,6 +127,19 @@ describe('kubernetes', () => {
     await expect(login(engine, await server.token('apps', 'web'))).rejects.toMatchObject(refusal);
   });
 
+  it("reads the labels with the client's token if there is no reviewer, also at a renewal", async () => {
+    const selector = { bound_service_account_namespace_selector: 'matchLabels: {team: web}' };
+    const engine = await withRole({ ...selector, bound_service_account_namespaces: '' }, { token_reviewer_jwt: '' });
+    server.namespaceLabels.set('apps', { team: 'web' });
+    const jwt = await server.token('apps', 'web');
+    await expect(login(engine, jwt)).rejects.toThrow('namespace not authorized');
+    server.clientsMayRead = true;
+    const answer = await login(engine, jwt);
+    await expect(engine.renewLogin(answer)).resolves.toBeDefined();
+    server.namespaceLabels.set('apps', { team: 'db' });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('namespace not authorized');
+  });
+
   it('asks about no namespace before the token that names it was reviewed', async () => {
     const engine = await withRole({ bound_service_account_namespace_selector: '{"matchLabels":{"team":"web"}}' });
     const jwt = await server.token('../../secrets', 'web');

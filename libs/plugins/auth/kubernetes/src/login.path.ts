@@ -43,7 +43,7 @@ export const loginPath = definePath('login', {
       const review = reviewToken(engine, jwt, token, door, request.signal);
       await (isLegacy?.('error-statuses') ? review : review.catch(denyUnreviewed));
       const [account] = token;
-      await checkNamespaceLabels(engine, account, door, request.signal);
+      await checkNamespaceLabels(engine, account, jwt, door, request.signal);
       const metadata = {
         service_account_uid: account.uid,
         service_account_name: account.name,

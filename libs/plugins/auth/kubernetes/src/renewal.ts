@@ -32,8 +32,8 @@ export async function renew(
   if (!role) throw new RequestError('bad-request', `role ${name} does not exist during renewal`);
   const config = await engine.config(view);
   const door = { role, config, api: await engine.api(config) };
-  const [account, isReviewed] = await accountOf(engine, login, door, signal, nowMs);
-  if (!isReviewed) {
+  const [account, reviewedJwt] = await accountOf(engine, login, door, signal, nowMs);
+  if (reviewedJwt === undefined) {
     const found = await asked(engine, () => door.api.serviceAccount(account, undefined, signal));
     if (found === 'gone' || (found !== 'forbidden' && found.uid !== account.uid))
       throw new RequestError('permission-denied', 'the service account that the token was issued to no longer exists');
@@ -43,26 +43,26 @@ export async function renew(
       engine.complaints.log(UNCHECKED, { ...account });
     }
   }
-  await checkNamespaceLabels(engine, account, door, signal);
+  await checkNamespaceLabels(engine, account, reviewedJwt, door, signal);
   return { parameters: role.parameters };
 }
 
-/** The service account of a login, and whether its JWT could be reviewed again. @throws RequestError */
+/** The service account of a login, and its JWT if that could be reviewed again. @throws RequestError */
 async function accountOf(
   engine: Kubernetes,
   login: Login,
   door: Door,
   signal: AbortSignal,
   nowMs: number,
-): Promise<readonly [ServiceAccount, boolean]> {
+): Promise<readonly [ServiceAccount, string | undefined]> {
   if ('account' in login) {
     checkAccount(door.role, login.account);
-    return [login.account, false];
+    return [login.account, undefined];
   }
   const jwt = engine.tokens.open(login.sealedToken, serverOf(door.config));
   const token = await readToken(jwt, door);
   const [account, { exp }] = token;
-  if (exp !== undefined && exp * 1000 <= nowMs) return [account, false];
+  if (exp !== undefined && exp * 1000 <= nowMs) return [account, undefined];
   await reviewToken(engine, jwt, token, door, signal);
-  return [account, true];
+  return [account, jwt];
 }
