@@ -45,8 +45,10 @@ export const isOfStaticRole = ({ data, lease_id, lease_duration }: ApiResponse):
 export const isSameRotation = (before: ApiResponse, after: ApiResponse): boolean =>
   isOfStaticRole(after) && isDeepStrictEqual({ ...before.data, ttl: 0 }, { ...after.data, ttl: 0 });
 
+export const isCertificate = (data: ApiResponse['data']): boolean =>
+  typeof data?.certificate === 'string' && typeof data.expiration === 'number';
+
 function ownLife(data: ApiResponse['data'], nowMs: number): number {
-  if (typeof data?.certificate === 'string' && typeof data.expiration === 'number')
-    return Math.max(data.expiration - nowMs / 1000, 0);
+  if (isCertificate(data)) return Math.max(Number(data?.expiration) - nowMs / 1000, 0);
   return typeof data?.secret_id === 'string' && typeof data.secret_id_ttl === 'number' ? data.secret_id_ttl : 0;
 }

@@ -37,4 +37,23 @@ describe('the secrets of templates', () => {
     expect(refused).toEqual([]);
     store.stop();
   });
+
+  it('keep a valid certificate across a login, unless it has a lease', async () => {
+    const ignore = () => undefined;
+    const world = server.world();
+    const store = new SecretStore(world, USUAL_SETTINGS, { changed: ignore, refused: ignore, gaveUp: ignore });
+    const data = { certificate: 'PEM', expiration: world.clock.nowMs() / 1000 + 3600 };
+    const queries = ['', 'pki/issue/web/1'].map((lease_id): Query => ({
+      key: lease_id,
+      ask: ({ settings }) => Promise.resolve({ value: String(settings.token), answer: { data, lease_id } }),
+    }));
+    const values = () => queries.map((each) => store.look(each)?.value);
+    for (const token of ['former', 'next']) {
+      store.useToken(token);
+      await until(() => values()[1] === token);
+    }
+    const kept = values();
+    store.stop();
+    expect(kept).toEqual(['former', 'next']);
+  });
 });

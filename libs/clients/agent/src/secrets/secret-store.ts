@@ -7,7 +7,7 @@ import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
 import type { AgentWorld } from '../world.ts';
 import { keepLease } from './keep-lease.ts';
-import { isSameRotation } from './lease-timing.ts';
+import { isCertificate, isSameRotation } from './lease-timing.ts';
 import { MissingSecret } from './query.ts';
 import type { Found, Query } from './query.ts';
 
@@ -35,6 +35,8 @@ interface Watch {
   isStale: boolean;
   /** A request is in flight, and is no retry. */
   isFetching: boolean;
+  /** It has a certificate without a lease, which is not due yet. */
+  outlastsToken?: boolean;
   readonly stop: AbortController;
   /** Aborted where the answer is asked for anew before its time. */
   again: AbortController;
@@ -60,11 +62,11 @@ export class SecretStore {
     this.#client = new ApiClient(world.settings);
   }
 
-  /** With another token all secrets are asked for anew: leases end with the token that they belong to. */
+  /** With another token secrets are asked for anew: leases end with the token that they belong to. */
   useToken(token: string): void {
     if (token === this.#client.settings.token) return;
     this.#client = new ApiClient({ ...this.#world.settings, token });
-    for (const watch of this.#watches.values()) wake(watch);
+    for (const watch of this.#watches.values()) if (!watch.outlastsToken) wake(watch);
   }
 
   /** Reads anew what is stored at these paths, and the lists above them; without paths, all that is stored. */
@@ -167,11 +169,14 @@ export class SecretStore {
     this.#events.settled?.();
   }
 
-  #keep(answer: ApiResponse, watch: Watch): Promise<void> {
-    return keepLease(answer, this.#settings, this.#world, {
+  async #keep(answer: ApiResponse, watch: Watch): Promise<void> {
+    const { lease_id, data } = answer;
+    watch.outlastsToken = !lease_id && !watch.found?.isStored && isCertificate(data);
+    await keepLease(answer, this.#settings, this.#world, {
       client: () => this.#client,
       pause: (delayMs) => this.#pause(delayMs, watch),
     });
+    watch.outlastsToken = false;
   }
 
   /** @returns false where the pause was cut short */
