@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { json } from 'node:stream/consumers';
 import { after, it } from 'node:test';
 import { promisify } from 'node:util';
 import { exportValues } from '../../libs/formats/secret-files/dist/index.js';
-import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
+import { condaPrograms, npmPackages, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 import { testSeed } from '../harness/program.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'coffer-env-files-'));
@@ -64,6 +64,29 @@ const IN_PYTHON = 'import dotenv, os; dotenv.load_dotenv("exported"); os.execv("
 const IN_NODE = 'Object.entries(process.env).map(([name, value]) => `${name}=${value}\\0`).join("")';
 const inShell = (shell, script) => () => printedBy(shell, '-ec', `${script}; /usr/bin/env -0`);
 
+const loaders = () => npmPackages('env-loaders', '@next/env@16.5.3', 'dotenv@16.4.7', 'dotenv-expand@12.0.3');
+
+/** One variable at a time: it copies the whole environment for each, which takes minutes for thousands. */
+function readWithDotenvExpand() {
+  const require = loaders();
+  const expand = (value) => require('dotenv-expand').expand({ parsed: { value }, processEnv: {} }).parsed.value;
+  return new Map(Object.entries(require('dotenv').parse(readFileSync(file))).map(([key, text]) => [key, expand(text)]));
+}
+
+function readWithNext() {
+  copyFileSync(file, join(folder, '.env.local'));
+  const script = `require(process.argv[1]).loadEnvConfig('.'); ${IN_NODE}`;
+  return printedBy(process.execPath, '-p', script, loaders().resolve('@next/env'));
+}
+
+/** `config` needs no daemon. It prints a Compose file, in which each dollar sign is doubled. */
+async function readWithCompose() {
+  writeFileSync(join(folder, 'compose.yaml'), 'services: { app: { image: none, env_file: exported } }');
+  const compose = join(condaPrograms('docker-compose', ['docker-compose']), 'docker-compose');
+  const { services } = JSON.parse(await run(compose, `--host=unix://${folder}/none.sock`, 'config', '--format=json'));
+  return new Map(Object.entries(services.app.environment).map(([key, value]) => [key, value.replaceAll('$$', '$')]));
+}
+
 async function check(target, read, entries) {
   writeFileSync(file, exportValues(Object.fromEntries(entries), target).text);
   const got = await read();
@@ -81,6 +104,9 @@ for (const [consumer, target, read] of [
   ['Node', 'node', () => printedBy(process.execPath, `--env-file=${file}`, '-p', IN_NODE)],
   ['python-dotenv', 'python-dotenv', () => printedBy(python(), '-c', IN_PYTHON)],
   ['Docker', 'docker', readWithDocker],
+  ['Compose', 'compose', readWithCompose],
+  ['Next.js', 'dotenv-expand', readWithNext],
+  ['dotenv-expand', 'dotenv-expand', readWithDotenvExpand],
 ])
   it(`${consumer} reads every value that was not rejected`, async () => {
     const held = heldBy(target, seededEntries());

@@ -48,6 +48,20 @@ function node(key: string, text: string): Assignment {
   return needsNoQuotes(text) ? `${key}=${text}` : { problem: 'Node cannot escape the quotes in this value' };
 }
 
+/** Next.js and dotenv-expand expand `$` in all quotes. Their parser has no escape for a quote or a backslash. */
+function dotenvExpand(key: string, text: string): Assignment {
+  if (!/^(?!\d+$|__proto__$)[\w.-]+$/.test(key)) return { problem: 'dotenv skips this name' };
+  const escaped = text.replaceAll('$', () => '\\$');
+  // A final backslash would escape the closing quote.
+  if (!text.endsWith('\\')) {
+    const quote = ["'", '`'].find((each) => !text.includes(each));
+    if (quote !== undefined && !text.includes('\r')) return `${key}=${quote}${escaped}${quote}`;
+    if (!/"|\\[nr]/.test(text)) return `${key}="${escaped.replaceAll('\r', '\\r')}"`;
+  }
+  if (needsNoQuotes(text) && !/[\u2028\u2029]/.test(text)) return `${key}=${escaped}`;
+  return { problem: 'dotenv cannot escape the quotes or backslashes in this value' };
+}
+
 function pythonDotenv(key: string, text: string): Assignment {
   if (text.includes('${') && text.includes('}', text.indexOf('${')))
     return { problem: 'python-dotenv expands ${…}, even in quotes' };
@@ -64,6 +78,15 @@ function docker(key: string, text: string): Assignment {
   return bytesOf(line) < DOCKER_LINE_BYTES_LIMIT
     ? line
     : { problem: "a line of Docker's env file must be smaller than 64 KiB" };
+}
+
+/** Compose has escapes only in double quotes. */
+function compose(key: string, text: string): Assignment {
+  if (!/^[\w.-]+$/.test(key)) return { problem: 'a name in Compose has only ASCII letters, digits, "_", "." and "-"' };
+  return `${key}="${text
+    .replaceAll(/[\\"$]/g, '\\$&')
+    .replaceAll('\n', '\\n')
+    .replaceAll('\r', '\\r')}"`;
 }
 
 /** The runner's default variables. Other names with their prefixes, such as GITHUB_TOKEN, can be set. */
@@ -83,4 +106,12 @@ function githubActions(key: string, text: string): Assignment {
 }
 
 /** How each target is given a variable that has no `variableProblem`. */
-export const ENV_WRITERS = { shell, node, 'python-dotenv': pythonDotenv, docker, 'github-actions': githubActions };
+export const ENV_WRITERS = {
+  shell,
+  node,
+  'dotenv-expand': dotenvExpand,
+  'python-dotenv': pythonDotenv,
+  docker,
+  compose,
+  'github-actions': githubActions,
+};

@@ -103,3 +103,11 @@ it('masks each line and nested string, and starts no other command', () => {
   const masks = ['a%250A', '::error::b', 'c', '{"d":"e"}', 'e'].map((mask) => `::add-mask::${mask}\n`);
   expect(githubMasks({ A: 'a%0A\r::error::b\n\n c', B: { d: 'e' }, C: '' })).toBe(masks.join(''));
 });
+
+it.each([
+  ['compose', 'pa$$word #"\n', 'A="pa\\$\\$word #\\"\\n"\n'],
+  ['dotenv-expand', 'ab$cd #', "A='ab\\$cd #'\n"],
+  ['dotenv-expand', ' a\\', undefined],
+] as const)('keeps %s from changing %j', (target, value, text) => {
+  expect(exportValues({ A: value }, target).text).toBe(text);
+});

@@ -4,7 +4,17 @@ import { displayJson } from './values.ts';
 import type { Values } from './values.ts';
 
 /** What can read an export. No quoting suits all of them. */
-export const TARGETS = ['shell', 'node', 'python-dotenv', 'docker', 'github-actions', 'json', 'yaml'] as const;
+export const TARGETS = [
+  'shell',
+  'node',
+  'dotenv-expand',
+  'python-dotenv',
+  'docker',
+  'compose',
+  'github-actions',
+  'json',
+  'yaml',
+] as const;
 export type Target = (typeof TARGETS)[number];
 
 /** A secret as a file. Messages name keys, and never quote a value. */

@@ -23,8 +23,10 @@ const OFFERED = TARGETS.filter((target) => target !== 'github-actions');
 const FILES: Readonly<Record<FileTarget, { readonly label: string; readonly extension: string }>> = {
   shell: { label: 'Shell script (sh, bash)', extension: 'sh' },
   node: { label: '.env for Node', extension: 'env' },
+  'dotenv-expand': { label: '.env for Next.js or dotenv-expand', extension: 'env' },
   'python-dotenv': { label: '.env for python-dotenv', extension: 'env' },
   docker: { label: '.env for docker run', extension: 'env' },
+  compose: { label: '.env for Docker Compose', extension: 'env' },
   json: { label: 'JSON', extension: 'json' },
   yaml: { label: 'YAML', extension: 'yaml' },
 };

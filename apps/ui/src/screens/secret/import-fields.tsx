@@ -1,9 +1,19 @@
 import { useMemo, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
-import { FORMATS, ImportError, detectFormat, differing, parseImport, readTextFile, textOf } from '@coffer/secret-files';
+import {
+  FORMATS,
+  ImportError,
+  detectFormat,
+  differing,
+  importWarnings,
+  parseImport,
+  readTextFile,
+  textOf,
+} from '@coffer/secret-files';
 import type { Format } from '@coffer/secret-files';
+import { Warnings } from '../engines/settings/warnings.tsx';
 import type { Values } from '../../secrets/store.ts';
-import { count, listed } from '../../words/time.ts';
+import { count } from '../../words/time.ts';
 import './import.css';
 
 interface Source {
@@ -43,6 +53,7 @@ export function useImportFields(
   const fileInput = useRef<HTMLInputElement>(null);
   const format = chosen ?? detectFormat(source.text, source.fileName);
   const { values, failure } = useMemo(() => parse(source, format), [source, format]);
+  const warnings = values ? importWarnings(values, format) : [];
   const upload = (file: File | undefined): void => {
     if (!file) return setSource({ text: '' });
     readTextFile(file).then(
@@ -85,7 +96,8 @@ export function useImportFields(
         {failure !== undefined && <span className="refused">{failure}</span>}
         {values && `${count(Object.keys(values).length, 'key')}, read as ${format}.`}
       </p>
-      {values && hasPreview && <Preview values={values} stored={stored} format={format} />}
+      {warnings.length > 0 && <Warnings warnings={warnings} />}
+      {values && hasPreview && <Preview values={values} stored={stored} />}
     </>
   );
   return { values, fields };
@@ -105,21 +117,14 @@ function shapeOf(value: unknown): string {
 interface PreviewProps {
   readonly values: Values;
   readonly stored: Values;
-  readonly format: Format;
 }
 
-function Preview({ values, stored, format }: PreviewProps): ReactElement {
+function Preview({ values, stored }: PreviewProps): ReactElement {
   const [isShown, setShown] = useState(false);
   const changed = new Set(differing(stored, values));
   const keys = Object.keys(values);
-  const referring = format === '.env' ? keys.filter((key) => textOf(values[key]).includes('${')) : [];
   return (
     <>
-      {referring.length > 0 && (
-        <p>
-          Variables are not expanded: <code>{'${…}'}</code> is stored as written in {listed(referring)}.
-        </p>
-      )}
       <label className="check">
         <input type="checkbox" checked={isShown} onChange={(event) => setShown(event.target.checked)} />
         Show values

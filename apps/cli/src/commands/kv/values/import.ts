@@ -5,10 +5,9 @@ import {
   decodeFile,
   detectFormat,
   displayJson,
+  importWarnings,
   parseImport,
   stringsIn,
-  variableProblem,
-  variableText,
 } from '@coffer/secret-files';
 import type { Format, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
@@ -30,12 +29,8 @@ function checkValues({ print }: CommandContext, values: Values, format: Format):
     const name = displayJson(key);
     if (!stringsIn([key, value]).every((text) => text.isWellFormed()))
       throw new ImportError(`${name} has invalid Unicode, which the server would replace.`);
-    const text = variableText(value);
-    const problem = variableProblem(key, text);
-    if (problem !== undefined) print.error(`WARNING! ${name}: ${problem}.`);
-    if (format === '.env' && text.includes('${'))
-      print.error(`WARNING! ${name}: \${…} is stored as written, not expanded.`);
   }
+  for (const warning of importWarnings(values, format)) print.error(`WARNING! ${warning}`);
 }
 
 async function readValues(context: CommandContext, file: string): Promise<Values> {

@@ -1,0 +1,56 @@
+import { variableProblem, variableText } from './env-writers.ts';
+import type { Format } from './import-file.ts';
+import { protectionOf } from './protected-variables.ts';
+import { displayJson, isObject, versionedSecretIn } from './values.ts';
+import type { Values } from './values.ts';
+
+const DOTENV_SYNTAX: readonly (readonly [RegExp, string])[] = [
+  [/\$\{/, '${…} is stored as written, not expanded. "run" and "kv export" expand ${KEY} with -resolve-references'],
+  [
+    /(?<![\\$])\$[A-Za-z_]/,
+    '$NAME is stored as written. If it is a variable, write ${NAME} and use -resolve-references',
+  ],
+  [/\\\$/, '\\$ is stored with its backslash, which Next.js and dotenv-expand remove'],
+  [/\$\$(?!\{)/, '$$ is stored as written, though Compose may read it as one $'],
+];
+
+/** Those of dotenvx, SOPS, Jasypt, Spring, Ansible, 1Password, vals, Bank-Vaults, Azure and CloudFormation. */
+const WRAPPED_VALUE =
+  /^(encrypted:|ENC[[(]|\{cipher\}|\$ANSIBLE_VAULT;|op:\/\/|ref\+\w+:\/\/|vault:\S+#|@Microsoft\.KeyVault\(|\{\{resolve:)/;
+
+const PROTECTION_WARNINGS = {
+  refuse: 'it controls how programs run, so "run" and "kv export" refuse it without -allow-env',
+  warn: 'it may change what a build tool or runtime runs, so "run" and "kv export" warn without -allow-env',
+};
+
+function wrapperWarning(values: Values): string | undefined {
+  const { data, apiVersion, kind } = values;
+  const warning = (what: string, part: string): string =>
+    `The file looks like ${what}. Its outer fields become the keys: to get the secret's keys, import only ${part}.`;
+  if ('request_id' in values && isObject(data))
+    return warning('the output of "kv get" or "read"', versionedSecretIn(data) ? '"data.data"' : '"data"');
+  if (versionedSecretIn(values)) return warning('a KV secret with its metadata', '"data"');
+  if (typeof apiVersion === 'string' && typeof kind === 'string')
+    return warning('a Kubernetes manifest', '"stringData" or "data", and decode a Secret\'s "data" from base64');
+  if ('ARN' in values && 'SecretString' in values) return warning('a response of AWS', '"SecretString"');
+  return undefined;
+}
+
+function valueWarnings(key: string, value: unknown, format: Format): readonly string[] {
+  const text = variableText(value);
+  const protection = protectionOf(key, text);
+  return [
+    variableProblem(key, text),
+    protection && PROTECTION_WARNINGS[protection],
+    value === null && 'it has no value, so a program gets the word null. For an empty value, write ""',
+    WRAPPED_VALUE.test(text) && "it looks like another tool's ciphertext or reference, and is stored as written",
+    ...DOTENV_SYNTAX.map(([pattern, warning]) => format === '.env' && pattern.test(text) && warning),
+  ].flatMap((warning) => (warning ? [`${displayJson(key)}: ${warning}.`] : []));
+}
+
+/** Where a program would not get what the file meant to its former loader. No message quotes a value. */
+export function importWarnings(values: Values, format: Format): readonly string[] {
+  const wrapper = wrapperWarning(values);
+  const others = Object.entries(values).flatMap(([key, value]) => valueWarnings(key, value, format));
+  return wrapper === undefined ? others : [wrapper, ...others];
+}
