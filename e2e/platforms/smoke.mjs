@@ -1,8 +1,8 @@
 /** `node e2e/platforms/smoke.mjs TARBALL` installs the portable package and uses it. It needs only Node and npm. */
 import assert from 'node:assert/strict';
-import { execSync } from 'node:child_process';
+import { execFileSync, execSync } from 'node:child_process';
 import { readdirSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Installation, freePorts, isFree, isWindows, until } from './installation.mjs';
 
@@ -128,6 +128,26 @@ describe('a project', () => {
     await until(() => isFree(port), watching.output);
   });
 });
+
+// Wine has neither. Elsewhere, SMOKE_POWERSHELL names the program.
+const POWERSHELLS = isWindows && !process.env.WINECONFIGDIR ? ['powershell', 'pwsh'] : [process.env.SMOKE_POWERSHELL];
+for (const shell of POWERSHELLS.filter(Boolean))
+  it(`takes a value from standard input, and runs a program, in ${shell}`, () => {
+    const VALUE = 'a&b "c" %PATH% ^ä $d\\';
+    coffer.write('keep.cjs', 'require("fs").writeFileSync(process.argv[2], process.env.pw); process.exit(7)');
+    const file = coffer.write(
+      'session.ps1',
+      `$env:PATH = $env:BIN + [IO.Path]::PathSeparator + $env:PATH
+      $global:OutputEncoding = [Text.UTF8Encoding]::new($false)
+      @{ pw = $env:VALUE } | ConvertTo-Json | coffer kv put secret/power.shell -
+      if ($LASTEXITCODE) { exit 1 }
+      coffer run '-path=secret/power.shell' node keep.cjs 'kept value'
+      exit $LASTEXITCODE`,
+    );
+    const options = { cwd: coffer.folder, env: { ...coffer.env, VALUE, BIN: dirname(coffer.bin) } };
+    assert.throws(() => execFileSync(shell, ['-NoProfile', '-NonInteractive', '-File', file], options), { status: 7 });
+    assert.equal(coffer.read('kept value'), VALUE);
+  });
 
 describe('the dev server', () => {
   it('serves the UI and the manual', async () => {

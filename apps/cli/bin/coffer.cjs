@@ -74,7 +74,9 @@ function restart() {
   }
   hardenEnvironment();
   const memory = (args[0] === 'server' && env.COFFER_MEMORY_OPTIONS?.match(/\S+/g)) || [];
-  const flags = ['--disable-sigusr1', '--use-system-ca', ...memory, '--require', OWN_PACKAGES];
+  // As in the launcher: --disable-sigusr1 blocks the signal, also for the program of `run`.
+  const debuggerFlag = args[0] === 'run' ? '--inspect-publish-uid=stderr' : '--disable-sigusr1';
+  const flags = [debuggerFlag, '--use-system-ca', ...memory, '--require', OWN_PACKAGES];
   replaceProcess(process.execPath, [...flags, PROGRAM, ...args]);
 }
 

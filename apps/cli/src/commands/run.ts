@@ -63,6 +63,16 @@ export const runCommand: Command = {
       value: 'duration',
       help: 'How often -watch reads the secrets. The default is 5s, and the minimum 1s.',
     },
+    {
+      name: 'keep-leases',
+      kind: 'bool',
+      help: 'If the program exits with 0, let dynamic credentials expire instead of revoking them. For a program that starts a background service.',
+    },
+    {
+      name: 'supervise',
+      kind: 'bool',
+      help: 'Run the program as a child process even without -watch or leases, so that SIGTERM also stops its descendants.',
+    },
     ...VARIABLE_FLAGS,
   ],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },

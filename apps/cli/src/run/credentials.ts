@@ -34,6 +34,15 @@ export class Credentials {
     void this.#renew(secret.path, secret.response, () => this.#secrets.has(secret), onExpiring);
   }
 
+  get leaseIds(): readonly string[] {
+    return [...this.#secrets].flatMap(({ response }) => response.lease_id || []);
+  }
+
+  /** The current credentials are no longer renewed, and will not be revoked. */
+  release(): void {
+    this.#secrets.clear();
+  }
+
   /** Those whose leases the server no longer has: they or their token were revoked, or the machine has slept. */
   async ended(): Promise<readonly ReadSecret[]> {
     const ended: ReadSecret[] = [];

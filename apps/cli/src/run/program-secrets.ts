@@ -94,6 +94,16 @@ export class ProgramSecrets {
     }
   }
 
+  get leaseIds(): readonly string[] {
+    return this.#credentials.leaseIds;
+  }
+
+  /** `close` then leaves the current credentials to expire. */
+  keepLeases(): void {
+    for (const id of this.leaseIds) this.#warn(`The lease ${id} is kept, but no longer renewed.`);
+    this.#credentials.release();
+  }
+
   /** Revokes the dynamic credentials. */
   async close(): Promise<void> {
     this.#isClosed = true;

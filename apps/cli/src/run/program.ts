@@ -1,5 +1,13 @@
-import { isFromTerminal, mergeEnvironment, startProgram, trackProcessTree, waitForExit } from '@coffer/child-process';
-import type { Started } from '@coffer/child-process';
+import {
+  SignalMonitor,
+  isFromTerminal,
+  mergeEnvironment,
+  startProgram,
+  trackProcessTree,
+  waitForExit,
+} from '@coffer/child-process';
+import type { Recipients, Started, StopTree } from '@coffer/child-process';
+import { isWindows } from '@coffer/kernel';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { codeOf, reason } from '../key-values.ts';
@@ -15,7 +23,9 @@ export class Program {
   /** Its exit code. Rejects with a CommandError if it could not start. */
   readonly exited: Promise<number>;
   #started: Started | undefined;
-  #stopSurvivors: ((graceMs: number) => Promise<void>) | undefined;
+  #monitor: SignalMonitor | undefined;
+  #stopSurvivors: StopTree | undefined;
+  #sigtermRecipients: Promise<Recipients> | undefined;
 
   constructor({ args, env }: Pick<CommandContext, 'args' | 'env'>, variables: Variables) {
     this.exited = this.#run(args, mergeEnvironment(env, variables));
@@ -26,13 +36,18 @@ export class Program {
     return this.#started?.child.signalCode ?? undefined;
   }
 
-  /** Passes on a signal that this process has received. */
-  forward(signal: NodeJS.Signals): void {
+  /** Passes on a signal that this process has received, unless the program has received it too. */
+  async forward(signal: NodeJS.Signals): Promise<void> {
     const pid = this.#started?.child.pid;
-    if (pid === undefined || isFromTerminal(signal)) return;
+    // A Windows console signals all its processes.
+    if (pid === undefined || !this.#monitor || isWindows) return;
+    const recipients = this.#monitor.recipientsOf(signal);
     // The shell below `npm run` exits on these, and would leave its program running with revoked credentials.
-    if (signal === 'SIGTERM' || signal === 'SIGINT') this.#stopSurvivors ??= trackProcessTree(pid);
-    this.#started?.kill(signal);
+    if (signal === 'SIGTERM' || (signal === 'SIGINT' && !isFromTerminal(signal)))
+      this.#stopSurvivors ??= trackProcessTree(pid);
+    if (signal === 'SIGTERM') this.#sigtermRecipients ??= recipients;
+    const hasSignal = await recipients;
+    if (!hasSignal(pid)) this.#started?.kill(signal);
   }
 
   /** Stops it and all that it has started. */
@@ -45,6 +60,7 @@ export class Program {
   async #run([name = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
     try {
       this.#started = startProgram(name, args, { stdio: 'inherit', env });
+      this.#monitor = new SignalMonitor();
       return await waitForExit(this.#started);
     } catch (error) {
       const prefix = `Error starting ${JSON.stringify(name)}`;
@@ -52,7 +68,8 @@ export class Program {
       const cause = codeOf(error) === 'E2BIG' ? "the variables together exceed the system's limit" : reason(error);
       throw new CommandError(`${prefix}: ${cause}`, CANNOT_EXECUTE);
     } finally {
-      await this.#stopSurvivors?.(GRACE_MS);
+      await this.#stopSurvivors?.(GRACE_MS, 'SIGTERM', await this.#sigtermRecipients);
+      this.#monitor?.close();
     }
   }
 }

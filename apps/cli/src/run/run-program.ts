@@ -1,4 +1,5 @@
-import { catchSignals, exitCodeOf } from '@coffer/child-process';
+import { setImmediate } from 'node:timers/promises';
+import { canReplaceProcess, catchSignals, exitCodeOf, mergeEnvironment, replaceProcess } from '@coffer/child-process';
 import { shortList, systemClock } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
 import { ProgramSecrets, changedNames } from './program-secrets.ts';
@@ -17,17 +18,27 @@ export async function runProgram(context: CommandContext): Promise<number> {
   const interrupted = Promise.withResolvers<number>();
   let program: Program | undefined;
   let isTerminating = false;
+  let isSignalled = false;
   const releaseSignals = catchSignals((signal) => {
     isTerminating ||= signal === 'SIGTERM';
-    if (program) program.forward(signal);
+    isSignalled ||= STOP_SIGNALS.includes(signal);
+    if (program) void program.forward(signal);
     else if (STOP_SIGNALS.includes(signal)) interrupted.resolve(exitCodeOf(null, signal));
   });
   try {
     let next: Variables | number = await Promise.race([interrupted.promise, secrets.read()]);
+    const supervises = context.flags.bool('watch') || context.flags.bool('supervise') || secrets.leaseIds.length > 0;
+    if (typeof next !== 'number' && !supervises)
+      await replaceIfPossible(context, next, interrupted.promise, releaseSignals);
+    next = await Promise.race([interrupted.promise, next]);
     while (typeof next !== 'number') {
       const running: Program = (program = new Program(context, next));
       const change: Variables | number | undefined = await Promise.race([running.exited, secrets.nextChange(next)]);
-      if (typeof change !== 'object' || isTerminating) return await running.exited;
+      if (typeof change !== 'object' || isTerminating) {
+        const code = await running.exited;
+        if (code === 0 && !isSignalled) offerToKeepLeases(context, secrets);
+        return code;
+      }
       context.print.error(`coffer run: restarting, because ${shortList(changedNames(next, change), 5)} changed`);
       program = undefined;
       await running.stop();
@@ -48,4 +59,31 @@ export async function runProgram(context: CommandContext): Promise<number> {
     // A read that waits for the server would delay the exit.
     systemClock.after(0, () => process.exit());
   }
+}
+
+/** A program that succeeds may have started a service. That cannot be detected: it may run under Docker or systemd. */
+function offerToKeepLeases({ flags, print }: CommandContext, secrets: ProgramSecrets): void {
+  if (flags.bool('keep-leases')) secrets.keepLeases();
+  else if (secrets.leaseIds.length > 0 && process.stderr.isTTY)
+    print.error('coffer run: revoking the dynamic credentials. If a background service needs them, use -keep-leases.');
+}
+
+/** Returns only if the program must be a child process, or a signal has ended the command. */
+async function replaceIfPossible(
+  { args, env: own, print }: CommandContext,
+  variables: Variables,
+  interrupted: Promise<number>,
+  releaseSignals: () => void,
+): Promise<void> {
+  const env = mergeEnvironment(own, variables);
+  if (!canReplaceProcess(args, env)) return;
+  print.flushWarnings();
+  // Warnings that wait for a full pipe would be lost, and so would a signal that the event loop has not polled yet.
+  const drained = new Promise((resolve) => process.stderr.write('', resolve)).then(async () => {
+    await setImmediate();
+    await setImmediate();
+  });
+  if (typeof (await Promise.race([interrupted, drained])) === 'number') return;
+  releaseSignals();
+  replaceProcess(args, env);
 }

@@ -1,8 +1,14 @@
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { jest } from '@jest/globals';
 import { mergeEnvironment } from './environment.ts';
 import { processTable } from './process-table.ts';
 import { trackProcessTree } from './process-tree.ts';
+import { canReplaceProcess } from './replace-process.ts';
+import { SignalMonitor } from './signal-monitor.ts';
 import { startProgram, waitForExit } from './start-program.ts';
 
 it('replaces a variable of another letter case only on Windows', () => {
@@ -22,4 +28,45 @@ it('kills a descendant that ignores SIGTERM and has lost its parent', async () =
   expect([await exited, isRunning()]).toEqual([143, true]);
   await stop(100);
   expect(isRunning()).toBe(false);
+});
+
+it('signals a parent first, and a descendant only when the parent has ended', async () => {
+  const shell = startProgram('sh', ['-c', 'sh -c "$0" & wait', 'echo $$; exec sleep 60'], {});
+  const parent = Number(shell.child.pid);
+  const descendant = Number(String(await once(shell.child.stdout as Readable, 'data')));
+  const send = process.kill.bind(process);
+  const kill = jest.spyOn(process, 'kill').mockImplementation((pid) => send(pid, 'SIGKILL'));
+  const stopped = trackProcessTree(parent)(60_000);
+  const first = [...kill.mock.calls];
+  await stopped;
+  const later = kill.mock.calls.slice(first.length);
+  kill.mockRestore();
+  expect([first, later]).toEqual([[[parent, 'SIGTERM']], [[descendant, 'SIGTERM']]]);
+});
+
+it('tells whether a signal went to this process, its group or every process', async () => {
+  const children = () => processTable().filter(({ parentPid }) => parentPid === process.pid);
+  const before = children().map(({ pid }) => pid);
+  const monitor = new SignalMonitor(() => Promise.resolve());
+  const sentinels = children().filter(({ pid }) => !before.includes(pid));
+  const inGroup = sentinels.filter(({ pid, groupId }) => pid !== groupId);
+  const outside = Number(sentinels.find(({ pid, groupId }) => pid === groupId)?.pid);
+  const results = [];
+  for (const signalled of [[], inGroup, sentinels, []]) {
+    for (const { pid } of signalled) process.kill(pid, 'SIGTERM');
+    results.push([process.pid, outside].map(await monitor.recipientsOf('SIGTERM')).join());
+  }
+  monitor.close();
+  expect(results).toEqual(['false,false', 'true,false', 'true,true', 'false,false']);
+});
+
+it('replaces the process only with a command that can start', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'coffer-replace-'));
+  const scripts = { good: '#!/bin/sh -e\n', plain: 'true', lost: '#!/none\n', crlf: '#!/bin/sh\r\n', 'a=b': 'true' };
+  for (const [name, text] of Object.entries(scripts)) writeFileSync(join(folder, name), text, { mode: 0o700 });
+  const env = { PATH: `/none:${folder}` };
+  const names = [...Object.keys(scripts), 'sh', folder, '/etc/passwd'].filter((name) => canReplaceProcess([name], env));
+  const fits = canReplaceProcess(['good'], { ...env, LARGE: 'x'.repeat(2 << 20) });
+  rmSync(folder, { recursive: true });
+  expect([names, fits]).toEqual([['good', 'plain'], false]);
 });

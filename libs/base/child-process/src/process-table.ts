@@ -5,6 +5,7 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 export interface RunningProcess {
   readonly pid: number;
   readonly parentPid: number;
+  readonly groupId: number;
   /** It is in the foreground process group of a terminal. */
   readonly isForeground: boolean;
   /** Differs for a later process with the same ID. */
@@ -21,6 +22,7 @@ export function processTable(hasProc = existsSync('/proc/self/stat')): readonly 
     .map(([pid, , parent, group, foreground, ...start]) => ({
       pid: Number(pid),
       parentPid: Number(parent),
+      groupId: Number(group),
       isForeground: group === foreground,
       startTime: start.join(' '),
     }));

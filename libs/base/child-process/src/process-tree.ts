@@ -3,8 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isWindows, systemClock, systemProgram } from '@coffer/kernel';
 import { processTable } from './process-table.ts';
 import type { RunningProcess } from './process-table.ts';
+import type { Recipients } from './signal-monitor.ts';
 
 const POLL_MS = 50;
+
+/** @param hasSignal those that are only waited for, because the sender has reached them too */
+export type StopTree = (graceMs: number, signal?: NodeJS.Signals, hasSignal?: Recipients) => Promise<void>;
 
 /**
  * On Windows, every signal kills the process and its descendants.
@@ -31,20 +35,26 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
  * Finds the descendants of a running process, such as the shell and the server below `npm run`. A process group would
  * be simpler, but Node can only create one without the terminal.
  *
- * @returns a function that sends SIGTERM to those that still run, and SIGKILL after `graceMs`, and waits for their end
+ * @returns a function that stops those that still run, and waits for their end. A parent may forward the signal, so a
+ *   process gets it only when its parent has ended, or after `graceMs`. SIGKILL follows `graceMs` after the signal
  */
-export function trackProcessTree(root: number): (graceMs: number) => Promise<void> {
+export function trackProcessTree(root: number): StopTree {
   if (isWindows) return () => Promise.resolve(void signalProcess(root, 'SIGKILL'));
   let tree = withDescendants(({ pid }) => pid === root);
   const stillRunning = (): readonly RunningProcess[] =>
     withDescendants(({ pid, startTime }) => tree.some((known) => known.pid === pid && known.startTime === startTime));
-  return async (graceMs) => {
+  return async (graceMs, signal = 'SIGTERM', hasSignal = () => false) => {
     const deadlineMs = systemClock.monotonicMs() + graceMs;
-    tree = stillRunning().filter(({ pid }) => signalProcess(pid, 'SIGTERM'));
+    const killAtMs = new Map(tree.filter(({ pid }) => hasSignal(pid)).map(({ pid }) => [pid, deadlineMs]));
     while (tree.length > 0) {
-      await delay(POLL_MS);
-      const isLate = systemClock.monotonicMs() >= deadlineMs;
-      tree = stillRunning().filter(({ pid }) => !isLate || signalProcess(pid, 'SIGKILL'));
+      const nowMs = systemClock.monotonicMs();
+      tree = stillRunning().filter(({ pid, parentPid }, _, running) => {
+        if (nowMs >= (killAtMs.get(pid) ?? Infinity)) return signalProcess(pid, 'SIGKILL');
+        if (killAtMs.has(pid) || (nowMs < deadlineMs && running.some((other) => other.pid === parentPid))) return true;
+        killAtMs.set(pid, Math.min(nowMs, deadlineMs) + graceMs);
+        return signalProcess(pid, signal);
+      });
+      if (tree.length > 0) await delay(POLL_MS);
     }
   };
 }

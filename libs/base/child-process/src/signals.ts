@@ -2,15 +2,15 @@ import { processTable } from './process-table.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 const FROM_TERMINAL: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT', 'SIGWINCH'];
-const CAUGHT: readonly NodeJS.Signals[] = IS_WINDOWS
+export const CAUGHT_SIGNALS: readonly NodeJS.Signals[] = IS_WINDOWS
   ? ['SIGINT', 'SIGBREAK', 'SIGHUP']
   : [...FROM_TERMINAL, 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGALRM'];
 
 /** Catches the signals that are meant for a child process. @returns a function that ends this */
 export function catchSignals(listener: (signal: NodeJS.Signals) => void): () => void {
-  for (const signal of CAUGHT) process.on(signal, listener);
+  for (const signal of CAUGHT_SIGNALS) process.on(signal, listener);
   return () => {
-    for (const signal of CAUGHT) process.off(signal, listener);
+    for (const signal of CAUGHT_SIGNALS) process.off(signal, listener);
   };
 }
 

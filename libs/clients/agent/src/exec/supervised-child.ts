@@ -1,6 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { openSync } from 'node:fs';
-import { VARIABLE_BYTES_MAX, exitCodeOf, mergeEnvironment, startCommand } from '@coffer/child-process';
+import {
+  SignalMonitor,
+  VARIABLE_BYTES_MAX,
+  exitCodeOf,
+  mergeEnvironment,
+  startCommand,
+  trackProcessTree,
+} from '@coffer/child-process';
 import type { Started } from '@coffer/child-process';
 import { TemplateError, fromBytesText } from '@coffer/go-template';
 import { SerialQueue } from '@coffer/kernel';
@@ -24,6 +31,7 @@ export class SupervisedChild {
   readonly #secrets = new Map<string, string>();
   readonly #output: readonly (number | 'inherit')[];
   #child: Started | undefined;
+  #monitor: SignalMonitor | undefined;
   readonly #work = new SerialQueue();
   #cancelSoon: CancelTimer = () => undefined;
   #isStopped = false;
@@ -72,7 +80,7 @@ export class SupervisedChild {
       if (this.#isStopped || (this.#child && !this.#config.restartsOnChange)) return;
       if (this.#child) this.#world.log.info('secrets changed; restarting the child process');
       await this.#end(this.#config.stopSignal);
-      this.#spawn();
+      if (!this.#isStopped) this.#spawn();
     });
   }
 
@@ -80,7 +88,7 @@ export class SupervisedChild {
   stop(): Promise<void> {
     this.#cancelSoon();
     this.#isStopped = true;
-    return this.#work.take(() => this.#end(this.#config.stopSignal));
+    return this.#work.take(() => this.#end(this.#config.stopSignal)).finally(() => this.#monitor?.close());
   }
 
   #spawn(): void {
@@ -88,6 +96,7 @@ export class SupervisedChild {
     const env = mergeEnvironment(this.#world.env, this.#secrets);
     const started = startCommand(command, { stdio: ['inherit', ...this.#output], env }, stopSignal);
     this.#child = started;
+    this.#monitor ??= new SignalMonitor();
     started.child.once('error', (error) => {
       this.#world.log.error('failed to start the child process', { error });
       this.#ended(started, NOT_FOUND);
@@ -105,9 +114,14 @@ export class SupervisedChild {
     if (!this.#child) return;
     const { child, kill } = this.#child;
     this.#child = undefined;
+    if (child.pid === undefined) return;
     const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
     const cancel = this.#world.clock.after(GRACE_MS, () => kill('SIGKILL'));
-    kill(signal);
+    // A shell command has a process group of its own, which `kill` signals as a whole.
+    const stopTree = this.#config.command.length > 1 ? trackProcessTree(child.pid) : undefined;
+    const hasSignal = this.#isStopped ? await this.#monitor?.recipientsOf(signal) : undefined;
+    if (stopTree) await stopTree(GRACE_MS, signal, hasSignal);
+    else if (!hasSignal?.(child.pid)) kill(signal);
     await ended;
     cancel();
   }
