@@ -1,15 +1,14 @@
-/** The README's five commands and the pages of `coffer run` work as printed, apart from the address. */
+/** The pages of `coffer run` work as printed, apart from the address. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { startDevServer } from '../harness/cluster.mjs';
 import { blocksOf } from '../harness/printed-commands.mjs';
-import { shell, textOf } from '../harness/printed-examples.mjs';
+import { shell } from '../harness/printed-examples.mjs';
 
 it("imports, runs, compares and promotes with the tutorial's policy", async (t) => {
   const { url, folder, stop } = await startDevServer();
   t.after(stop);
   const [five, , example, share, policy] = blocksOf('getting-started/run-a-program.md');
-  assert.ok(textOf('../README.md').includes(five));
   const run = (script, env) =>
     shell(script, folder, { HOME: folder, VAULT_ADDR: url, npm_config_update_notifier: 'false', ...env });
   await run(example);

@@ -506,6 +506,7 @@ tasks:
   clients/project-connect: { tier: rotating, seconds: 25, needs: [curl] }
   clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
+  clients/first-day: { tier: core, seconds: 45, needs: [netns, postgresql] }
   clients/run-manual: { tier: rotating, seconds: 8 }
   clients/run-process: { tier: rotating, seconds: 12, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }
@@ -609,6 +610,7 @@ tasks:
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
   interface/environment-layouts: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/environments: { tier: rotating, seconds: 90, needs: [chromium, netns] }
+  interface/first-day: { tier: core, seconds: 55, needs: [chromium, netns] }
   interface/first-load: { tier: rotating, seconds: 7, needs: [chromium, netns] }
   interface/granted: { tier: rotating, seconds: 28, needs: [chromium, netns] }
   interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
