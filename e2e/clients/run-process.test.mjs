@@ -214,3 +214,20 @@ setInterval(() => {}, 1000); console.log('program ready');`;
   process.kill(-child.pid, 'SIGTERM');
   assert.match((await ended).stdout, /^clean$/m);
 });
+
+it('names all protected and unexpected variables, in "run" and "kv export"', async () => {
+  await put('risky', { BROWSER: 'none', BUNDLE_PATH: 'a/b', NODE_OPTIONS: '', OTHER: '' });
+  const project = { address: server.url, expected_variables: ['BROWSER', 'BUNDLE_PATH'] };
+  const options = { env: { ...env, COFFER_PROJECT: script('project.json', JSON.stringify(project)) } };
+  for (const command of [
+    'run -allow-env=NONE -path=secret/risky true',
+    'kv export -allow-env=NONE -target=compose secret/risky',
+  ]) {
+    const namedWith = async (allowed) => {
+      const { code, stderr } = await startCoffer(command.replace('NONE', allowed).split(' '), options).ended;
+      return [code, String(stderr.match(/(?<=sets ")\w+/g))];
+    };
+    assert.deepEqual(await namedWith('NONE'), [1, 'BROWSER,NODE_OPTIONS,OTHER']);
+    assert.deepEqual(await namedWith('BROWSER,NODE_OPTIONS,OTHER'), [0, 'BUNDLE_PATH']);
+  }
+});

@@ -497,7 +497,7 @@ tasks:
   clients/cli-input: { tier: rotating, seconds: 14, needs: [curl] }
   clients/first-errors: { tier: rotating, seconds: 16 }
   clients/held-commands: { tier: rotating, seconds: 30 }
-  clients/env-files: { tier: rotating, seconds: 15, needs: [docker-client, python] }
+  clients/env-files: { tier: rotating, seconds: 18, needs: [docker-client, micromamba, python] }
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
@@ -508,7 +508,7 @@ tasks:
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
   clients/first-day: { tier: core, seconds: 45, needs: [netns, postgresql] }
   clients/run-manual: { tier: rotating, seconds: 8 }
-  clients/run-process: { tier: rotating, seconds: 12, needs: [python] }
+  clients/run-process: { tier: rotating, seconds: 25, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }
   clients/unknown-members: { tier: rotating, seconds: 1 }
   clients/vault-action: { tier: rotating, seconds: 4 }

@@ -15,6 +15,7 @@ it.each([
   ['namespace', { namespace: 'a\r\nb' }],
   ['login.path', { login: { method: 'ldap', path: '../secret/public' } }],
   ['login.token_path', { login: { method: 'kubernetes', token_path: '~/.vault-token' } }],
+  ['expected_variables', { expected_variables: 'PORT' }],
   ['allow_env', { allow_env: ['PATH'] }],
   ['default_environment', { default_environment: 'constructor' }],
   ['resolve_references', { resolve_references: 'no' }],

@@ -12,6 +12,7 @@ export interface Project {
   readonly defaultEnvironment: string | undefined;
   readonly environments: ReadonlyMap<string, ProjectEnvironment>;
   readonly resolvesReferences: boolean;
+  readonly expectedVariables?: readonly string[] | undefined;
   /** These three change values. While one is undefined, commands warn where it would matter. */
   readonly referenceScope?: 'secret' | 'environment' | undefined;
   readonly exportResolvesReferences?: boolean | undefined;
@@ -32,7 +33,7 @@ export interface ProjectEnvironment {
 }
 
 const FIELDS = ['address', 'namespace', 'login', 'default_environment', 'environments', 'resolve_references'];
-const SETTINGS = ['reference_scope', 'export_resolves_references', 'recursive'];
+const SETTINGS = ['reference_scope', 'export_resolves_references', 'recursive', 'expected_variables'];
 
 /** One form for all spellings of an address. */
 export const canonicalAddress = (address: string): string => (URL.parse(address)?.href ?? address).replace(/\/+$/, '');
@@ -69,6 +70,7 @@ export function parseProject(text: string, file: string): Project {
       defaultEnvironment,
       environments,
       resolvesReferences,
+      expectedVariables: optionalNamesAt('expected_variables', fields.expected_variables),
       referenceScope: choiceAt(fields, 'reference_scope', ['secret', 'environment'] as const),
       exportResolvesReferences: choiceAt(fields, 'export_resolves_references', [true, false]),
       isRecursive: choiceAt(fields, 'recursive', [true, false]),
@@ -142,6 +144,12 @@ function nameAt(field: string, value: unknown): string {
 
 const optionalNameAt = (field: string, value: unknown): string | undefined =>
   value === undefined || value === '' ? undefined : nameAt(field, value);
+
+function optionalNamesAt(field: string, value: unknown): readonly string[] | undefined {
+  if (value === undefined) return undefined;
+  if (!Array.isArray(value)) throw invalid(field, 'a list of names');
+  return value.map((name, index) => nameAt(`${field}.${String(index)}`, name));
+}
 
 const invalid = (field: string, expected: string): SetupError =>
   new SetupError(`${field ? JSON.stringify(field) : 'it'} must be ${expected}`);

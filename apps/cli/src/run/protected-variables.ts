@@ -36,8 +36,3 @@ const describe = (variables: readonly VariableToSet[] | undefined, reason: strin
       `${origin} sets ${displayJson(name)}, ${reason}. ` +
       'If you trust everyone who can change it, name the variable in -allow-env.',
   );
-
-/** As `checkVariables`, for one variable and without warnings. @throws CommandError */
-export function checkAllowed(name: string, value: string, origin: string, allowed: readonly string[]): void {
-  checkVariables([{ name, value, origin }], { allowed });
-}

@@ -1,6 +1,7 @@
 import { VARIABLE_BYTES_MAX } from '@coffer/child-process';
 import { CommandError } from '../command-error.ts';
-import { checkAllowed } from './protected-variables.ts';
+import { checkVariables } from './protected-variables.ts';
+import type { VariableToSet } from './protected-variables.ts';
 import { resolveEnvironment } from './resolve-environment.ts';
 import type { SecretReader } from './resolve-environment.ts';
 import type { VariableSources } from './run-options.ts';
@@ -14,15 +15,15 @@ export async function readVariables(
   warn: (text: string) => void,
 ): Promise<Variables> {
   const { owners, resolve } = await resolveEnvironment(sources, secrets, warn);
-  const variables = new Map<string, string>();
+  const variables: VariableToSet[] = [];
   const add = (name: string, value: string, origin: string): void => {
     const fault = faultOf(name, value);
     if (fault) throw new CommandError(`${origin} cannot set the variable ${JSON.stringify(name)}: ${fault}`, 1);
-    checkAllowed(name, value, origin, sources.allowed);
-    variables.set(name, value);
+    variables.push({ name, value, origin });
   };
   for (const [key, secret] of owners) add(key, await resolve(secret, key), secret.path);
-  return variables;
+  for (const warning of checkVariables(variables, sources)) warn(warning);
+  return new Map(variables.map(({ name, value }) => [name, value]));
 }
 
 function faultOf(name: string, value: string): string | undefined {

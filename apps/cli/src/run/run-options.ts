@@ -3,16 +3,15 @@ import { DryClient } from '../dry-run.ts';
 import { UsageError } from '../flags.ts';
 import type { Project, ProjectEnvironment } from '../project/project-file.ts';
 import { looksForFolders, recursiveOption } from './environment-path.ts';
+import type { VariableRules } from './protected-variables.ts';
 
 /** Where the variables come from. */
-export interface VariableSources extends ProjectEnvironment {
+export interface VariableSources extends ProjectEnvironment, VariableRules {
   readonly resolvesReferences: boolean;
   readonly referenceScope?: Project['referenceScope'];
   readonly isRecursive?: boolean | undefined;
   /** Whether to warn of a secret that is also a folder. */
   readonly looksForFolders?: boolean;
-  /** The names of `-allow-env`. */
-  readonly allowed: readonly string[];
 }
 
 export interface RunOptions extends VariableSources {
@@ -47,6 +46,11 @@ export function referenceScope({ flags, project }: CommandContext): Project['ref
   throw new UsageError('-reference-scope must be "secret" or "environment".');
 }
 
+export const variableRules = ({ flags, project }: CommandContext): VariableRules => ({
+  allowed: flags.commaTexts('allow-env'),
+  expected: project?.expectedVariables,
+});
+
 /** @param morePaths override those of the project file @throws UsageError */
 export function variableSources(
   context: CommandContext,
@@ -61,7 +65,7 @@ export function variableSources(
     paths: [...paths, ...morePaths],
     variables: [...variables, ...Object.entries(flags.map('set'))],
     resolvesReferences: flags.boolOr('resolve-references') ?? project?.resolvesReferences ?? false,
-    allowed: flags.commaTexts('allow-env'),
+    ...variableRules(context),
     referenceScope: referenceScope(context),
     isRecursive: recursiveOption(context),
     looksForFolders: looksForFolders(context),

@@ -68,7 +68,7 @@ export const kvValuesCommands: readonly Command[] = [
         name: 'target',
         kind: 'text',
         value: 'string',
-        help: 'What will read the export: "shell", "node", "python-dotenv", "docker", "github-actions", "json" or "yaml". Required unless -format is "json" or "yaml".',
+        help: 'What will read the export: "shell", "node", "dotenv-expand" (also Next.js), "python-dotenv", "docker", "compose", "github-actions", "json" or "yaml". Required unless -format is "json" or "yaml".',
       },
       {
         name: 'output',

@@ -4,7 +4,8 @@ import type { Target, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
-import { checkAllowed } from '../../../run/protected-variables.ts';
+import { checkVariables } from '../../../run/protected-variables.ts';
+import { variableRules } from '../../../run/run-options.ts';
 import { exportedValues } from './exported-values.ts';
 
 const OWNER_ONLY = 0o600;
@@ -41,9 +42,10 @@ function writePrivateFile(file: string, text: string, mayReplace: boolean): void
 /** Follows `-resolve-references` and `-allow-env`. @throws CommandError, UsageError */
 async function readValues(context: CommandContext, target: Target): Promise<Values> {
   const exported = await exportedValues(context);
-  if (target !== 'json' && target !== 'yaml')
-    for (const { name, value, origin } of exported)
-      checkAllowed(name, variableText(value), origin, context.flags.commaTexts('allow-env'));
+  if (target !== 'json' && target !== 'yaml') {
+    const variables = exported.map((each) => ({ ...each, value: variableText(each.value) }));
+    for (const warning of checkVariables(variables, variableRules(context))) context.print.error(`WARNING! ${warning}`);
+  }
   return Object.fromEntries(exported.map(({ name, value }) => [name, value]));
 }
 
