@@ -102,6 +102,17 @@ for (const [namespace, secrets] of [
   });
 }
 
+it('does not let a job be the requester or the approver of a change', async () => {
+  const { auth } = (await login(await json('connect', '-env=prod -github=acme/shop shop'))).body;
+  for (const role of ['developer', 'approver']) await cli(`project add -role=${role} shop github-actions/acme/shop`);
+  for (const [path, body] of [
+    ['secret/data/shop/prod', { data: { A: 'own' } }],
+    ['sys/control-group/authorize', { accessor: 'any' }],
+  ])
+    assert.equal((await call(server.url, 'POST', path, { token: auth.client_token, body })).status, 403, path);
+  await cli('project remove shop github-actions/acme/shop');
+});
+
 it('keeps pull requests out of production', async () => {
   const prod = await json('connect', '-env=prod -github=acme/shop shop');
   assert.deepEqual(prod.changes, []);

@@ -50,7 +50,8 @@ export const admitsPullRequests = ({ type, branch, githubEnvironment }: Partial<
 export function roleFields(project: Project, connection: Connection): Record<string, unknown> {
   const { type, name, environment, branch, githubEnvironment, audience } = connection;
   const policies = [roleName(project.name, readerRole(environment)), workloadPolicyName(project.name)];
-  const token = { token_policies: policies, token_ttl: TTL_SECONDS, token_period: 0 };
+  // A batch token's request cannot wait for approval, so an owner cannot send one as a job and then approve it.
+  const token = { token_type: 'batch', token_policies: policies, token_ttl: TTL_SECONDS, token_period: 0 };
   const [namespace, account] = name.split('/');
   if (type === 'kubernetes') {
     const bound = { bound_service_account_names: [account], bound_service_account_namespaces: [namespace] };

@@ -37,6 +37,7 @@ export interface ConnectionPlan extends Plan {
 
 interface Settings {
   readonly project: Project;
+  readonly isCoffer: boolean;
   readonly matches: readonly FoundRole[];
   /** Sets or removes metadata. The write fails if an environment has been protected since the read. */
   readonly save: (changes: Record<string, string | undefined>) => readonly Step[];
@@ -61,7 +62,7 @@ async function readSettings(send: SendRequest, name: string, target: ConnectionT
     Object.entries(changes).some(([key, value]) => before[key] !== value)
       ? [writeStep(`group ${group.name}`, groupIdPath(group), found, { metadata: { ...before, ...changes } })]
       : [];
-  return { project, matches, save };
+  return { project, isCoffer: found.etag !== undefined, matches, save };
 }
 
 function planRole(project: Project, wanted: Connection, found: FoundRole, force = false): Partial<Plan> {
@@ -75,7 +76,7 @@ function planRole(project: Project, wanted: Connection, found: FoundRole, force 
 
 async function instructions(
   send: SendRequest,
-  project: Project,
+  { project, isCoffer }: Pick<Settings, 'project' | 'isCoffer'>,
   connection: Connection,
   options: ConnectOptions,
 ): Promise<Pick<ConnectionPlan, 'snippet' | 'warnings'>> {
@@ -88,7 +89,8 @@ async function instructions(
     );
   if (connection.githubEnvironment && !connection.branch)
     warnings.push('Any branch can name a GitHub environment: restrict its deployment branches, or add -branch.');
-  if (connection.type === 'github') return { warnings, snippet: workflowJob(project, connection, address, namespace) };
+  if (connection.type === 'github')
+    return { warnings, snippet: workflowJob(project, connection, { address, namespace, isCoffer }) };
   const path = `${project.name}/${connection.environment}`;
   const secrets = await secretsAt(send, project.mount, path);
   const unusable = secrets.find((each) => /[?\p{C}\p{Zl}\p{Zp}]/u.test(each));
@@ -112,7 +114,7 @@ export async function planConnection(
   if (namespace?.includes('{{')) throw invalid('namespace', namespace, 'would be read as an expression');
   if (caCert?.includes('-----BEGIN CERTIFICATE-----') === false)
     throw new ProjectError('invalid', `${type}-ca-cert: expected a certificate in PEM`);
-  const { project, matches, save } = await readSettings(send, projectName, options);
+  const { project, isCoffer, matches, save } = await readSettings(send, projectName, options);
   const [found, second] = matches;
   if (second) throw invalid('auth-path', name, 'is connected through several auth mounts: choose one');
   const stored = found?.connection;
@@ -138,7 +140,7 @@ export async function planConnection(
   const ofRole =
     !found && current.data ? nameTaken(`role ${role}`) : planRole(project, connection, current, options.force);
   const settings = { steps: save({ [metadataKey(connection)]: JSON.stringify(connection) }) };
-  const { snippet, warnings } = await instructions(send, project, connection, options);
+  const { snippet, warnings } = await instructions(send, { project, isCoffer }, connection, options);
   // After an interruption, the settings list every role, and no restriction that a role lacks.
   const ordered = found ? [mount, ofRole, settings] : [settings, mount, ofRole];
   return { ...mergePlans([...ordered, { warnings }]), connection, snippet };

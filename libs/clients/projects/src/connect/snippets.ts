@@ -4,11 +4,23 @@ import { optionalRequest } from '../request.ts';
 import type { SendRequest } from '../request.ts';
 import type { Connection } from './connection.ts';
 
+interface JobServer {
+  readonly address: string;
+  readonly namespace: string | undefined;
+  readonly isCoffer: boolean;
+}
+
 /** A JSON string is also a YAML string. Without a value, there is no line. */
 const line = (key: string, value: string | undefined): string => (value ? `\n${key}: ${JSON.stringify(value)}` : '');
 
-export function workflowJob(project: Project, connection: Connection, address: string, namespace?: string): string {
+export function workflowJob(
+  project: Project,
+  connection: Connection,
+  { address, namespace, isCoffer }: JobServer,
+): string {
   const { authPath, role, audience, environment, githubEnvironment } = connection;
+  // Vault cannot revoke a batch token.
+  const revoke = isCoffer ? "\n      trap 'coffer token revoke -self' EXIT" : '';
   return `# Add to a job whose runner has coffer, curl and jq. Replace ./deploy.sh.${line('environment', githubEnvironment)}
 permissions:
   contents: read
@@ -21,8 +33,7 @@ steps:
       JWT=$(curl -sSf -H "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \\
         "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=${encodeURIComponent(audience)}" | jq -r .value)
       VAULT_TOKEN=$(printf %s "$JWT" | coffer login -method=jwt -path=${authPath} -token-only role=${role} jwt=-)
-      export VAULT_TOKEN
-      trap 'coffer token revoke -self' EXIT
+      export VAULT_TOKEN${revoke}
       coffer run -path=${environmentPath(project, environment)} -- ./deploy.sh`;
 }
 
