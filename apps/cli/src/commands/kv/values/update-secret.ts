@@ -6,6 +6,7 @@ import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, withErrorPrefix } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
+import { bothLayouts, listBelow, looksForFolders } from '../../../run/environment-path.ts';
 import { inspectSecret, mayPatch } from './inspect-secret.ts';
 import { printKeys, reportKeys } from './key-report.ts';
 import type { KeyReport } from './key-report.ts';
@@ -160,12 +161,15 @@ export async function updateSecrets(
   if (held.length === 0) return 0;
   throw new CommandError(
     `The write to ${held.join(', ')} is not confirmed: it needs approval, or its response is wrapped. ` +
-      `Give the accessor to an approver, then run "${program} unwrap" with the wrapping token.`,
+      `Once approved, run "${program} approval collect ACCESSOR", or unwrap its wrapping token.`,
   );
 }
 
 /** As `updateSecrets`, for the secret that an argument names. */
 export async function updateSecret(context: CommandContext, argument: string, incoming: Values): Promise<number> {
   const stored = await inspectSecret(context, await locateSecret(context, argument, 'write'), 'write');
+  const mayHideFolder = stored.state === 'missing' && looksForFolders(context);
+  if (mayHideFolder && (await listBelow(context.probe, stored.path, true))?.length)
+    context.print.error(`WARNING! ${bothLayouts(stored.path)}`);
   return updateSecrets(context, [{ stored, incoming }], false);
 }
