@@ -5,6 +5,7 @@ import {
   groupPath,
   isName,
   optionalRequest,
+  projectNamesIn,
   projectOf,
   read,
   roleName,
@@ -93,19 +94,19 @@ const policiesOf = (session: Session | null | undefined): readonly string[] => [
   ...(session?.identity_policies ?? []),
 ];
 
-const namesIn = (objects: readonly string[]): readonly string[] =>
-  objects.flatMap((object) => (object.startsWith(settingsName('')) && object.split('.')[1]) || []).sort();
-
 /** The session's own projects, then the others that it may read. Only names, so that many cost no more requests. */
 export function useProjectNames(): UseQueryResult<readonly string[]> {
   const session = useSession().data;
-  const own = namesIn([...policiesOf(session), ...Object.values(session?.external_namespace_policies ?? {}).flat()]);
+  const own = projectNamesIn([
+    ...policiesOf(session),
+    ...Object.values(session?.external_namespace_policies ?? {}).flat(),
+  ]);
   return useQuery({
     queryKey: ['projects', 'names', own],
     queryFn: async ({ client, signal }): Promise<readonly string[]> => {
       const list = { method: 'LIST', path: 'identity/group/name' } as const;
       const groups = await optionalRequest<{ keys: string[] }>(sender(client, signal), list);
-      const names = [...new Set([...own, ...namesIn(groups?.data?.keys ?? [])])].filter(isName);
+      const names = [...new Set([...own, ...projectNamesIn(groups?.data?.keys ?? [])])];
       const readable = await Promise.all(names.map((name) => mayRead(client, name)));
       return names.filter((_, at) => readable[at]);
     },

@@ -20,6 +20,10 @@ export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
 
 export const isName = (text: string): boolean => /^[a-z\d][a-z\d_-]{0,63}$/.test(text);
 
+/** The projects that these policies or groups are named after, sorted. */
+export const projectNamesIn = (objects: readonly string[]): readonly string[] =>
+  [...new Set(objects.flatMap((name) => /^project\.([^.]+)/.exec(name)?.[1] ?? []))].filter(isName).sort();
+
 export const invalid = (field: string, value: string, reason: string): ProjectError =>
   new ProjectError('invalid', `${field}: ${JSON.stringify(value)} ${reason}`);
 

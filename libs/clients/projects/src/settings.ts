@@ -1,4 +1,4 @@
-import { checkName, checkPath, groupPath, invalid, isName, settingsName } from './names.ts';
+import { checkName, checkPath, groupPath, invalid, projectNamesIn, settingsName } from './names.ts';
 import type { Project } from './project.ts';
 import { ProjectError, optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
@@ -102,9 +102,8 @@ export async function ownPolicies(send: SendRequest): Promise<readonly string[]>
 export async function listProjects(send: SendRequest, warn?: (warning: string) => void): Promise<readonly Project[]> {
   const groups = await optionalRequest<{ keys: string[] }>(send, { method: 'LIST', path: 'identity/group/name' });
   const objects = groups ? (groups.data?.keys ?? []) : await ownPolicies(send);
-  const names = new Set(objects.flatMap((name) => /^project\.([^.]+)/.exec(name)?.[1] ?? []).filter(isName));
   const projects: Project[] = [];
-  for (const name of [...names].sort()) {
+  for (const name of projectNamesIn(objects)) {
     try {
       projects.push(await readProject(send, name));
     } catch (error) {
