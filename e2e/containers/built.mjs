@@ -35,6 +35,10 @@ const RELEASE = `openssl genpkey -algorithm ed25519 -out release.key
 /** @returns {Promise<string>} a folder with archive, Debian package, checksums, their signature and its key */
 export const release = () => made('release', RELEASE, node, join(root, 'tools/release/release.mjs'));
 
+/** @returns {Promise<string>} a folder with only the portable tarball */
+export const portableRelease = () =>
+  made('portable', '"$1" "$2" --out=. --portable', node, join(root, 'tools/release/release.mjs'));
+
 const BUILD_IMAGE = join(import.meta.dirname, 'build-image.sh');
 
 /** @returns {Promise<string>} podman's folder of images, with ours under its own name and the one that the document asks for */

@@ -108,7 +108,7 @@ for (const [state, method, route, kept] of [
     await press('Request approval');
     await see('Waiting for approval');
     await approveAll();
-    await press(/^(Run|Apply)$/);
+    await press('Run');
     await see('Promoted 2 keys to customers');
     assert.deepEqual(await stored('shop/customers'), expected);
   });

@@ -53,7 +53,7 @@ it("leads from the README's commands to its picture", async () => {
   await admin.press('Compare shop');
   await admin.see('4 keys: 2 missing, 1 different, 1 equal.');
   if (!isRenewed) return;
-  await admin.page.setViewportSize({ width: 1100, height: 720 });
+  await admin.page.setViewportSize({ width: 1366, height: 820 });
   await admin.page.mouse.move(0, 0);
   await admin.page.screenshot({ path: join(root, 'docs/images/secrets.png') });
 });
@@ -75,7 +75,7 @@ it('promotes a key to an unreadable production, after a review', async () => {
   await bob.see('Approved, not yet applied');
   assert.equal((await stored('shop/prod')).LOG_LEVEL, undefined);
 
-  await ann.press(/^(Run|Apply)$/);
+  await ann.press('Run');
   await ann.see('Promoted 1 key to prod');
   assert.deepEqual(await stored('shop/prod'), { PORT: '443', API_KEY: 'live-key', CURRENCY: 'EUR', LOG_LEVEL: 'info' });
 });

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { closeSync, globSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { release, sharedFolder } from '../containers/built.mjs';
+import { portableRelease, sharedFolder } from '../containers/built.mjs';
 
 /** @returns {Promise<string>} */
-export const tarball = async () => globSync(join(await release(), 'coffer-*.tgz'))[0];
+export const tarball = async () => globSync(join(await portableRelease(), 'coffer-*.tgz'))[0];
 
 /**
  * @param {string[]} command starts Node

@@ -217,6 +217,13 @@ function environmentCases() {
     );
   });
 
+  it("warns in a project when an import hides a folder's secrets", async () => {
+    await put('hidden/api', { A: 'a' });
+    const COFFER_PROJECT = inFolder('project.json');
+    writeFileSync(COFFER_PROJECT, JSON.stringify({ address: server.url }));
+    await kv('import secret/hidden -', { COFFER_PROJECT, input: 'B=b', says: /both a secret and a folder/ });
+  });
+
   it('changes an environment that it may not read', async () => {
     const rules = `path "secret/data/dev" { capabilities = ["read"] }
       path "secret/data/unread" { capabilities = ["create", "patch"] }\n`;
