@@ -104,6 +104,18 @@ describe('sys/access/who', () => {
     expect((await node.ask('read', 'sys/access/who', { path: 'kv/../x' })).errors).toContain('path: expected');
   });
 
+  it('covers the narrower rules within a folder', async () => {
+    const paths = ['kv/data/team/db', 'kv/+/+/deep/*', 'kv/data/team-eu/db'];
+    await policy('narrow', paths.map((path) => rule(path, 'patch')).join(''));
+    await role('narrow', 'narrow');
+    const { rows } = await who('kv/team/');
+    expect(rows.flatMap(({ name, path }) => (name.endsWith('/narrow') ? path : [])).sort()).toEqual([
+      'kv/data/team/db',
+      'kv/data/team/deep/*',
+      'kv/metadata/team/deep/*',
+    ]);
+  });
+
   it('fills templates before the first login', async () => {
     await write('sys/auth/userpass', { type: 'userpass' });
     await policy('own', rule(`kv/data/{{identity.entity.aliases.${await accessorOf('userpass')}.name}}/*`, 'read'));

@@ -39,7 +39,7 @@ export function targetsOf(router: Router, sent: Located, unknown: Set<string>): 
   const tree = mount?.type.secrets;
   const isFolder = tree !== undefined && /(^|\/)$/.test(name);
   if (isFolder || samplePath(name) !== name)
-    unknown.add('Rules for single secrets and subfolders are not covered. Ask for those paths.');
+    unknown.add('Rules for single secrets and subfolders can be missing, such as templated ones. Ask for those paths.');
   if (!tree) return [at(sent.path)];
   const secret = isFolder ? `${name}*` : name;
   const data = secretPlace(ROOT_ACL, { namespace, path: mount.prefix + secret }, 'read', router);

@@ -2,11 +2,13 @@ import type { SyncedCopy } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
 import { mapInSlices } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { Client } from './client.ts';
 import { Escalations } from './escalations.ts';
 import { delegated } from './inventory.ts';
 import type { Inventory } from './inventory.ts';
 import { searchReads, withLastReads } from './last-reads.ts';
+import { narrowerTargets } from './narrower-targets.ts';
 import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
@@ -41,15 +43,24 @@ async function* clientsOf({ clients, delegations }: Inventory, filter: PolicyFil
   }
 }
 
-/** Finds the clients that can use a path, in its namespace and in the ancestors that the caller may review. */
-async function addClients(report: ReportBuilder, targets: readonly [Target, ...Target[]]): Promise<void> {
-  const { namespaces, barrier, mounts, router } = report.deps;
-  const lineage = [ROOT_NAMESPACE, ...(await namespaces.lineage(barrier, targets[0].namespace.id))];
+/** The path's namespace and its ancestors, as far as the caller may review them. */
+async function homesOf(report: ReportBuilder, target: Target): Promise<readonly NamespaceRef[]> {
+  const { namespaces, barrier, mounts } = report.deps;
+  const lineage = [ROOT_NAMESPACE, ...(await namespaces.lineage(barrier, target.namespace.id))];
   const homes = lineage.filter((namespace) => report.mayReview(namespace));
   if (homes.length < lineage.length)
     report.unknown.add('Clients of ancestor namespaces can have access too, and are not shown. Ask their operators.');
   for (const home of homes) await mounts().awaken(home);
-  const escalations = new Escalations(router, homes, report.unknown);
+  return homes;
+}
+
+/** Finds the clients of these namespaces that can use the paths. */
+async function addClients(
+  report: ReportBuilder,
+  homes: readonly NamespaceRef[],
+  targets: readonly Target[],
+): Promise<void> {
+  const escalations = new Escalations(report.deps.router, homes, report.unknown);
   const filter = new PolicyFilter(report, escalations, targets);
   const writers = new Set<Client>();
   for (const home of homes)
@@ -75,8 +86,10 @@ async function addClients(report: ReportBuilder, targets: readonly [Target, ...T
 }
 
 export async function who(report: ReportBuilder, path: string): Promise<WhoReport> {
-  const targets = await askedTargets(report, path);
-  const [reads] = await Promise.all([searchReads(report, targets[0]), addClients(report, targets)]);
+  const asked = await askedTargets(report, path);
+  const homes = await homesOf(report, asked[0]);
+  const targets = [...asked, ...(await narrowerTargets(report, homes, asked))] as const;
+  const [reads] = await Promise.all([searchReads(report, targets[0]), addClients(report, homes, targets)]);
   const copies = await copiesOf(report, targets[0]);
   const paths = targets.map((target) => report.relative(target));
   const data = { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
