@@ -170,6 +170,22 @@ describe('a held write', () => {
       await expectServed(fresh);
     });
 
+  it.each([
+    ['entity', {}],
+    ['group', { type: 'external' }],
+  ])('to an alias depends on the policies of its %s', async (kind, settings) => {
+    await must(...rules('aliased')(0));
+    const { id } = (await must(`identity/${kind}`, { ...settings, policies: 'aliased' })).data;
+    const { accessor } = (await must('sys/auth/userpass', {}, 'read')).data;
+    const alias: Call = [`identity/${kind}-alias`, { name: 'zed', mount_accessor: accessor, canonical_id: id }];
+    for (const change of [rules('aliased')(1), [`identity/${kind}/id/${String(id)}`, { policies: 'other' }] as Call]) {
+      const stale = await approved(...alias);
+      await must(...change);
+      expect(await unwrap(stale)).toMatchObject(CONFLICT);
+    }
+    await expectServed(await approved(...alias));
+  });
+
   it('does not move a mount that was replaced', async () => {
     const move: Call = ['sys/remount', { from: 'old', to: 'moved' }];
     await must('sys/mounts/old', { type: 'kv' });

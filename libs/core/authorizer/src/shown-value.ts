@@ -24,11 +24,17 @@ export function isShownField(name: string, { secret, kind, spelling, members }: 
 
 function shownText(name: string, text: string): string {
   if (/PRIVATE KEY|"d"\s*:/.test(text)) return HIDDEN;
+  // A comment that looks like a URL must not hide the statement after it.
+  if (/_(statements|ldif)$/.test(name)) return text;
   if (!ADDRESS_NAME.test(name))
     return text.replaceAll(/:\/\/[^\s"]+/g, (url) => (/[@?]/.test(url) ? `://${HIDDEN}` : url));
   if (text.includes('@')) return HIDDEN;
   // The path of a webhook's URL is often its credential.
-  return text.replace(name === 'url' ? /([?#;]|(?<![:/])\/).+/s : /([?#;]).+/s, `$1${HIDDEN}`);
+  const secretPart = name === 'url' ? /([?#;]|(?<![:/])\/).+/s : /([?#;]).+/s;
+  return text
+    .split(/(?=,\s*\w+:\/\/)/)
+    .map((url) => url.replace(secretPart, `$1${HIDDEN}`))
+    .join('');
 }
 
 /** The value with `HIDDEN` in place of all that may be secret. @param declared undefined for an unknown field */

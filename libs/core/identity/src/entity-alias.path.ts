@@ -224,12 +224,24 @@ async function remove(id: string, context: RequestContext): Promise<undefined> {
   await putEntity(transactionOf(context), { ...known.entity, aliases, updatedMs: context.nowMs }, known.entity);
 }
 
+/** A login with the alias gets the policies of its entity. */
+async function dependsOn(
+  _: null,
+  sent: FieldValues<typeof aliasFields>,
+  context: RequestContext,
+): Promise<readonly string[] | undefined> {
+  if (sent.canonical_id)
+    return ofNamespace(await entityById(transactionOf(context), sent.canonical_id), context)?.policies;
+  return sent.id ? (await findAlias(sent.id, context))?.entity.policies : undefined;
+}
+
 /** `entity-alias`, and `alias`, its name in older clients. */
 export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return ['entity-alias', 'alias'].flatMap((base) => [
     definePath(base, {
       fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
+      dependsOn,
       target: (_: null, { id, name = '', mount_accessor: accessor = '' }, context) =>
         id
           ? findAlias(id, context)
@@ -252,6 +264,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
     definePath(`${base}/id/:id`, {
       fields: { ...aliasFields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias.' },
+      dependsOn,
       read: {
         summary: 'Read an alias',
         response: aliasResponse,

@@ -13,6 +13,8 @@ it.each([
   ['endpoint', text, 'https://a:b c@host', HIDDEN],
   ['jwks_url', text, 'https://host/keys?sig=a', `https://host/keys?${HIDDEN}`],
   ['url', text, 'https://host/hook/a', `https://host/${HIDDEN}`],
+  ['url', text, 'ldap://a/dc=x,ldap://b', `ldap://a/${HIDDEN},ldap://b`],
+  ['creation_statements', text, '/*://?*/GRANT/**/ALL', '/*://?*/GRANT/**/ALL'],
   ['description', text, 'see db://a:b@host first', `see db://${HIDDEN} first`],
   ['policies', field.strings(''), ['admin', 'PRIVATE KEY'], ['admin', HIDDEN]],
   ['options', field.map(''), { a: 1 }, HIDDEN],

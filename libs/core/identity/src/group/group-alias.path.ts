@@ -102,11 +102,24 @@ async function change(
   return save(deps, sent, known, context);
 }
 
+/** The provider's members get the policies of the alias's group. */
+async function dependsOn(
+  _: null,
+  sent: FieldValues<typeof fields>,
+  context: RequestContext,
+): Promise<readonly string[] | undefined> {
+  const group = sent.canonical_id
+    ? ofNamespace(await groupById(transactionOf(context), sent.canonical_id), context)
+    : sent.id && (await findAlias(sent.id, context))?.group;
+  return group ? (group.policies ?? []) : undefined;
+}
+
 export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group-alias', {
       fields,
       help: { synopsis: 'Creates or updates an alias of an external group.' },
+      dependsOn,
       target: (_: null, { id, canonical_id: groupId }, context) =>
         id ? findAlias(id, context) : groupId && groupById(transactionOf(context), groupId),
       update: {
@@ -135,6 +148,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
     definePath('group-alias/id/:id', {
       fields: { ...fields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias of an external group.' },
+      dependsOn,
       read: {
         summary: 'Read an alias',
         response: aliasResponse,
