@@ -14,6 +14,11 @@ it('warns of the rest of a family, unless it is allowed', () => {
   expect(checkVariables(variables, { allowed: ['GOENV'] })).toHaveLength(4);
 });
 
+it("warns of any tool's pager, editor, command or binary", () => {
+  const variables = setting('AWS_PAGER KUBE_EDITOR RESTIC_PASSWORD_COMMAND ESBUILD_BINARY_PATH PSQLRC');
+  expect(checkVariables(variables, { allowed })).toHaveLength(variables.length);
+});
+
 it('passes credentials and plain settings silently', () => {
   const names =
     'NPM_TOKEN CARGO_REGISTRY_TOKEN GOOGLE_APPLICATION_CREDENTIALS BUNDLE_ID BUNDLE_GITHUB__COM COMPOSER_AUTH';

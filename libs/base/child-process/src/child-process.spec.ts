@@ -60,6 +60,19 @@ it('tells whether a signal went to this process, its group or every process', as
   expect(results).toEqual(['false,false', 'true,false', 'true,true', 'false,false']);
 });
 
+it('delays each of two overlapping signals, so that the system does not merge them', async () => {
+  const later = Promise.withResolvers<undefined>();
+  const waits = [Promise.resolve(), later.promise];
+  const monitor = new SignalMonitor(async () => waits.shift());
+  const first = monitor.recipientsOf('SIGUSR2');
+  const second = monitor.recipientsOf('SIGUSR2');
+  await first;
+  monitor.close();
+  expect(await Promise.race([second, new Promise((resolve) => setImmediate(resolve, 'waiting'))])).toBe('waiting');
+  later.resolve(undefined);
+  expect((await second)(process.pid)).toBe(false);
+});
+
 it('replaces the process only with a command that can start', () => {
   const folder = mkdtempSync(join(tmpdir(), 'coffer-replace-'));
   const scripts = { good: '#!/bin/sh -e\n', plain: 'true', lost: '#!/none\n', crlf: '#!/bin/sh\r\n', 'a=b': 'true' };

@@ -78,7 +78,10 @@ export class SignalMonitor {
 
   /** Call it when the signal arrives. Overlapping calls share a result: `timeout` signals a process, then its group. */
   recipientsOf(signal: NodeJS.Signals): Promise<Recipients> {
-    const pending = this.#pending.get(signal) ?? this.#find(signal).finally(() => this.#pending.delete(signal));
+    const earlier = this.#pending.get(signal);
+    // The system would merge signals that are forwarded at the same moment.
+    if (earlier) return Promise.all([earlier, this.#waitForSender()]).then(([recipients]) => recipients);
+    const pending = this.#find(signal).finally(() => this.#pending.delete(signal));
     this.#pending.set(signal, pending);
     return pending;
   }
