@@ -243,3 +243,30 @@ it('still works for an administrator who becomes an owner', async () => {
   await deleteAll(send);
   assert.deepEqual(await keys('identity/group/name'), []);
 });
+
+it('names a member whose other policy writes one secret of a protected folder', async () => {
+  await createProject(root, SHOP);
+  await write('sys/policies/acl/db', { policy: 'path "secret/data/shop/prod/db" { capabilities = ["update"] }' });
+  await newUser(admin, 'nar', ['db']);
+  await newUser(admin, 'ann');
+  assert.match((await add(root, 'developer', 'userpass/nar')).warnings.join(), /without approval by: userpass\/nar\./);
+  assert.deepEqual((await add(root, 'developer', 'userpass/ann')).warnings, []);
+  assert.match((await showProject(root, 'shop')).warnings.join(), /without approval by: .*userpass\/nar/);
+});
+
+it('does not replace a mount that has moved or gone, unless it is named', async () => {
+  await createProject(root, SHOP);
+  await must(admin, 'DELETE', `${admin.namespace}sys/mounts/secret`);
+  await assert.rejects(createProject(root, SHOP), /If it has moved/);
+  assert.doesNotMatch((await showProject(root, 'shop')).warnings.join(), /Missing or out of date/);
+  await createProject(root, { ...SHOP, mount: 'secret' });
+  assert.equal((await read('sys/mounts/secret')).type, 'kv');
+});
+
+it('names the pending requests before a deletion', async () => {
+  const { project } = await createProject(root, SHOP);
+  const { send } = await newUser(admin, 'ann');
+  await add(root, 'developer', 'userpass/ann');
+  await send({ method: 'POST', path: 'secret/data/shop/prod', body: { data: { A: 'a' } } });
+  assert.match((await planDeletion(root, project)).warnings.join(), /pending request for \S+shop\/prod/);
+});

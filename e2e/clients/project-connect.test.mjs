@@ -71,7 +71,7 @@ writeFileSync(file('reviewer'), 'reviewer-token\n');
 await must(server, 'POST', 'sys/namespaces/team', {});
 
 for (const [namespace, secrets] of [
-  ['', { prod: { A: '1', B: '2' } }],
+  ['', { prod: { A: '1' }, 'prod/db': { B: '2' } }],
   ['team/', { 'prod/a "}}': { A: '1' }, 'prod/deep/b': { B: '2' } }],
 ]) {
   const where = `-namespace=${namespace}`;
@@ -91,7 +91,7 @@ for (const [namespace, secrets] of [
     const checkout =
       'cd "$(mktemp -d -p .)"; cp ../deploy.sh .; coffer project init -method=oidc -role=people dev=secret/shop/dev';
     const job = await shell(`${checkout}\n${run}`, { ...env, ACTIONS_ID_TOKEN_REQUEST_URL: url });
-    assert.match(job.stdout, /^deploying with 1 2\nSuccess! Revoked token/m);
+    assert.match(job.stdout, /^deploying with 1 2\nSuccess! .*revoke-self/m);
   });
 
   it(`prints annotations that work in the namespace "${namespace}"`, async () => {
@@ -104,12 +104,13 @@ for (const [namespace, secrets] of [
 
 it('does not let a job be the requester or the approver of a change', async () => {
   const { auth } = (await login(await json('connect', '-env=prod -github=acme/shop shop'))).body;
-  for (const role of ['developer', 'approver']) await cli(`project add -role=${role} shop github-actions/acme/shop`);
-  for (const [path, body] of [
-    ['secret/data/shop/prod', { data: { A: 'own' } }],
-    ['sys/control-group/authorize', { accessor: 'any' }],
-  ])
-    assert.equal((await call(server.url, 'POST', path, { token: auth.client_token, body })).status, 403, path);
+  await assert.rejects(cli('project add -role=reader -env=prod shop github-actions/acme/shop'), /pull requests/);
+  for (const role of ['developer', 'approver'])
+    await must(server, 'POST', `identity/group/name/project.shop.${role}`, { member_entity_ids: [auth.entity_id] });
+  assert.match((await json('show', 'shop')).warnings.join(), /github-actions\/acme\/shop .*pull requests/);
+  const asJob = (path, body) => call(server.url, 'POST', path, { token: auth.client_token, body });
+  assert.match((await asJob('secret/data/shop/prod', { data: { A: 'own' } })).body.errors[0], /cannot be held/);
+  assert.equal((await asJob('sys/control-group/authorize', { accessor: 'any' })).status, 403);
   await cli('project remove shop github-actions/acme/shop');
 });
 
@@ -131,6 +132,7 @@ it('keeps pull requests out of production', async () => {
     assert.equal((await login(prod, claims)).status, 400);
 
   const dev = await json('connect', `-env=dev ${GITHUB} shop`);
+  assert.match(dev.warnings.join(), /Every branch and pull request of acme\/shop can read dev/);
   const token = (await login(dev, { event_name: 'pull_request' })).body.auth.client_token;
   assert.equal((await call(server.url, 'GET', 'secret/data/shop/prod', { token })).status, 403);
   const { stderr } = await cli('project create -protect=dev shop').catch((error) => error);

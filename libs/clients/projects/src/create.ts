@@ -36,6 +36,7 @@ export interface ProjectOptions {
 
 export interface ProjectPlan extends Plan {
   readonly project: Project;
+  readonly exists?: boolean;
 }
 
 /** @throws ProjectError */
@@ -63,8 +64,12 @@ export function projectWith(stored: Project | undefined, options: ProjectOptions
   return project;
 }
 
-/** @throws ProjectError */
-async function planMount(send: SendRequest, { mount, environments }: Project): Promise<Partial<Plan>> {
+/** @param mayEnable false if the mount should exist, since an empty one would not bring back its secrets @throws ProjectError */
+async function planMount(
+  send: SendRequest,
+  { name, mount, environments }: Project,
+  mayEnable: boolean,
+): Promise<Partial<Plan>> {
   type Mounts = Record<string, { type: string; options?: { version?: string } | null }>;
   const mounts = (await read<{ secret: Mounts }>(send, 'sys/internal/ui/mounts')).data?.secret ?? {};
   const warnings = environments
@@ -74,6 +79,10 @@ async function planMount(send: SendRequest, { mount, environments }: Project): P
   const found = mounts[mount];
   if (found?.type === 'kv' && found.options?.version === '2') return { warnings };
   if (found) return { conflicts: [`The mount ${mount} is not KV version 2.`] };
+  if (!mayEnable) {
+    const remedy = `If it has moved, run "project create -mount=PATH -force ${name}". For an empty one, give -mount=${mount}.`;
+    return { conflicts: [`The mount ${mount} is missing. ${remedy}`] };
+  }
   const body = { type: 'kv', options: { version: '2' } };
   return { warnings, steps: [writeStep(`mount ${mount}`, `sys/mounts/${mount.slice(0, -1)}`, { status: 404 }, body)] };
 }
@@ -109,7 +118,7 @@ export async function planProject(send: SendRequest, options: ProjectOptions): P
   if (found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
     return blocked('To protect an environment, the server must be Coffer 0.5.0 or later.');
 
-  const mount = await planMount(send, project);
+  const mount = await planMount(send, project, !stored || options.mount !== undefined);
   const objects = await planObjects(send, project, stored, options.force);
   const added = policyNames(project).filter((policy) => !stored || !policyNames(stored).includes(policy));
   const { holders, unknown } = await holdersOf(send, added);
@@ -128,7 +137,9 @@ export async function planProject(send: SendRequest, options: ProjectOptions): P
     { steps: isChanged ? [writeStep(`group ${name}`, path, found, { metadata })] : [] },
     objects,
     options.force ? { warnings: risks } : { conflicts: risks.map((text) => `${text} To accept that, use -force.`) },
-    { warnings: [...unknown, ...(mount.steps ? [] : await existingSecrets(send, project, stored))] },
+    {
+      warnings: [...unknown, ...((mount.steps ?? mount.conflicts) ? [] : await existingSecrets(send, project, stored))],
+    },
   ]);
-  return { ...plan, project };
+  return { ...plan, project, exists: stored !== undefined };
 }

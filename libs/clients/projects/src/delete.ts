@@ -4,7 +4,7 @@ import { groupPath, policyPath, roleName, rolesOf, settingsName } from './names.
 import { groupIdPath, planObjects, policyNames } from './objects.ts';
 import type { Plan, Step } from './plan.ts';
 import type { Project } from './project.ts';
-import { read } from './request.ts';
+import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
 import type { Group } from './settings.ts';
 
@@ -13,6 +13,18 @@ export const deleteStep = (object: string, path: string): Step => ({
   object,
   request: { method: 'DELETE', path },
 });
+
+/** A caller without `sudo` on the list finds only the requests that they made or may approve. */
+async function pendingRequests(send: SendRequest, project: string): Promise<readonly string[]> {
+  type Pending = Record<string, { request_path: string; factors: readonly { group_names: readonly string[] }[] }>;
+  const list = await optionalRequest<{ key_info: Pending }>(send, {
+    method: 'LIST',
+    path: 'sys/control-group/requests',
+  });
+  return Object.values(list?.data?.key_info ?? {})
+    .filter(({ factors }) => factors.some((factor) => factor.group_names.includes(roleName(project, 'approver'))))
+    .map((request) => `A pending request for ${request.request_path} needs the project's approvers.`);
+}
 
 /** Deletes no secret, mount, entity or provider's group. The warnings name what depends on the project. */
 export async function planDeletion(send: SendRequest, project: Project): Promise<Plan> {
@@ -29,7 +41,7 @@ export async function planDeletion(send: SendRequest, project: Project): Promise
     groups.some((group) => [group, groupPath(group), policyPath(group)].includes(object)) ||
     steps.some(({ request }) => request.path === object);
   const edits = await planObjects(send, project, project);
-  const warnings = [...edits.warnings, ...edits.conflicts];
+  const warnings = [...edits.warnings, ...edits.conflicts, ...(await pendingRequests(send, name))];
   for (const group of groups) {
     const { data } = await read<Group>(send, groupPath(group));
     if (data?.type !== 'internal') continue;

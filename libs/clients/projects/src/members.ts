@@ -1,10 +1,12 @@
-import { ensureIdentity, findCandidate, loginWarnings } from './identities.ts';
+import { listConnections, repositoryWarning } from './connect/stored-connections.ts';
+import { displayName, ensureIdentity, findCandidate, loginWarnings } from './identities.ts';
 import type { Candidate, Identity } from './identities.ts';
 import { invalid, rolesOf, settingsName } from './names.ts';
 import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
 import type { Project } from './project.ts';
-import { optionalRequest } from './request.ts';
+import { checkProtection } from './protection.ts';
+import { ProjectError, optionalRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
 import type { Member } from './role-groups.ts';
@@ -40,17 +42,18 @@ export async function addMembers(
 ): Promise<MemberChanges> {
   checkRole(project, role);
   const { group } = await readRoleGroup(send, project, role);
-  const isSecondPerson =
-    ['developer', 'approver', 'owner'].includes(role) && project.environments.some((each) => each.isProtected);
+  const connections = await listConnections(send, project);
   const added = new Map<string, Candidate>();
   const warnings: string[] = [];
   for (const text of names) {
     const candidate = await findCandidate(send, text);
     const { type, name, found } = candidate;
     warnings.push(...(await loginWarnings(send, candidate)));
-    if (isSecondPerson && mayBeWorkload(candidate))
+    const asRepository = repositoryWarning(found && !candidate.login ? displayName(type, found) : name, connections);
+    if (asRepository) throw new ProjectError('invalid', `member: ${asRepository}`);
+    if (mayBeWorkload(candidate))
       warnings.push(
-        `${name} may be a machine. Anyone who can log in as it could count as a second person in approvals.`,
+        `${name} may be a machine. Anyone who can log in as it gets the role, and counts as another person.`,
       );
     if (!found || !group[`member_${type}_ids`]?.includes(found.id)) added.set(found?.id ?? name, candidate);
   }
@@ -58,6 +61,8 @@ export async function addMembers(
     const add: Member[] = [];
     for (const each of added.values()) add.push({ ...each, role, id: (await ensureIdentity(send, each)).id });
     await changeMembers(send, project, role, { add });
+    const entityIds = add.flatMap(({ type, id }) => (type === 'entity' ? id : []));
+    if (entityIds.length > 0) warnings.push(...(await checkProtection(send, project, entityIds)).warnings);
   }
   return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };
 }
@@ -107,7 +112,7 @@ export async function removeMembers(
   const identities = new Map<string, Identity>();
   for (const name of names) {
     const identity = await findMember(send, members, name);
-    if (!identity) throw invalid('member', name, 'has no entity or group. Check its spelling');
+    if (!identity) throw invalid('member', name, 'has no entity or group. Check its spelling with "project show"');
     identities.set(name, identity);
   }
   const ids = [...identities.values()].map(({ id }) => id);

@@ -1,12 +1,11 @@
 import { planProject } from './create.ts';
 import type { Connection } from './connect/connection.ts';
-import { findRoles, listConnections, roleWarnings } from './connect/stored-connections.ts';
+import { findRoles, listConnections, repositoryWarning, roleWarnings } from './connect/stored-connections.ts';
 import { approverHint } from './members.ts';
 import { mergePlans } from './plan.ts';
-import { WRITES } from './policies.ts';
-import { environmentPath } from './project.ts';
 import type { Project } from './project.ts';
-import { ProjectError, optionalRequest } from './request.ts';
+import { checkProtection } from './protection.ts';
+import { ProjectError } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { listMembers } from './role-groups.ts';
 import type { Member } from './role-groups.ts';
@@ -21,36 +20,6 @@ export interface ProjectReport {
   readonly warnings: readonly string[];
   /** What the token or the server could not check. */
   readonly unknown: readonly string[];
-}
-
-interface AccessRow {
-  readonly name: string;
-  readonly capabilities: readonly string[];
-  readonly conditions: readonly { readonly type: string; readonly capabilities: readonly string[] }[];
-}
-
-const NAMES_MAX = 10;
-
-const writesAlone = ({ capabilities, conditions }: AccessRow): boolean =>
-  WRITES.some(
-    (write) =>
-      capabilities.includes(write) &&
-      !conditions.some((each) => each.type === 'approval' && each.capabilities.includes(write)),
-  );
-
-/** Asks about both the secret and the folder. @returns undefined if the access review is not available */
-async function unreviewedWriters(send: SendRequest, secret: string): Promise<readonly string[] | undefined> {
-  const names = new Set<string>();
-  for (const path of [secret, `${secret}/`]) {
-    const report = await optionalRequest<{ rows: AccessRow[] }>(send, {
-      method: 'GET',
-      path: 'sys/access/who',
-      query: { path },
-    });
-    if (!report?.data) return undefined;
-    for (const { name } of report.data.rows.filter(writesAlone)) names.add(name);
-  }
-  return [...names];
 }
 
 function unknownIfDenied(error: unknown): undefined {
@@ -71,16 +40,11 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
     ...(members ? [] : ['the members']),
     ...(objects ? [] : ['whether the policies match the settings']),
   ];
-  for (const environment of project.environments.filter(({ isProtected }) => isProtected)) {
-    const path = environmentPath(project, environment.name);
-    const writers = await unreviewedWriters(send, path);
-    if (!writers) unknown.push(`who can change ${path} without approval`);
-    else if (writers.length > 0) {
-      const more = writers.length > NAMES_MAX ? ` and ${String(writers.length - NAMES_MAX)} more` : '';
-      warnings.push(`${path} can be changed without approval by: ${writers.slice(0, NAMES_MAX).join(', ')}${more}.`);
-    }
-  }
+  const protection = await checkProtection(send, project);
+  warnings.push(...protection.warnings);
+  unknown.push(...protection.unknown);
   const connections = await listConnections(send, project);
+  warnings.push(...new Set(members?.flatMap((member) => repositoryWarning(member.name, connections) ?? [])));
   const roles = await findRoles(optional, connections).catch(unknownIfDenied);
   if (roles) warnings.push(...roles.flatMap((role) => roleWarnings(project, role)));
   else unknown.push('whether the auth roles match the connections');

@@ -50,7 +50,8 @@ export function ProjectForm({ project, initial = valuesOf(project), open, close 
   const save = async (values: Values): Promise<void> => {
     const protect = itemsOf(values.protect);
     const unprotect = protectedIn(project).filter((name) => !protect.includes(name));
-    const options = { ...values, environments: itemsOf(values.environments), protect, unprotect };
+    const mount = project ? undefined : values.mount;
+    const options = { ...values, mount, environments: itemsOf(values.environments), protect, unprotect };
     const plan = await callProjects(client, (send) => planProject(send, options));
     const result = valuesOf(plan.project);
     const back = (): void => open((close) => <ProjectForm {...{ project, open, close }} initial={values} />);
@@ -58,6 +59,7 @@ export function ProjectForm({ project, initial = valuesOf(project), open, close 
     open((close) => (
       <PlanDialog title={`Preview of ${result.name}`} action="Apply" {...{ plan, back, applied, close }}>
         <p>{`Environments: ${result.environments}. Protected: ${result.protect || 'none'}.`}</p>
+        {!project && plan.exists && <p className="warn">The project {result.name} exists already. This changes it.</p>}
         {unprotect.length > 0 && <p className="warn">This ends the protection of {unprotect.join(', ')}.</p>}
       </PlanDialog>
     ));

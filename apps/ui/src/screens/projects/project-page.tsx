@@ -82,7 +82,10 @@ function Tabs({ project }: { readonly project: Project }): ReactElement {
     ...ONCE_PER_VISIT,
   });
   const { members, warnings = [] } = report.data ?? {};
-  const run = commandOf('run', [`-path=${environmentPath(project, project.environments[0]?.name ?? '')}`]);
+  const run = commandOf('run', [
+    '-recursive',
+    `-path=${environmentPath(project, project.environments[0]?.name ?? '')}`,
+  ]);
   const init = commandOf('project init', [`-address=${location.origin}`], project.name);
   return (
     <>

@@ -32,6 +32,7 @@ async function connect(options: Partial<ConnectOptions> = {}): Promise<string> {
 beforeEach(() => {
   const metadata = { coffer_project: '1', mount: 'secret/', environments: 'dev,prod', protected: 'prod' };
   objects = new Map([[SETTINGS, { id: '1', name: 'project.shop', metadata }]]);
+  objects.set('sys/internal/ui/mounts', { secret: { 'secret/': { type: 'kv', options: { version: '2' } } } });
 });
 
 describe('a connection', () => {

@@ -87,6 +87,10 @@ async function instructions(
     warnings.push(
       `Other machines and pods cannot reach ${address}. Give their address of Coffer with -public-address.`,
     );
+  if (admitsPullRequests(connection))
+    warnings.push(
+      `Every branch and pull request of ${connection.name} can read ${connection.environment}. To limit that, add -branch.`,
+    );
   if (connection.githubEnvironment && !connection.branch)
     warnings.push('Any branch can name a GitHub environment: restrict its deployment branches, or add -branch.');
   if (connection.type === 'github')

@@ -20,7 +20,7 @@ export function workflowJob(
 ): string {
   const { authPath, role, audience, environment, githubEnvironment } = connection;
   // Vault cannot revoke a batch token.
-  const revoke = isCoffer ? "\n      trap 'coffer token revoke -self' EXIT" : '';
+  const revoke = isCoffer ? "\n      trap 'coffer write auth/token/revoke-self batch=true' EXIT" : '';
   return `# Add to a job whose runner has coffer, curl and jq. Replace ./deploy.sh.${line('environment', githubEnvironment)}
 permissions:
   contents: read
@@ -34,10 +34,10 @@ steps:
         "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=${encodeURIComponent(audience)}" | jq -r .value)
       VAULT_TOKEN=$(printf %s "$JWT" | coffer login -method=jwt -path=${authPath} -token-only role=${role} jwt=-)
       export VAULT_TOKEN${revoke}
-      coffer run -path=${environmentPath(project, environment)} -- ./deploy.sh`;
+      coffer run -recursive -path=${environmentPath(project, environment)} -- ./deploy.sh`;
 }
 
-/** The API path of the secret, or else those of the secrets below it, as `run` reads them. */
+/** The API paths of the secret and of those below it, as `run -recursive` reads them. */
 export async function secretsAt(send: SendRequest, mount: string, path: string): Promise<string[]> {
   const exists = async (key: string): Promise<string[]> =>
     (await optionalRequest(send, { method: 'GET', path: `${mount}subkeys/${key}` }))?.data
@@ -53,8 +53,7 @@ export async function secretsAt(send: SendRequest, mount: string, path: string):
       found.push(...(await (key.endsWith('/') ? below : exists)(folder + key)));
     return found;
   };
-  const own = await exists(path);
-  return own.length > 0 ? own : below(`${path}/`);
+  return [...(await exists(path)), ...(await below(`${path}/`))];
 }
 
 export function podTemplate(
