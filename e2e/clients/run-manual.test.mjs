@@ -18,6 +18,7 @@ it("imports, runs, compares and promotes with the tutorial's policy", async (t) 
   const output = await run(`echo ${token} | ${five}`);
   assert.match(output, /^3000$[^]*API_KEY[^]*written to: secret\/shop\/prod \(version 1\)/m);
   assert.doesNotMatch(output, /example/);
+  assert.match(await run('coffer kv list secret/shop'), /dev\nprod/);
   assert.equal((await run(share)).match(/^3000$/gm).length, 2);
   const [references] = blocksOf('applications/run.md', 'References');
   assert.match(await run(references), /^postgres:\/\/db\.example\.com\/shop$/m);

@@ -70,6 +70,14 @@ it('guesses environments that are secrets, folders or both', async () => {
   assert.deepEqual(await headings(), ['prod-eu', 'Staging', 'Development', 'No environment']);
 });
 
+it('warns before a promotion hides a folder', async () => {
+  for (const path of ['dev', 'staging/db']) await put(`blog/web/${path}`, { A: 'a' });
+  await open('secret/blog/web/');
+  await press('Promote A to Staging');
+  await see('secret/blog/web/staging is also a folder');
+  await press('Cancel');
+});
+
 it('compares and promotes any secrets', async () => {
   await page.getByRole('link', { name: 'Compare secrets' }).click();
   for (const path of ['secret/shop/lab', 'secret/blog/notes']) {

@@ -217,11 +217,9 @@ function environmentCases() {
     );
   });
 
-  it("warns in a project when an import hides a folder's secrets", async () => {
+  it("warns when an import hides a folder's secrets", async () => {
     await put('hidden/api', { A: 'a' });
-    const COFFER_PROJECT = inFolder('project.json');
-    writeFileSync(COFFER_PROJECT, JSON.stringify({ address: server.url }));
-    await kv('import secret/hidden -', { COFFER_PROJECT, input: 'B=b', says: /both a secret and a folder/ });
+    await kv('import secret/hidden -', { input: 'B=b', says: /both a secret and a folder/ });
   });
 
   it('changes an environment that it may not read', async () => {

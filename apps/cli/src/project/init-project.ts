@@ -25,12 +25,15 @@ export async function initProject(context: CommandContext): Promise<number> {
     throw new UsageError(`-method: unknown auth method ${JSON.stringify(method)}`);
 
   const [name = ''] = args;
-  const environments = environmentsOf(args.length === 1 && isName(name) ? await projectPaths(context, name) : args);
+  const isOfProject = args.length === 1 && isName(name);
+  const environments = environmentsOf(isOfProject ? await projectPaths(context, name) : args);
   const contents = {
     address,
     namespace: withoutSlashes(client.settings.namespace ?? '') || undefined,
     login: method && { method, path: flags.text('login-path'), role: flags.text('role') },
     resolve_references: flags.boolOr('resolve-references'),
+    // The older defaults exist only to keep the values of existing project files.
+    ...(isOfProject && { recursive: true, reference_scope: 'environment', export_resolves_references: true }),
     default_environment: [...environments.keys()][0],
     environments: Object.fromEntries(environments),
   };

@@ -5,6 +5,7 @@ import { CommandError, failure } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
 import { NEVER_HELD } from '../held-requests.ts';
+import { containsEnvironments } from '../project/project-environments.ts';
 
 /** No secret can be read at a path. It may still be a folder. */
 export class NoSecret extends CommandError {
@@ -35,7 +36,7 @@ const SECRETS_MAX = 1000;
  * The paths of the secrets below a KV path, sorted; undefined if it may not be listed.
  *
  * @param isShallow lists one level, with its folders
- * @throws CommandError if only a part can be listed
+ * @throws CommandError if only a part can be listed, or the folder contains environments
  */
 export async function listBelow(probe: ApiClient, root: string, isShallow = false): Promise<string[] | undefined> {
   const found: string[] = [];
@@ -52,6 +53,9 @@ export async function listBelow(probe: ApiClient, root: string, isShallow = fals
       if (!isShallow && Math.max(found.length, folders.length) > SECRETS_MAX)
         throw new CommandError(`${root}/ has more than 1,000 secrets. Name a smaller folder.`);
     }
+    // With an empty variable, `secret/shop/$ENV` would mix production into the result.
+    if (!isShallow && (await containsEnvironments(probe, { ...mount, path: root }, found)))
+      throw new CommandError(`${root}/ contains environments. Name one of them, or single secrets.`);
   } catch (error) {
     if (error instanceof ApiError && error.status === 404 && folders.length === 1) return [];
     if (isShallow && (error instanceof ApiError || error instanceof ConnectionError)) return undefined;

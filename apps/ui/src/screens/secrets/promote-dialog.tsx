@@ -10,6 +10,7 @@ import type { Comparison, Side } from '../../secrets/comparison.ts';
 import { promote, promotedValues, writeOperation, writtenKeys } from '../../secrets/promotion.ts';
 import type { Effect, Promotion } from '../../secrets/promotion.ts';
 import { count } from '../../words/time.ts';
+import { HiddenFolder } from './hidden-folder.tsx';
 
 interface PromoteDialogProps {
   readonly comparison: Comparison;
@@ -98,6 +99,7 @@ export function PromoteDialog(props: PromoteDialogProps): ReactElement {
           </p>
         ))}
         <p>{length === 0 ? 'There is nothing to write.' : consequenceOf(to)}</p>
+        {to.seen === 'absent' && <HiddenFolder {...to.place} />}
         {length > 0 && condition && <p>This write needs {condition}.</p>}
       </div>
     </Question>

@@ -1,11 +1,10 @@
 import { ApiError, findMount } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
-import { ProjectError, environmentPath, groupPath, isName, projectOf, settingsName } from '@coffer/projects';
 import { checkReferences, isValidPath, isWithin, referencesIn } from '@coffer/secret-files';
 import type { CheckedReference, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
-import { NEVER_HELD } from '../../../held-requests.ts';
+import { projectEnvironments } from '../../../project/project-environments.ts';
 import { isKvMount } from '../kv-mount.ts';
 import { readOutline } from './inspect-secret.ts';
 import type { Environment } from './read-environment.ts';
@@ -20,21 +19,6 @@ async function keysAt(context: CommandContext, path: string): Promise<Keys> {
     return isKvMount(mount) ? (await readOutline(context, { ...mount, path }))?.keys : undefined;
   } catch (error) {
     if (error instanceof ApiError || error instanceof CommandError) return undefined;
-    throw error;
-  }
-}
-
-/** The environments of the project on the server. If none can be read, their names are guessed. */
-async function projectPaths({ probe }: CommandContext, { roots: [root] }: Environment): Promise<readonly string[]> {
-  const name = root?.path.slice(root.mount.length).split('/')[0] ?? '';
-  if (!isName(name)) return [];
-  try {
-    const group = await probe.send({ method: 'GET', path: groupPath(settingsName(name)), headers: NEVER_HELD });
-    const project = projectOf(name, group?.data as Parameters<typeof projectOf>[1]);
-    if (!project || project.mount !== root?.mount) return [];
-    return project.environments.map((each) => environmentPath(project, each.name));
-  } catch (error) {
-    if (error instanceof ApiError || error instanceof ProjectError) return [];
     throw error;
   }
 }
@@ -66,7 +50,8 @@ export function referenceChecker(
     for (const { path } of references)
       if (path !== undefined && isValidPath(path) && !known.some((each) => each.path === path))
         known.push({ path, keys: await keysAt(context, path) });
-    if (references.some(({ path }) => path)) ofProject ??= await projectPaths(context, to);
+    if (to.roots[0] && references.some(({ path }) => path))
+      ofProject ??= await projectEnvironments(context.probe, to.roots[0]);
     return checkReferences(references, {
       path: holder,
       own: to.roots.map(({ path }) => path),

@@ -16,10 +16,15 @@ const STORED: Record<string, object | null> = {
   'a/api': { A: '1' },
   'a/web': { B: '2' },
   'b/api': { A: '3' },
+  'blog/dev': { A: '4' },
+  'blog/prd': { A: '5' },
+  'shop/lab/live': { A: '6' },
 };
 
 function respond({ path, query }: ApiRequest): object {
   if (path.startsWith('sys/')) return { data: { path: 'kv/', type: 'kv', options: { version: '2' } } };
+  if (path.endsWith('/project.shop'))
+    return { data: { metadata: { coffer_project: '1', mount: 'kv/', environments: 'lab' } } };
   const [, route = '', name = ''] = /^kv\/(\w+)\/(.*)/.exec(path) ?? [];
   const error = (status: number, body = {}) =>
     Object.assign(Object.create(ApiError.prototype) as ApiError, { status, errors: [], body });
@@ -107,4 +112,13 @@ it.each(['recursive', 'reference_scope'])('names a wrong %s in the project file'
 
 it('does not take a folder that it may not list for an empty one', async () => {
   await expect(kv('diff kv/a kv/unlisted')).rejects.toThrow('its keys are unknown');
+});
+
+it.each(['kv/blog/', 'kv/shop/'])('does not merge the environments in %s, as after an empty $ENV', async (path) => {
+  for (const line of [`export -target=node ${path}`, `promote -all ${path} kv/b`])
+    await expect(kv(line, { recursive: true })).rejects.toThrow('contains environments');
+});
+
+it("takes any name for a secret in a project's environment", async () => {
+  expect((await kv('export -target=node kv/shop/lab')).out).toContain('6');
 });

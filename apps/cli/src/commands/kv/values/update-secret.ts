@@ -6,7 +6,7 @@ import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, withErrorPrefix } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
-import { bothLayouts, listBelow, looksForFolders } from '../../../run/environment-path.ts';
+import { bothLayouts, listBelow, recursiveOption } from '../../../run/environment-path.ts';
 import { inspectSecret, mayPatch } from './inspect-secret.ts';
 import { printKeys, reportKeys } from './key-report.ts';
 import type { KeyReport } from './key-report.ts';
@@ -168,8 +168,12 @@ export async function updateSecrets(
 /** As `updateSecrets`, for the secret that an argument names. */
 export async function updateSecret(context: CommandContext, argument: string, incoming: Values): Promise<number> {
   const stored = await inspectSecret(context, await locateSecret(context, argument, 'write'), 'write');
-  const mayHideFolder = stored.state === 'missing' && looksForFolders(context);
-  if (mayHideFolder && (await listBelow(context.probe, stored.path, true))?.length)
-    context.print.error(`WARNING! ${bothLayouts(stored.path)}`);
-  return updateSecrets(context, [{ stored, incoming }], false);
+  try {
+    return await updateSecrets(context, [{ stored, incoming }], false);
+  } finally {
+    // This comes last, so that it cannot spend the token's last use before the write.
+    const mayHideFolder = stored.state === 'missing' && recursiveOption(context) === undefined;
+    if (mayHideFolder && (await listBelow(context.probe, stored.path, true))?.length)
+      context.print.error(`WARNING! ${bothLayouts(stored.path)}`);
+  }
 }
