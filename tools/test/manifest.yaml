@@ -15,10 +15,10 @@
 #   check    its exit code is its result. Every other task must print "N passed, N failed"
 
 # In seconds on two cores, for the sum of the tasks. The rest of each command's time is for installing and building.
-budgets: { changed: 110, fast: 450, ci: 2340 }
+budgets: { changed: 110, fast: 450, ci: 2300 }
 
 # Into how many parts the rotating tier is divided.
-shares: 18
+shares: 30
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
@@ -307,7 +307,7 @@ tasks:
     tier: core
     seconds: 15
     specs: [apps/server/src/find-clients.spec.ts, apps/server/src/login-warnings.spec.ts]
-  specs/server: { tier: fast, seconds: 140, skips: [receives datagrams], specs: [apps/server] }
+  specs/server: { tier: fast, seconds: 200, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
     seconds: 108
@@ -326,14 +326,16 @@ tasks:
   specs/simulation: { tier: fast, seconds: 8, specs: [libs/testing] }
   specs/slow:
     tier: core
-    seconds: 57
+    seconds: 200
     needs: [netns]
     specs:
+      - apps/server/src/access/scep.spec.ts
       - apps/server/src/audit-events.spec.ts
       - apps/server/src/incident-exposure.spec.ts
       - apps/server/src/incidents.spec.ts
       - apps/server/src/merged-entities.spec.ts
       - apps/server/src/spellings.spec.ts
+      - apps/server/src/tenant-usage.spec.ts
       - apps/server/src/usage-reports.spec.ts
       - libs/plugins/auth/azure/src/azure.spec.ts
       - libs/plugins/secrets/acme/src/tending.spec.ts
@@ -346,7 +348,8 @@ tasks:
   specs/sweeps:
     tier: core
     seconds: 183
-    run: tools/test/specs.mjs apps/server/src/access/routes.spec.ts libs/storage/replication/src/sim/simulation.spec.ts libs/storage/cluster/src/disk/log-store.spec.ts
+    run: tools/test/specs.mjs libs/storage/replication/src/sim/simulation.spec.ts libs/storage/cluster/src/disk/log-store.spec.ts
+    specs: [apps/server/src/access/routes.spec.ts]
     env: { COFFER_TEST_LONG: 1 }
   specs/tools:
     tier: core
@@ -397,7 +400,7 @@ tasks:
 
   in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
   in-process/access/review: { tier: core, seconds: 35, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
-  in-process/access/project-roles: { tier: core, seconds: 23 }
+  in-process/access/project-roles: { tier: core, seconds: 32 }
   in-process/access/projects: { tier: rotating, seconds: 20 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
   in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
@@ -503,7 +506,7 @@ tasks:
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/openapi: { tier: rotating, seconds: 9 }
   clients/projects: { tier: rotating, seconds: 25 }
-  clients/project-connect: { tier: rotating, seconds: 25, needs: [curl] }
+  clients/project-connect: { tier: rotating, seconds: 35, needs: [curl, netns] }
   clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
   clients/first-day: { tier: core, seconds: 45, needs: [netns, postgresql] }
@@ -604,7 +607,7 @@ tasks:
   interface/conditions: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
-  interface/reviews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/reviews: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
   interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }

@@ -40,7 +40,7 @@ import { TestServer } from './test-server.fixture.ts';
 const TABLE = readRouteTable();
 const PROBED_CLASSES = ['stream', 'download', 'upload', 'deferred', 'indirect', 'alias'];
 const REQUESTS_AT_ONCE = 32;
-/** In the fast tier each ending tries every probe, and another ninth of the routes. CI tries all pairs. */
+/** Without `isLong`, each ending tries every probe, and another ninth of the routes. CI tries all pairs. */
 const STRIDE = isLong ? 1 : 9;
 
 let server: TestServer;
