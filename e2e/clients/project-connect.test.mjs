@@ -114,6 +114,16 @@ it('does not let a job be the requester or the approver of a change', async () =
   await cli('project remove shop github-actions/acme/shop');
 });
 
+it('finds a repository in a group, also in a project that it is not connected to', async () => {
+  const { auth } = (await login(await json('connect', '-env=prod -github=acme/shop shop'))).body;
+  await cli('project create -protect=prod blog');
+  await assert.rejects(cli('project add -role=approver blog github-actions/acme/shop'), /pull requests/);
+  await must(server, 'POST', 'identity/group/name/bots', { member_entity_ids: [auth.entity_id] });
+  assert.match((await cli('project add -role=reader -env=prod blog group/bots')).stderr, /acme\/shop is a repository/);
+  assert.match((await json('show', 'blog')).warnings.join(), /acme\/shop is a repository/);
+  await cli('project delete -yes blog');
+});
+
 it('keeps pull requests out of production', async () => {
   const prod = await json('connect', '-env=prod -github=acme/shop shop');
   assert.deepEqual(prod.changes, []);

@@ -64,7 +64,7 @@ export function projectWith(stored: Project | undefined, options: ProjectOptions
   return project;
 }
 
-/** @param mayEnable false if the mount should exist, since an empty one would not bring back its secrets @throws ProjectError */
+/** @param mayEnable false if the mount should exist: a new one would have no secrets @throws ProjectError */
 async function planMount(
   send: SendRequest,
   { name, mount, environments }: Project,

@@ -1,11 +1,12 @@
-import { listConnections, repositoryWarning } from './connect/stored-connections.ts';
+import { repositoryWarnings } from './connect/auth-mount.ts';
+import { listConnections } from './connect/stored-connections.ts';
 import { displayName, ensureIdentity, findCandidate, loginWarnings } from './identities.ts';
 import type { Candidate, Identity } from './identities.ts';
 import { invalid, rolesOf, settingsName } from './names.ts';
 import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
 import type { Project } from './project.ts';
-import { checkProtection } from './protection.ts';
+import { checkProtection, restrictionsOf } from './protection.ts';
 import { ProjectError, optionalRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
@@ -34,6 +35,28 @@ const mayBeWorkload = ({ login, found }: Candidate): boolean =>
     (method) => method !== undefined && (method === 'jwt' || !USER_METHODS.includes(method)),
   );
 
+/** A role's rules are more specific than most, so they replace a wider rule with its MFA or `deny`. */
+async function watchRestrictions(
+  send: SendRequest,
+  project: Project,
+  entities: readonly Member[],
+): Promise<() => Promise<readonly string[]>> {
+  const before = new Map<Member, ReadonlySet<string>>();
+  for (const member of entities) before.set(member, await restrictionsOf(send, project, member.id));
+  return async () => {
+    const warnings: string[] = [];
+    for (const [{ id, name }, restrictions] of before) {
+      const after = restrictions.size > 0 ? await restrictionsOf(send, project, id) : restrictions;
+      const lost = [...restrictions].filter((each) => !after.has(each)).join(', ');
+      if (lost)
+        warnings.push(
+          `The role overrides a wider rule of ${name}: ${lost}. To keep that, repeat it for the project's paths.`,
+        );
+    }
+    return warnings;
+  };
+}
+
 /** Checks all names before it writes. @throws ProjectError */
 export async function addMembers(
   send: SendRequest,
@@ -49,7 +72,8 @@ export async function addMembers(
     const candidate = await findCandidate(send, text);
     const { type, name, found } = candidate;
     warnings.push(...(await loginWarnings(send, candidate)));
-    const asRepository = repositoryWarning(found && !candidate.login ? displayName(type, found) : name, connections);
+    const login = found && !candidate.login ? displayName(type, found) : name;
+    const [asRepository] = await repositoryWarnings(send, [login], connections);
     if (asRepository) throw new ProjectError('invalid', `member: ${asRepository}`);
     if (mayBeWorkload(candidate))
       warnings.push(
@@ -57,12 +81,19 @@ export async function addMembers(
       );
     if (!found || !group[`member_${type}_ids`]?.includes(found.id)) added.set(found?.id ?? name, candidate);
   }
-  if (!dryRun) {
+  if (!dryRun && added.size > 0) {
     const add: Member[] = [];
     for (const each of added.values()) add.push({ ...each, role, id: (await ensureIdentity(send, each)).id });
+    const entities = add.filter(({ type }) => type === 'entity');
+    const overridden = await watchRestrictions(send, project, entities);
     await changeMembers(send, project, role, { add });
-    const entityIds = add.flatMap(({ type, id }) => (type === 'entity' ? id : []));
-    if (entityIds.length > 0) warnings.push(...(await checkProtection(send, project, entityIds)).warnings);
+    const protection = await checkProtection(
+      send,
+      project,
+      entities.map(({ id }) => id),
+    );
+    warnings.push(...(await overridden()), ...protection.warnings);
+    warnings.push(...(await repositoryWarnings(send, protection.groupMembers, connections)));
   }
   return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };
 }

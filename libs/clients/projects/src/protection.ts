@@ -1,3 +1,4 @@
+/* What the access review says of a project's environments. */
 import { WRITES } from './policies.ts';
 import { environmentPath } from './project.ts';
 import type { Project } from './project.ts';
@@ -9,9 +10,28 @@ interface AccessRow {
   readonly entity_id: string;
   readonly capabilities: readonly string[];
   readonly conditions: readonly { readonly type: string; readonly capabilities: readonly string[] }[];
+  readonly grants: readonly { readonly group: string }[];
+}
+
+interface Report {
+  readonly rows: readonly AccessRow[];
+  readonly unknown: readonly string[];
+}
+
+interface Protection extends Record<'warnings' | 'unknown', readonly string[]> {
+  /** The clients that a group gives access to a protected environment. */
+  readonly groupMembers: readonly string[];
 }
 
 const NAMES_MAX = 10;
+const RESTRICTIONS = ['deny', 'mfa', 'approval', 'cidr', 'wrapping', 'parameters'];
+
+const ask = async (
+  send: SendRequest,
+  route: 'who' | 'of',
+  query: Record<string, string>,
+): Promise<Report | undefined> =>
+  (await optionalRequest<Report>(send, { method: 'GET', path: `sys/access/${route}`, query }))?.data;
 
 const writesAlone = ({ capabilities, conditions }: AccessRow): boolean =>
   WRITES.some(
@@ -20,42 +40,46 @@ const writesAlone = ({ capabilities, conditions }: AccessRow): boolean =>
       !conditions.some((each) => each.type === 'approval' && each.capabilities.includes(write)),
   );
 
-/** Asks about both the secret and the folder. @returns undefined if the access review is not available */
-async function unreviewedWriters(
-  send: SendRequest,
-  secret: string,
-  entityIds: readonly string[] | undefined,
-): Promise<readonly string[] | undefined> {
-  const names = new Set<string>();
-  for (const path of [secret, `${secret}/`]) {
-    const report = await optionalRequest<{ rows: AccessRow[] }>(send, {
-      method: 'GET',
-      path: 'sys/access/who',
-      query: { path },
-    });
-    if (!report?.data) return undefined;
-    for (const row of report.data.rows.filter(writesAlone))
-      if (entityIds?.includes(row.entity_id) ?? true) names.add(row.name);
-  }
-  return [...names];
-}
-
 /** Names the clients that can change a protected environment without approval. @param entityIds only these */
 export async function checkProtection(
   send: SendRequest,
   project: Project,
   entityIds?: readonly string[],
-): Promise<Record<'warnings' | 'unknown', readonly string[]>> {
+): Promise<Protection> {
   const warnings: string[] = [];
   const unknown: string[] = [];
+  const groupMembers = new Set<string>();
   for (const environment of project.environments.filter(({ isProtected }) => isProtected)) {
     const path = environmentPath(project, environment.name);
-    const writers = await unreviewedWriters(send, path, entityIds);
-    if (!writers) unknown.push(`who can change ${path} without approval`);
-    else if (writers.length > 0) {
-      const more = writers.length > NAMES_MAX ? ` and ${String(writers.length - NAMES_MAX)} more` : '';
+    const secret = await ask(send, 'who', { path });
+    const folder = secret && (await ask(send, 'who', { path: `${path}/` }));
+    if (!folder || folder.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
+      unknown.push(`who can change ${path} without approval`);
+    const rows = [secret, folder].flatMap((report) => report?.rows ?? []);
+    for (const { name, grants } of rows) if (grants.some(({ group }) => group)) groupMembers.add(name);
+    const wanted = rows.filter((row) => writesAlone(row) && (entityIds?.includes(row.entity_id) ?? true));
+    const writers = [...new Set(wanted.map(({ name }) => name))];
+    const more = writers.length > NAMES_MAX ? ` and ${String(writers.length - NAMES_MAX)} more` : '';
+    if (writers.length > 0)
       warnings.push(`${path} can be changed without approval by: ${writers.slice(0, NAMES_MAX).join(', ')}${more}.`);
-    }
   }
-  return { warnings, unknown };
+  return { warnings, unknown, groupMembers: [...groupMembers] };
+}
+
+/** Such as `mfa on secret/shop/prod`, for each environment that the entity may use or is denied. */
+export async function restrictionsOf(
+  send: SendRequest,
+  project: Project,
+  entityId: string,
+): Promise<ReadonlySet<string>> {
+  const found = new Set<string>();
+  for (const { name } of project.environments) {
+    const report = await ask(send, 'of', { name: entityId, path: `${project.mount}data/${project.name}/${name}` });
+    if (!report) break;
+    // A row also says `deny` where no rule matches.
+    for (const { capabilities, conditions } of report.rows.filter(({ grants }) => grants.length > 0))
+      for (const type of [...capabilities, ...conditions.map((each) => each.type)])
+        if (RESTRICTIONS.includes(type)) found.add(`${type} on ${environmentPath(project, name)}`);
+  }
+  return found;
 }

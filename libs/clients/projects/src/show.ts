@@ -1,6 +1,7 @@
+import { repositoryWarnings } from './connect/auth-mount.ts';
 import { planProject } from './create.ts';
 import type { Connection } from './connect/connection.ts';
-import { findRoles, listConnections, repositoryWarning, roleWarnings } from './connect/stored-connections.ts';
+import { findRoles, listConnections, roleWarnings } from './connect/stored-connections.ts';
 import { approverHint } from './members.ts';
 import { mergePlans } from './plan.ts';
 import type { Project } from './project.ts';
@@ -44,7 +45,8 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
   warnings.push(...protection.warnings);
   unknown.push(...protection.unknown);
   const connections = await listConnections(send, project);
-  warnings.push(...new Set(members?.flatMap((member) => repositoryWarning(member.name, connections) ?? [])));
+  const names = [...(members ?? []).map((member) => member.name), ...protection.groupMembers];
+  warnings.push(...(await repositoryWarnings(send, names, connections)));
   const roles = await findRoles(optional, connections).catch(unknownIfDenied);
   if (roles) warnings.push(...roles.flatMap((role) => roleWarnings(project, role)));
   else unknown.push('whether the auth roles match the connections');

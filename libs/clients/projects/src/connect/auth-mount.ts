@@ -1,6 +1,6 @@
 import { writeStep } from '../objects.ts';
 import type { Plan } from '../plan.ts';
-import { ProjectError, read } from '../request.ts';
+import { ProjectError, optionalRequest, read } from '../request.ts';
 import type { SendRequest } from '../request.ts';
 import type { Connection } from './connection.ts';
 
@@ -79,4 +79,24 @@ export async function planAuthMount(
     warnings,
     steps: [...enable, writeStep(config, config, { status: 404 }, body)],
   };
+}
+
+/** A repository's entity is the same for all its jobs, so a role in a project would ignore their branch. */
+export async function repositoryWarnings(
+  send: SendRequest,
+  members: readonly string[],
+  connections: readonly Connection[],
+): Promise<readonly string[]> {
+  if (members.length === 0) return [];
+  const mounts = (await optionalRequest<Mounts>(send, { method: 'GET', path: 'sys/auth' }))?.data ?? {};
+  const paths = [
+    ...connections.flatMap(({ type, authPath }) => (type === 'github' ? `${authPath}/` : [])),
+    ...Object.keys(mounts).filter((path) => mounts[path]?.type === 'jwt' && mounts[path].description === DESCRIPTION),
+  ];
+  return [...new Set(members)]
+    .filter((member) => paths.some((path) => member.startsWith(path)))
+    .map(
+      (member) =>
+        `${member} is a repository, and its roles also reach its pull requests. Use "project connect" instead.`,
+    );
 }

@@ -74,9 +74,3 @@ export const unboundConnections = (project: Project, connections: readonly Conne
 
 export const rolePaths = (roles: readonly FoundRole[]): readonly string[] =>
   roles.flatMap(({ connection, data }) => (data ? rolePath(connection) : []));
-
-/** A repository's entity is the same for all its jobs, so a role in the project would ignore their branch. */
-export const repositoryWarning = (member: string, connections: readonly Connection[]): string | undefined =>
-  connections.some(({ type, authPath }) => type === 'github' && member.startsWith(`${authPath}/`))
-    ? `${member} is a repository, and its roles also reach its pull requests. Use "project connect" instead.`
-    : undefined;

@@ -12,7 +12,9 @@ function partBelow(folder: string, rule: string): string | undefined {
   const folders = folder.split('/').slice(0, -1);
   const segments = rule.split('/');
   const rest = segments.slice(folders.length).join('/');
-  const isWithin = folders.every((name, at) => segments[at] === name || segments[at] === '+');
+  const isWithin = folders.every(
+    (name, at) => segments[at] === name || segments[at] === '+' || segments[at]?.includes('{{'),
+  );
   return isWithin && rest !== '' && rest !== '*' ? rest : undefined;
 }
 
@@ -31,8 +33,12 @@ export async function narrowerTargets(
       await loopShare();
       for (const rule of await policies.rulesOf(home, name))
         for (const { namespace, pattern, capabilities } of folders) {
-          const part = !isTemplated(rule) && partBelow(pattern, home.path + rule.path);
+          const part = partBelow(pattern, home.path + rule.path);
           if (!part || !report.shows(home, `sys/policies/acl/${name}`)) continue;
+          if (isTemplated(rule)) {
+            report.unknown.add('Templated rules within the folder are not covered. Ask for those paths.');
+            continue;
+          }
           const path = pattern.slice(namespace.path.length, -1) + part;
           found.set(path, { ...targetAt(report.deps.router, { namespace, path }), capabilities });
           if (found.size < TARGETS_MAX) continue;
