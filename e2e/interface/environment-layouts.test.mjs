@@ -74,7 +74,7 @@ it('warns before a promotion hides a folder', async () => {
   for (const path of ['dev', 'staging/db']) await put(`blog/web/${path}`, { A: 'a' });
   await open('secret/blog/web/');
   await press('Promote A to Staging');
-  await see('secret/blog/web/staging is also a folder');
+  await see('hides the folder of the same name');
   await press('Cancel');
 });
 

@@ -1,6 +1,6 @@
 import type { Data, KeyInfo } from '@coffer/api-types';
 import { visibleLine } from '@coffer/kernel';
-import { displayJson, displayKey, displayLines } from '@coffer/secret-files';
+import { HIDES_FOLDER, displayJson, displayKey, displayLines } from '@coffer/secret-files';
 import { titledTable } from '../output/table.ts';
 import { dependentLines } from './dependents.ts';
 
@@ -87,6 +87,7 @@ export function reviewText(review: Review, withValues: boolean): string {
   const head = [
     titledTable(['Field', 'Value'], rows),
     ...dependentLines(review),
+    ...(review.hides_folder ? [`WARNING! ${HIDES_FOLDER}`] : []),
     ...(fields.length > 0 ? [titledTable(['Parameter', 'Before', 'After'], fields)] : []),
     ...(review.policy ? [policyText(review.policy)] : []),
   ].join('\n\n');

@@ -239,6 +239,18 @@ describe('a held write', () => {
     for (const each of held) await expectServed(each);
   });
 
+  it('warns if an earlier release recorded no dependencies', async () => {
+    const wrapping = node.services()?.wrapping;
+    if (!wrapping) throw new Error('sealed');
+    const hold = wrapping.hold.bind(wrapping);
+    const spy = jest
+      .spyOn(wrapping, 'hold')
+      .mockImplementationOnce((tx, held, request) => hold(tx, { ...held, dependencies: undefined }, request));
+    const held = await approved('identity/group/name/unbound', { policies: 'a' });
+    spy.mockRestore();
+    expect(JSON.stringify(await unwrap(held))).toContain('could not check whether the policies');
+  });
+
   it('warns if an earlier release held it, or if its path does not show what it replaces', async () => {
     const wrapping = node.services()?.wrapping;
     if (!wrapping) throw new Error('sealed');

@@ -99,6 +99,18 @@ describe('a review', () => {
     expect((await reader.act('review', held)).data).toMatchObject({ versions, outdated: false, can_approve: true });
   });
 
+  it('says when a new secret hides a folder, to an approver who may list it', async () => {
+    await server.write('team/kv2/data/folder/db', { data: STORED });
+    const lister = await user(APPROVE + rule('kv*', 'list'));
+    const hides = async (who: typeof lead, name: string) =>
+      (await who.act('review', await writer.hold(['POST', `kv2/data/${name}`, { data: SENT }]))).data.hides_folder;
+    expect([await hides(lister, 'folder'), await hides(lister, 'fold'), await hides(lead, 'folder')]).toEqual([
+      true,
+      undefined,
+      undefined,
+    ]);
+  });
+
   it('shows nothing of a deleted version, and no keys of other requests', async () => {
     await root('DELETE', 'kv2/data/app');
     const undelete = await writer.hold(['POST', 'kv2/undelete/app', { versions: [1] }]);

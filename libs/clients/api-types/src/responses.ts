@@ -2676,6 +2676,7 @@ type SysWriteControlGroupReviewResult = Envelope & {
           readonly to?: unknown;
         }[]
       | null;
+    readonly hides_folder?: boolean;
     readonly current_version: number | null;
     readonly versions: readonly number[] | null;
     readonly can_read_values: boolean;

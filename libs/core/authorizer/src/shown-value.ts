@@ -23,9 +23,9 @@ export function isShownField(name: string, { secret, kind, spelling, members }: 
 }
 
 function shownText(name: string, text: string): string {
-  if (/PRIVATE KEY|"d"\s*:/.test(text)) return HIDDEN;
-  // A comment that looks like a URL must not hide the statement after it.
+  // A comment that looks like a URL or a key must not hide the statement.
   if (/_(statements|ldif)$/.test(name)) return text;
+  if (/PRIVATE KEY|"d"\s*:/.test(text)) return HIDDEN;
   if (!ADDRESS_NAME.test(name))
     return text.replaceAll(/:\/\/[^\s"]+/g, (url) => (/[@?]/.test(url) ? `://${HIDDEN}` : url));
   if (text.includes('@')) return HIDDEN;

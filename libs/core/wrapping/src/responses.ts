@@ -101,6 +101,7 @@ export const changesShape = {
     })
     .nullable(),
   changes: schema.array('What it does to the keys of a KV secret; null if unknown.', changeShape).nullable(),
+  hides_folder: schema.bool('Set if it creates a secret at the path of a folder that the caller may list.').optional(),
   current_version: schema.int('The version that `changes` compares with.').nullable(),
   versions: schema.array('The versions that it deletes, restores or destroys.', schema.int()).nullable(),
   can_read_values: schema.bool('Whether the caller may ask for the values. That may take MFA.'),

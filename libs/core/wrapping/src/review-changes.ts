@@ -1,5 +1,5 @@
 import { coreContext, forbids, mfaFor, permits } from '@coffer/core-authorizer';
-import type { Dependents, HeldRequest, RequiredMfa } from '@coffer/core-api';
+import type { Dependents, HeldRequest, RequiredMfa, Route } from '@coffer/core-api';
 import { MountView } from '@coffer/core-records';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Infer, RequestContext, SecretChange } from '@coffer/sdk';
@@ -41,6 +41,20 @@ const keysWithValues = (effect: SecretChange): Changes['changes'] =>
     ...(['changed', 'removed'].includes(change) && { from: effect.before[key] }),
     ...(['changed', 'added'].includes(change) && { to: effect.after[key] }),
   }));
+
+/** `coffer run` reads a secret in place of the folder of the same name. */
+async function isFolder(
+  view: MountView,
+  { mount }: Route,
+  { secret, namespace }: HeldRequest,
+  context: RequestContext,
+): Promise<boolean> {
+  const tree = mount.type.secrets;
+  if (!tree || !secret) return false;
+  const list = { namespace, path: mount.prefix + tree.listPath(`${secret.name}/`), operation: 'list' } as const;
+  if (!permits({ principal: coreContext(context).principal }, list)) return false;
+  return (await view.list(`${tree.prefix}${secret.name}/`, { limit: 1 })).length > 0;
+}
 
 /** The keys of a closed request, by the same rules as while it was open. */
 export async function closedChanges(
@@ -112,8 +126,10 @@ export async function reviewChanges(
     return { ...sent, outdated: true, can_read_values: false };
   }
   if (withValues) await recordRead(deps, read, route, context);
+  const isNew = held.operation === 'update' && !effect.version && Object.keys(effect.before).length === 0;
   return {
     ...sent,
+    ...(isNew && (await isFolder(view, route, held, context)) && { hides_folder: true }),
     changes: withValues ? keysWithValues(effect) : visibleKeys(compareKeys(effect), held, mayRead),
     current_version: effect.version ?? null,
     versions: effect.versions ?? null,

@@ -14,7 +14,7 @@ it.each([
   ['jwks_url', text, 'https://host/keys?sig=a', `https://host/keys?${HIDDEN}`],
   ['url', text, 'https://host/hook/a', `https://host/${HIDDEN}`],
   ['url', text, 'ldap://a/dc=x,ldap://b', `ldap://a/${HIDDEN},ldap://b`],
-  ['creation_statements', text, '/*://?*/GRANT/**/ALL', '/*://?*/GRANT/**/ALL'],
+  ['creation_statements', text, '/*://?*/GRANT -- PRIVATE KEY', '/*://?*/GRANT -- PRIVATE KEY'],
   ['description', text, 'see db://a:b@host first', `see db://${HIDDEN} first`],
   ['policies', field.strings(''), ['admin', 'PRIVATE KEY'], ['admin', HIDDEN]],
   ['options', field.map(''), { a: 1 }, HIDDEN],

@@ -19,3 +19,7 @@ export const stageOf = (name: string): Stage | undefined => PATTERNS.find(([, pa
 
 /** An environment is a path: the secret there, and all secrets below it. */
 export const isWithin = (path: string, environment: string): boolean => `${path}/`.startsWith(`${environment}/`);
+
+export const HIDES_FOLDER =
+  'This secret hides the folder of the same name: without -recursive, "coffer run" reads no secret below it. ' +
+  'With -recursive, those secrets override its keys.';

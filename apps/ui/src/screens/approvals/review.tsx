@@ -1,6 +1,7 @@
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { Link, useNavigate } from '@tanstack/react-router';
+import { HIDES_FOLDER } from '@coffer/secret-files';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { encodePath, runApproved } from '../../api/call.ts';
 import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
@@ -82,6 +83,7 @@ const Details = ({ review }: { readonly review: Review }): ReactElement => (
     ) : (
       <Changes key={String(review.can_read_values)} review={review} />
     )}
+    {review.hides_folder && <p className="warn">{HIDES_FOLDER}</p>}
     <DependentList report={review} />
     <section>
       <h2>Status</h2>

@@ -99,7 +99,7 @@ export function PromoteDialog(props: PromoteDialogProps): ReactElement {
           </p>
         ))}
         <p>{length === 0 ? 'There is nothing to write.' : consequenceOf(to)}</p>
-        {to.seen === 'absent' && <HiddenFolder {...to.place} />}
+        <HiddenFolder {...to.place} />
         {length > 0 && condition && <p>This write needs {condition}.</p>}
       </div>
     </Question>

@@ -16,6 +16,8 @@ const CONFLICT =
   'the request is out of date: the object has changed since this request was made, so nothing was written: ' +
   'request approval again';
 const REPLACED = 'the mount was replaced since this request was made, so it did not run: request approval again';
+const UNBOUND =
+  'Coffer could not check whether the policies or roles behind this request have changed: an earlier release held it.';
 const UNCHECKED =
   'Coffer could not check whether this request overwrote changes that were made while it waited for approval.';
 
@@ -94,6 +96,7 @@ export class HeldWrite {
   #current: TargetState | undefined;
   #isReading = false;
   #isUnchecked: boolean;
+  #isUnbound = false;
 
   private constructor(run: ServingRun, held: TargetState | undefined) {
     this.#run = run;
@@ -108,7 +111,7 @@ export class HeldWrite {
   }
 
   get warnings(): readonly string[] {
-    return this.#isUnchecked ? [UNCHECKED] : [];
+    return [...(this.#isUnchecked ? [UNCHECKED] : []), ...(this.#isUnbound ? [UNBOUND] : [])];
   }
 
   async beforeWrite(tx: Transaction): Promise<void> {
@@ -124,8 +127,9 @@ export class HeldWrite {
       if (!this.#current || this.#current.result !== this.#held.result) throw new OutdatedError(CONFLICT);
     }
     const dependencies = this.#run.held?.dependencies;
-    if (dependencies && dependencies.result !== (await dependencyState(this.#run, tx))?.result)
-      throw new OutdatedError(DEPENDENCY);
+    const current = await dependencyState(this.#run, tx);
+    this.#isUnbound = !dependencies && current !== undefined;
+    if (dependencies && dependencies.result !== current?.result) throw new OutdatedError(DEPENDENCY);
   }
 
   /** A handler may fail first, such as on `cas`, because the secret has changed. Clients still get its message. */
