@@ -245,8 +245,30 @@ function environmentCases() {
 
 const NUMBERS = '{"big":12345678901234567891,"price":1.10}';
 
+function useLimitCase() {
+  it("spends a token's uses only on the reads and writes", async () => {
+    await put('counted', { URL: '${secret/dev#PORT}' });
+    const COFFER_PROJECT = inFolder('project.json');
+    writeFileSync(COFFER_PROJECT, JSON.stringify({ address: server.url }));
+    for (const [line, uses] of [
+      ['diff secret/counted secret/counted-2', 2],
+      ['promote -all secret/counted secret/counted-2', 3],
+      ['diff secret/counted secret/counted-2', 2],
+      ['import secret/counted-3 -', 2],
+      ['patch -reason=Test secret/counted A=a', 1],
+      ['export -target=json secret/counted', 1],
+    ]) {
+      const token = (await api('POST', 'auth/token/create', { num_uses: 10 })).auth.client_token;
+      await kv(line, { VAULT_TOKEN: token, COFFER_PROJECT, input: 'A=a' });
+      assert.equal((await api('POST', 'auth/token/lookup', { token })).data.num_uses, 10 - uses, line);
+    }
+  });
+}
+
 /** Vault's free edition has neither namespaces nor control groups. */
 function cofferCases() {
+  useLimitCase();
+
   it('loses no concurrent write in KV version 1', async (t) => {
     for (const THEIRS of ['created', 'changed']) {
       const VAULT_ADDR = await proxyWith(t, () => api('POST', 'one/race', { THEIRS }));

@@ -26,8 +26,10 @@ export async function containsEnvironments(
   secrets: readonly string[],
 ): Promise<boolean> {
   const { mount, path } = folder;
-  const stages = new Set(secrets.flatMap((secret) => stageOf(secret.slice(path.length).split('/')[1] ?? '') ?? []));
-  const isLikely = (stages.size > 1 || stages.has('Production')) && !path.split('/').some(stageOf);
+  const names = secrets.flatMap((secret) => secret.slice(path.length).split('/'));
+  const stages = new Set(names.flatMap((name) => stageOf(name) ?? []));
+  const own = stageOf(path.split('/').at(-1) ?? '');
+  const isLikely = own !== 'Production' && (stages.has('Production') || (stages.size > 1 && !own));
   // A project's folder is at the top of its mount.
   if (!isLikely && path.slice(mount.length).includes('/')) return false;
   const declared = await projectEnvironments(probe, folder);

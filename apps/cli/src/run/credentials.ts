@@ -5,7 +5,7 @@ import { messageOf, silentLog, systemClock, systemRandom } from '@coffer/kernel'
 import type { Log } from '@coffer/kernel';
 import { authOf } from '../token-login.ts';
 import { revokeLease } from './revoke-lease.ts';
-import { isInvalidToken } from './secret-cache.ts';
+import { isInvalidToken } from './environment-path.ts';
 import type { ReadSecret } from './secret-cache.ts';
 
 /** The agent's defaults. */

@@ -17,11 +17,16 @@ export class NoSecret extends CommandError {
   }
 }
 
+export const isInvalidToken = (error: ApiError): boolean =>
+  error.status === 403 && error.errors.some((text) => text.includes('invalid token'));
+
+/** With a valid token or an MFA code, the caller would get the secret, so others must not take its place. */
+const isDenied = (error: unknown): error is ApiError =>
+  error instanceof ApiError && error.status === 403 && !isInvalidToken(error) && !/\bMFA\b/i.test(error.errors.join());
+
 /** As `failure`, with `NoSecret` for a denial. */
 export const readFailure = (what: string, error: unknown): unknown =>
-  error instanceof ApiError && error.status === 403
-    ? new NoSecret('denied', `${what}: ${error.message}`, error.denied)
-    : failure(what, error);
+  isDenied(error) ? new NoSecret('denied', `${what}: ${error.message}`, error.denied) : failure(what, error);
 
 export interface PathReader<Secret> {
   /** @throws NoSecret */
@@ -35,7 +40,7 @@ const SECRETS_MAX = 1000;
 /**
  * The paths of the secrets below a KV path, sorted; undefined if it may not be listed.
  *
- * @param isShallow lists one level, with its folders
+ * @param isShallow lists one level, with its folders, for a warning
  * @throws CommandError if only a part can be listed, or the folder contains environments
  */
 export async function listBelow(probe: ApiClient, root: string, isShallow = false): Promise<string[] | undefined> {
@@ -44,6 +49,7 @@ export async function listBelow(probe: ApiClient, root: string, isShallow = fals
   try {
     const mount = await findMount(probe, root);
     if (!isKvMount(mount) || `${root}/` === mount.mount) return [];
+    if (isShallow && mount.hasUseLimit) return undefined;
     for (const folder of folders) {
       const path = kvApiPath({ ...mount, path: folder }, 'metadata');
       const response = await probe.send({ method: 'GET', path, query: { list: 'true' }, headers: NEVER_HELD });
@@ -59,7 +65,7 @@ export async function listBelow(probe: ApiClient, root: string, isShallow = fals
   } catch (error) {
     if (error instanceof ApiError && error.status === 404 && folders.length === 1) return [];
     if (isShallow && (error instanceof ApiError || error instanceof ConnectionError)) return undefined;
-    if (error instanceof ApiError && error.status === 403 && folders.length === 1) return undefined;
+    if (isDenied(error) && folders.length === 1) return undefined;
     throw failure(`Error listing ${root}/`, error);
   }
   return found.sort();
@@ -104,7 +110,7 @@ export async function readPath<Secret>(
 export const recursiveOption = ({ flags, project }: Pick<CommandContext, 'flags' | 'project'>): boolean | undefined =>
   flags.boolOr('recursive') ?? project?.isRecursive;
 
-/** Finding out takes requests, for which the token of an existing script may have no uses left. */
+/** Finding out takes a request, which may be denied and audited at each run of an existing script. */
 export const looksForFolders = (context: Pick<CommandContext, 'flags' | 'project'>): boolean =>
   recursiveOption(context) === undefined && (context.project !== undefined || process.stderr.isTTY);
 

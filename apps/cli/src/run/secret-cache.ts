@@ -6,7 +6,7 @@ import { isValidPath } from '@coffer/secret-files';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
-import { NoSecret, listBelow, readFailure } from './environment-path.ts';
+import { NoSecret, isInvalidToken, listBelow, readFailure } from './environment-path.ts';
 
 export interface ReadSecret {
   readonly path: string;
@@ -18,9 +18,6 @@ export interface ReadSecret {
 }
 
 export class LoginNeeded extends CommandError {}
-
-export const isInvalidToken = (error: ApiError): boolean =>
-  error.status === 403 && error.errors.some((text) => text.includes('invalid token'));
 
 type Clients = Pick<CommandContext, 'client' | 'probe'>;
 

@@ -10,6 +10,8 @@ export interface FoundMount {
   readonly version: 1 | 2;
   /** The engine's type, where the server named it. */
   readonly type?: string | undefined;
+  /** The token has limited uses, so send no request that serves only a warning. */
+  readonly hasUseLimit?: boolean | undefined;
 }
 
 /**
@@ -30,6 +32,7 @@ export async function findMount(client: ApiClient, path: string): Promise<FoundM
       mount: typeof data?.path === 'string' ? data.path : '',
       version: options?.version === '2' ? 2 : 1,
       type: typeof data?.type === 'string' ? data.type : undefined,
+      ...(data?.token_has_use_limit === true && { hasUseLimit: true }),
     };
   } catch (error) {
     // A server that does not know the question is so old that it has only version 1.

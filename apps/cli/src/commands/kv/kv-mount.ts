@@ -11,7 +11,7 @@ import { shownHere } from '../../page-address.ts';
 import { cleanPath } from '../generic.ts';
 
 /** Where a key lies. */
-export interface KvPath {
+export interface KvPath extends Pick<FoundMount, 'hasUseLimit'> {
   /** Ends with `/`; '' where the server did not say. */
   readonly mount: string;
   /** Mount and key; for version 1 with `-mount`, too. */
@@ -44,11 +44,16 @@ export async function locateKv(
   const path = cleanPath(shown?.path ?? argument);
   const asked = given === '' ? path : cleanPath(given);
   try {
-    const { mount, version } = await askMount(probe, asked, client instanceof DryClient);
+    const { mount, version, hasUseLimit } = await askMount(probe, asked, client instanceof DryClient);
     // Scripts rely on it, with `-mount=secret/data`.
     if (given !== '' && mount !== '' && asked.startsWith(mount))
       context.print.error(`WARNING! The mount is ${mount}, so "${asked.slice(mount.length)}" in -mount is ignored.`);
-    const at = (name: string): KvPath => ({ mount, version, path: given === '' ? name : join(mount, name) });
+    const at = (name: string): KvPath => ({
+      mount,
+      version,
+      hasUseLimit,
+      path: given === '' ? name : join(mount, name),
+    });
     if (shown) return at(withoutSlashes(shown.path));
     const apiPath = (name: string): string => kvApiPath(at(name), 'metadata');
     return at(await namedPath(context, given === '' ? argument.trimStart() : argument, operation, apiPath));

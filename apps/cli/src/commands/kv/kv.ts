@@ -225,7 +225,7 @@ const patch: Command = {
 /** For `kv patch -create`. A proposal is checked too, because it would otherwise fail only after its review. */
 async function versionToCreateAt(context: CommandContext, at: KvPath): Promise<number | undefined> {
   const { flags, print } = context;
-  if (!flags.bool('create') && !flags.has('reason')) return undefined;
+  if (!flags.bool('create') && (!flags.has('reason') || at.hasUseLimit)) return undefined;
   const outline = await (await import('./values/inspect-secret.ts')).readOutline(context, at);
   if (!outline && flags.bool('create'))
     print.error(`WARNING! -create has no effect: you may not see whether ${at.path} exists.`);

@@ -1,5 +1,5 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
-import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, definePath, field, returns, wantsDetails } from '@coffer/sdk';
 import type { Infer, IsLegacy, PathDeclaration } from '@coffer/sdk';
 import { coreContext, hasCapability, isVisible, resultantAclOf } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
@@ -115,6 +115,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
             data: {
               ...dataOf(mount.entry, deps, context.isLegacy),
               path: below + (below === '' ? mount.entry.path : mount.prefix),
+              ...(principal.token.numUses !== 0 && wantsDetails(context.request) && { token_has_use_limit: true }),
             },
           };
         },

@@ -15,6 +15,9 @@ export const mountsResponse = returns.data({
 export const mountResponse = returns.data({
   ...mountShape,
   path: schema.string('Path of the mount.'),
+  token_has_use_limit: schema
+    .bool('Set if optional requests would spend the uses of the token. Only with `X-Coffer-Details: true`.')
+    .optional(),
 });
 
 const rule = schema

@@ -16,7 +16,7 @@ type Keys = StoredSecret['keys'];
 async function keysAt(context: CommandContext, path: string): Promise<Keys> {
   try {
     const mount = await findMount(context.probe, path);
-    return isKvMount(mount) ? (await readOutline(context, { ...mount, path }))?.keys : undefined;
+    return isKvMount(mount) && !mount.hasUseLimit ? (await readOutline(context, { ...mount, path }))?.keys : undefined;
   } catch (error) {
     if (error instanceof ApiError || error instanceof CommandError) return undefined;
     throw error;
@@ -50,7 +50,7 @@ export function referenceChecker(
     for (const { path } of references)
       if (path !== undefined && isValidPath(path) && !known.some((each) => each.path === path))
         known.push({ path, keys: await keysAt(context, path) });
-    if (to.roots[0] && references.some(({ path }) => path))
+    if (to.roots[0] && !to.roots[0].hasUseLimit && references.some(({ path }) => path))
       ofProject ??= await projectEnvironments(context.probe, to.roots[0]);
     return checkReferences(references, {
       path: holder,

@@ -16,6 +16,8 @@ const STORED: Record<string, object | null> = {
   'a/api': { A: '1' },
   'a/web': { B: '2' },
   'b/api': { A: '3' },
+  'ci/app/prd': { A: '7' },
+  'guarded/db': { A: '8' },
   'blog/dev': { A: '4' },
   'blog/prd': { A: '5' },
   'shop/lab/live': { A: '6' },
@@ -29,6 +31,9 @@ function respond({ path, query }: ApiRequest): object {
   const error = (status: number, body = {}) =>
     Object.assign(Object.create(ApiError.prototype) as ApiError, { status, errors: [], body });
   const below = Object.keys(STORED).filter((each) => each.startsWith(`${name}/`));
+  if (name === 'guarded' && !query?.list)
+    throw Object.assign(error(403), { errors: ['permission denied: MFA required'] });
+  if (name === 'shared' && query?.list) throw Object.assign(error(403), { errors: ['invalid token'] });
   if (query?.list && name === 'unlisted') throw error(403);
   if (query?.list) return { data: { keys: below.map((each) => each.slice(name.length + 1)) } };
   if (route === 'data' && name.startsWith('prod')) throw error(403);
@@ -114,11 +119,26 @@ it('does not take a folder that it may not list for an empty one', async () => {
   await expect(kv('diff kv/a kv/unlisted')).rejects.toThrow('its keys are unknown');
 });
 
-it.each(['kv/blog/', 'kv/shop/'])('does not merge the environments in %s, as after an empty $ENV', async (path) => {
-  for (const line of [`export -target=node ${path}`, `promote -all ${path} kv/b`])
-    await expect(kv(line, { recursive: true })).rejects.toThrow('contains environments');
-});
+it.each(['kv/blog/', 'kv/shop/', 'kv/ci/app/'])(
+  'does not merge the environments in %s, as after an empty $ENV',
+  async (path) => {
+    for (const line of [`export -target=node ${path}`, `promote -all ${path} kv/b`, `promote -all kv/b ${path}`])
+      await expect(kv(line, { recursive: true })).rejects.toThrow('contains environments');
+  },
+);
 
 it("takes any name for a secret in a project's environment", async () => {
   expect((await kv('export -target=node kv/shop/lab')).out).toContain('6');
+});
+
+it.each(['kv/guarded', 'kv/shared'])('exports no part of %s without MFA or a valid token', async (path) => {
+  await expect(kv(`export -target=node ${path}`, { recursive: true })).rejects.toThrow(/^Error (reading|listing)/);
+});
+
+it('does not promote a key that another secret of the target would override', async () => {
+  await expect(kv('promote -all kv/b/api kv/a', { recursive: true })).rejects.toThrow('"A" from kv/a/api');
+});
+
+it('warns of hiding a folder from programs without the project file', async () => {
+  expect((await kv('promote -keys=N kv/dev kv/a', { recursive: true })).err).toContain('both a secret and a folder');
 });

@@ -1,4 +1,4 @@
-import { describeReference, selectKeys } from '@coffer/secret-files';
+import { describeReference, displayJson, isWithin, selectKeys } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
@@ -50,8 +50,25 @@ async function planUpdates(context: CommandContext, from: Environment, to: Envir
   return updates;
 }
 
-/** Says what a program in the target environment would get, where that is not simply the promoted text. */
-async function warnOfEffects(
+type Outline = Pick<StoredSecret, 'path' | 'keys'>;
+
+/** In a folder, the last secret with a key gives its value. @throws CommandError if that would stay the old one */
+function rejectOverridden(folder: readonly Outline[], next: readonly Outline[]): void {
+  for (const key of new Set(next.flatMap(({ keys = [] }) => keys))) {
+    const lastIn = (secrets: readonly Outline[]): string =>
+      secrets
+        .flatMap(({ path, keys }) => (keys?.includes(key) ? path : []))
+        .sort()
+        .at(-1) ?? '';
+    if (lastIn(folder) > lastIn(next))
+      throw new CommandError(
+        `Nothing was written: programs would still get ${displayJson(key)} from ${lastIn(folder)}. Promote it to that secret.`,
+      );
+  }
+}
+
+/** Says what a program in the target would get, where that is not the promoted text. @throws CommandError */
+async function checkEffects(
   context: CommandContext,
   [from, to]: readonly [Environment, Environment],
   updates: readonly Update[],
@@ -59,19 +76,23 @@ async function warnOfEffects(
   const warn = warningsTo(context);
   const read = async (at: KvPath): Promise<StoredSecret> =>
     updates.find(({ stored }) => stored.path === at.path)?.stored ?? unreadSecret(at, await readOutline(context, at));
-  const existing: Pick<StoredSecret, 'path' | 'keys'>[] = [];
-  for (const root of to.roots)
-    try {
-      existing.push(...(await readRoot(context, root, read)));
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      // Its keys are then unknown, and references to them are reported as unchecked.
-      if (!(error instanceof NoSecret)) existing.push({ path: '', keys: undefined });
-    }
+  const existing: Outline[] = [];
   const next = updates.map(({ stored, incoming }) => ({ path: stored.path, keys: Object.keys(incoming) }));
-  const paths = [...existing, ...next].map(({ path }) => path);
-  for (const { path } of recursiveOption(context) === undefined ? to.roots : [])
-    if (paths.includes(path) && paths.some((each) => each.startsWith(`${path}/`))) warn(bothLayouts(path));
+  for (const root of to.roots) {
+    const written = next.filter(({ path }) => isWithin(path, root.path));
+    const isFolder = recursiveOption(context) === true || written.some(({ path }) => path !== root.path);
+    const found = await readRoot(context, root, read).catch((error: unknown): readonly Outline[] => {
+      if (error instanceof NoSecret) return [];
+      if (isFolder || !(error instanceof CommandError)) throw error;
+      // Its keys are then unknown, and references to them are reported as unchecked.
+      return [{ path: '', keys: undefined }];
+    });
+    if (isFolder) rejectOverridden(found, written);
+    const hasBoth = (secrets: readonly Outline[]): boolean =>
+      secrets.some(({ path }) => path === root.path) && secrets.some(({ path }) => path.startsWith(`${root.path}/`));
+    if (!hasBoth(found) && hasBoth([...found, ...written])) warn(bothLayouts(root.path));
+    existing.push(...found);
+  }
   const check = referenceChecker(context, from, to, [...existing, ...updates.map(({ stored }) => stored), ...next]);
   for (const { stored, incoming } of updates)
     for (const reference of await check(stored.path, incoming))
@@ -85,6 +106,6 @@ export async function runPromote(context: CommandContext): Promise<number> {
   const from = await locateEnvironment(context, args[0] ?? '', 'read');
   const to = await locateEnvironment(context, args[1] ?? '', 'write');
   const updates = await planUpdates(context, from, to);
-  await warnOfEffects(context, [from, to], updates);
+  await checkEffects(context, [from, to], updates);
   return updateSecrets(context, updates, from.isNamed || updates.some(({ stored }) => stored.path !== to.label));
 }

@@ -65,7 +65,8 @@ export async function readRoot(
   const isOfOneSecret = Boolean(flags.int('version')) || flags.has('cas');
   if (isOfOneSecret && flags.bool('recursive')) throw new UsageError('-version and -cas conflict with -recursive.');
   const warn = warningsTo(context);
-  const secrets = await readPath(root.path + (root.hasSlash ? '/' : ''), !isOfOneSecret && recursiveOption(context), {
+  const isRecursive = recursiveOption(context) ?? (root.hasUseLimit && !root.hasSlash ? false : undefined);
+  const secrets = await readPath(root.path + (root.hasSlash ? '/' : ''), !isOfOneSecret && isRecursive, {
     read: async (path) => present(await read({ ...root, path })),
     list: (path) => listBelow(probe, path),
     warn,

@@ -172,7 +172,7 @@ export async function updateSecret(context: CommandContext, argument: string, in
     return await updateSecrets(context, [{ stored, incoming }], false);
   } finally {
     // This comes last, so that it cannot spend the token's last use before the write.
-    const mayHideFolder = stored.state === 'missing' && recursiveOption(context) === undefined;
+    const mayHideFolder = stored.state === 'missing' && recursiveOption(context) !== false;
     if (mayHideFolder && (await listBelow(context.probe, stored.path, true))?.length)
       context.print.error(`WARNING! ${bothLayouts(stored.path)}`);
   }
