@@ -427,6 +427,7 @@ describe('the administration screens', () => {
     await links.getByText('Quotas').waitFor();
     assert.deepEqual(await links.allTextContents(), [
       'Overview',
+      'Projects',
       'Secrets',
       'Engines and auth',
       'Tools',

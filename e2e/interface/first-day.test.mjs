@@ -55,7 +55,10 @@ it("leads from the README's commands to its picture", async () => {
   if (!isRenewed) return;
   await admin.page.setViewportSize({ width: 1366, height: 820 });
   await admin.page.mouse.move(0, 0);
-  await admin.page.screenshot({ path: join(root, 'docs/images/secrets.png') });
+  await admin.page.screenshot({
+    path: join(root, 'docs/images/secrets.png'),
+    clip: { x: 0, y: 0, width: 1366, height: 490 },
+  });
 });
 
 it('promotes a key to an unreadable production, after a review', async () => {

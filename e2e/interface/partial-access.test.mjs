@@ -63,7 +63,9 @@ async function check({ page, denied }, at, texts) {
   await page.goto(`${url}/ui/${at}`);
   for (const text of texts) await see(page, text);
   await page.locator('main .wait').first().waitFor({ state: 'detached' });
-  assert.doesNotMatch(await page.getByRole('main').innerText(), EMPTY);
+  // The groups of the example project really have no members.
+  const shown = (await page.getByRole('main').innerText()).replaceAll(/^project\.\S+\tInternal\t0$/gm, '');
+  assert.doesNotMatch(shown, EMPTY);
   assert.deepEqual(denied, []);
 }
 

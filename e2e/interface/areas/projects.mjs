@@ -5,8 +5,11 @@ const ACCOUNT = { type: 'kubernetes', name: 'billing/api', environment: 'prod', 
 /** `ask` throws for a missing object and has no headers, but the library recognizes Coffer by its ETags. */
 const senderOf =
   (ask) =>
-  ({ method, path, body }) =>
-    (method === 'LIST' ? ask('GET', `${path}?list=true`) : ask(method, path, body)).then(
+  ({ method, path, query, body }) =>
+    (method === 'LIST'
+      ? ask('GET', `${path}?list=true`)
+      : ask(method, `${path}?${new URLSearchParams(query)}`, body)
+    ).then(
       (data) => ({ status: 200, data, etag: 'unused' }),
       (error) => (error.message.includes('"status":404') ? { status: 404, etag: 'unused' } : Promise.reject(error)),
     );

@@ -3,7 +3,7 @@ let csr;
 export default {
   screens: {
     tools: { at: 'tools', there: /Text to share/ },
-    'new-token': { at: 'tools?tool=token', there: /Choose shop/ },
+    'new-token': { at: 'tools?tool=token', there: /Choose default/ },
     'one-time-link': { at: 'unwrap#used', there: /was already used/ },
     'mount-settings': {
       at: 'settings/secret/',
