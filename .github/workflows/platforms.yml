@@ -39,3 +39,12 @@ jobs:
         with: { name: tarball }
       - run: node e2e/platforms/smoke.mjs coffer-*.tgz
         shell: bash
+  fast-tier:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with: { fetch-depth: 0, persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version-file: .node-version, check-latest: true }
+      - run: npm test

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { after, before, it } from 'node:test';
+import { needsLinux } from '../../tools/test/linux-only.mjs';
 import { eventually } from '../harness/program.mjs';
 import { Site } from '../harness/sites.mjs';
 
@@ -19,20 +20,16 @@ const post = (path, body) => site.must('POST', path, body);
 const onStandby = (path, body, options) => site.request('POST', path, body, { node, ...options });
 const newToken = async (fields, path = 'auth/token/create') => (await post(path, fields)).auth.client_token;
 
-it(
-  "a forwarded write is checked against its client's address",
-  { skip: process.platform !== 'linux' && 'needs Linux' },
-  async () => {
-    await post('auth/token/roles/bound', { token_bound_cidrs: '127.0.0.7/32' });
-    const headers = { 'x-vault-token': await newToken({ policies: ['default'] }, 'auth/token/create/bound') };
-    const statusFrom = async (localAddress) => {
-      const sent = request(`${node.url}/v1/cubbyhole/a`, { method: 'PUT', localAddress, headers, agent: false });
-      const [response] = await once(sent.end('{"a":"b"}'), 'response');
-      return response.resume().statusCode;
-    };
-    assert.deepEqual([await statusFrom('127.0.0.7'), await statusFrom('127.0.0.1')], [204, 403]);
-  },
-);
+it("a forwarded write is checked against its client's address", { skip: needsLinux('127.0.0.7') }, async () => {
+  await post('auth/token/roles/bound', { token_bound_cidrs: '127.0.0.7/32' });
+  const headers = { 'x-vault-token': await newToken({ policies: ['default'] }, 'auth/token/create/bound') };
+  const statusFrom = async (localAddress) => {
+    const sent = request(`${node.url}/v1/cubbyhole/a`, { method: 'PUT', localAddress, headers, agent: false });
+    const [response] = await once(sent.end('{"a":"b"}'), 'response');
+    return response.resume().statusCode;
+  };
+  assert.deepEqual([await statusFrom('127.0.0.7'), await statusFrom('127.0.0.1')], [204, 403]);
+});
 
 it('a standby encrypts with the newest key, counts uses, and creates no key without the capability', async () => {
   await post('sys/mounts/transit', { type: 'transit' });

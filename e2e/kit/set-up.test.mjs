@@ -7,10 +7,12 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, it } from 'node:test';
 import { NODE_VERSION, downloadNode, pinnedNode, provideNode } from '../../tools/node-runtime.mjs';
 import { downloadLockedPackage } from '../../tools/npm-download.mjs';
+import { needsLinux } from '../../tools/test/linux-only.mjs';
 import { root } from '../harness/program.mjs';
 
 const { PATH } = process.env;
 const PINNED = `node_modules/.cache/node/node-linux-${process.arch}-${NODE_VERSION}/bin/node`;
+const WITH_PINNED = { skip: needsLinux('a pinned Node') };
 let folder;
 
 function program(name, script) {
@@ -28,7 +30,7 @@ beforeEach(() => {
 });
 afterEach(() => fs.rmSync(folder, { recursive: true }));
 
-it("uses the machine's Node while it is supported, and the pinned one otherwise", () => {
+it("uses the machine's Node while it is supported, and the pinned one otherwise", WITH_PINNED, () => {
   program(PINNED, `echo v${NODE_VERSION}`);
   for (const unsupported of ['v20.20.2', 'v24.21.0', 'v24.3.0', 'v26.0.0', 'v24.99.0-nightly']) {
     fs.rmSync(join(folder, 'node_modules/node'), { recursive: true, force: true });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { countsOf } from '../../tools/test/counts.mjs';
 import { excerptOf } from '../../tools/test/excerpt.mjs';
+import { needsLinux } from '../../tools/test/linux-only.mjs';
 import { hasPassedAll, resumeProgress, saveProgress } from '../../tools/test/progress.mjs';
 import { schedule } from '../../tools/test/scheduler.mjs';
 import { argumentsOf } from '../../tools/test/task-command.mjs';
@@ -55,6 +56,13 @@ for (const [what, output, exit, passed, failed, fields] of [
     const counts = countsOf({ ...TASK, ...fields }, output.replace(': a', ': a test'), exit, true);
     assert.deepEqual([counts.passed, counts.failed], [passed, failed]);
   });
+
+test('a test that needs Linux is skipped elsewhere, and fails CI if Linux skips it', () => {
+  const output = `skipped: fills a disk (${needsLinux('/dev/full', 'darwin')})\n7 passed, 0 failed\n`;
+  const failedOn = (platform, text = output) => countsOf(TASK, text, 0, true, platform).failed;
+  assert.deepEqual([failedOn('darwin'), failedOn('linux'), needsLinux('/dev/full', 'linux')], [0, 1, false]);
+  assert.equal(failedOn('darwin', output.replace('Linux', 'root')), 1);
+});
 
 const PASSING = "it('passes', () => {});";
 const SKIPPED_SUITE = "describe('disks', { skip: 'needs root' }, () => it('fills', () => {}));";

@@ -414,7 +414,7 @@ tasks:
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
   in-process/cluster/expiry: { tier: fast, seconds: 5 }
   in-process/cluster/failover: { tier: fast, seconds: 15 }
-  in-process/cluster/member-rules: { tier: fast, seconds: 8, skips: [needs Linux] }
+  in-process/cluster/member-rules: { tier: fast, seconds: 8 }
   in-process/cluster/revocation: { tier: fast, seconds: 9 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }

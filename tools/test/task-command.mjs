@@ -56,6 +56,8 @@ export function environmentOf({ tier, env }, { seed, variables, scratch }) {
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name))),
     PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env.PATH}`,
     ...(isFast && bareMachine(scratch)),
+    // The default of macOS leaves too little of a socket path's 104 bytes, and is behind a symbolic link.
+    ...(process.platform === 'darwin' && { TMPDIR: '/private/tmp' }),
     AWS_EC2_METADATA_DISABLED: 'true',
     FORCE_COLOR: '0',
     COFFER_TEST_DRIVER: env.COFFER_TEST_DRIVER,

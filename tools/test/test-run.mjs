@@ -83,9 +83,8 @@ export class TestRun {
     this.#total.failed += failed;
     this.#total.skipped += skipped.length;
     const pad = (number) => number.toFixed(0).padStart(5);
-    console.log(
-      `${task.name.padEnd(42)}${pad(passed)} passed${pad(failed)} failed${pad(seconds)} s${pad(cpuSeconds)} s CPU`,
-    );
+    const cpu = Number.isNaN(cpuSeconds) ? '' : `${pad(cpuSeconds)} s CPU`;
+    console.log(`${task.name.padEnd(42)}${pad(passed)} passed${pad(failed)} failed${pad(seconds)} s${cpu}`);
     for (const what of skipped) console.log(`    skipped: ${what}`);
     if (failed === 0) return onPass?.(task, seconds);
     const lines = [...problems, ...excerptOf(output.split('\n'), 60)];

@@ -106,7 +106,7 @@ it('stays where it is no file of its own', async () => {
   expect(readdirSync(folder).filter((name) => name.startsWith('null'))).toEqual(['null.log']);
 });
 
-it('is refused where it cannot be written, and a disk that fails later is told once', async () => {
+it('is refused where it cannot be written, and a disk that fails later is told once (needs Linux: /dev/full)', async () => {
   expect(() => new LogFile({ path: join(folder, 'no/a.log'), rotation: never, archivesMax: 0 }, Date.now)).toThrow(
     'ENOENT',
   );

@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), 'coffer-supervisor-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([join(folder, 'notify'), `@coffer-supervisor-${String(process.pid)}`])(
-  'hears at %s how the server is',
+  'hears at %s how the server is (needs Linux: Unix datagrams)',
   async (path) => {
     const socket = openDatagram(path, 'bind');
     const heard = (): string => {
@@ -30,7 +30,7 @@ it.each([join(folder, 'notify'), `@coffer-supervisor-${String(process.pid)}`])(
   },
 );
 
-it('is none where nobody asks, and none that cannot be reached keeps a server from starting', async () => {
+it('is none where nobody asks, and none that cannot be reached keeps a server from starting (needs Linux: Unix datagrams)', async () => {
   const complaints: string[] = [];
   (await Supervisor.find({}, (text) => complaints.push(text))).tell('ready');
   expect(complaints).toEqual([]);

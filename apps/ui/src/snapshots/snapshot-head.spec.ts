@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readSnapshotHead } from './snapshot-head.ts';
 
-describe('the head of a snapshot', () => {
+describe('the head of a snapshot (needs Linux: GNU tar)', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'head-'));

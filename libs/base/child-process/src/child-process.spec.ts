@@ -44,7 +44,7 @@ it('signals a parent first, and a descendant only when the parent has ended', as
   expect([first, later]).toEqual([[[parent, 'SIGTERM']], [[descendant, 'SIGTERM']]]);
 });
 
-it('tells whether a signal went to this process, its group or every process', async () => {
+it('tells whether a signal went to this process, its group or every process (needs Linux: /proc)', async () => {
   const children = () => processTable().filter(({ parentPid }) => parentPid === process.pid);
   const before = children().map(({ pid }) => pid);
   const monitor = new SignalMonitor(() => Promise.resolve());

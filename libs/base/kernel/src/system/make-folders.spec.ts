@@ -24,7 +24,7 @@ describe.each([
     await expect(make(join(root, 'a/b'))).rejects.toMatchObject({ code: 'ENOTDIR' });
   });
 
-  it('fails where the file system takes no folders', async () => {
+  it('fails where the file system takes no folders (needs Linux: /proc)', async () => {
     await expect(make('/proc/coffer/data')).rejects.toThrow('/proc');
   });
 });

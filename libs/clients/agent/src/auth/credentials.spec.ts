@@ -33,7 +33,7 @@ describe('the credentials of an agent', () => {
     expect(existsSync(target)).toBe(isTargetThere);
   });
 
-  it('are good though their file cannot be removed', async () => {
+  it('are good though their file cannot be removed (needs Linux: /proc)', async () => {
     const path = '/proc/version';
     expect(await jwtIn(path)).toBe(readFileSync(path, 'utf8').trim());
   });

@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { idOf } from './owner.ts';
 
 describe('the owner of a file', () => {
-  it('is known by name and by number', () => {
+  it('is known by name and by number (needs Linux: users in /etc/passwd)', () => {
     const { username, uid } = userInfo();
     expect(idOf('user', username)).toBe(uid);
     expect(idOf('group', '1234')).toBe(1234);

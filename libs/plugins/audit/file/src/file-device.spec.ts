@@ -350,7 +350,7 @@ describe('FileDevice', () => {
     expect(await readdir(at('a/b'))).toEqual(['a.log']);
   });
 
-  it('rejects lines that a full disk does not take, all of them', async () => {
+  it('rejects lines that a full disk does not take, all of them (needs Linux: /dev/full)', async () => {
     // Every write to this device of Linux fails with ENOSPC.
     await symlink('/dev/full', at('full'));
     const device = await FileDevice.open({ path: at('full'), mode: 0 }, context('older'));

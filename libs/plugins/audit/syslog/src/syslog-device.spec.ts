@@ -13,15 +13,6 @@ const context: AuditDeviceContext = { clock: systemClock, log: silentLog, logFol
 let folder: string;
 let path: string;
 let receiver: number;
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'coffer-syslog-'));
-  path = join(folder, 'log');
-  receiver = openDatagram(path, 'bind');
-});
-afterEach(async () => {
-  closeSync(receiver);
-  await rm(folder, { recursive: true });
-});
 
 const received = (): string => {
   const buffer = Buffer.alloc(2 ** 18);
@@ -46,7 +37,17 @@ describe('parseSyslogOptions', () => {
   });
 });
 
-describe('SyslogDevice', () => {
+describe('SyslogDevice (needs Linux: Unix datagrams)', () => {
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'coffer-syslog-'));
+    path = join(folder, 'log');
+    receiver = openDatagram(path, 'bind');
+  });
+  afterEach(async () => {
+    closeSync(receiver);
+    await rm(folder, { recursive: true });
+  });
+
   it('sends each line as one message, in their order', async () => {
     const device = open({ facility: 'local0', tag: 'coffer' });
     await Promise.all([device.write('{"a":1}'), device.write('{"b":"ü"}')]);

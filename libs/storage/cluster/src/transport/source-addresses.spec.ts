@@ -72,7 +72,7 @@ async function expectToReach(from: Node, to: Node) {
   expect(await nameOf(from.transport.forward, to.address)).toBe(to.address.nodeId);
 }
 
-describe('a node is reached at its source address', () => {
+describe('a node is reached at its source address (needs Linux: 127.0.0.2)', () => {
   it.each([
     ['has its old address', { b: OTHER }],
     ['does not respond', {}],
@@ -120,7 +120,7 @@ describe('a node is reached at its source address', () => {
   });
 });
 
-describe('the source address of a proxy', () => {
+describe('the source address of a proxy (needs Linux: 127.0.0.2)', () => {
   it('does not delay the detection of a stopped node', async () => {
     dns = { a: SOURCE, b: OTHER };
     const [a, b] = [await start('a'), await start('b', OTHER)];

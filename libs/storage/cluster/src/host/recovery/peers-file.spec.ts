@@ -24,7 +24,7 @@ async function complaints(): Promise<readonly string[]> {
   return JSON.parse(stdout) as readonly string[];
 }
 
-it('changes no members while the server could not remove the file, and the test of the folder says so', async () => {
+it('changes no members while the server could not remove the file, and the test of the folder says so (needs Linux: setpriv)', async () => {
   const node = await openDoomedNode(path);
   await node.close();
   const members = await peek(path, MEMBERS_KEY);
