@@ -5,9 +5,10 @@
  *
  * See `jest.config.mjs`, and `jest-runner` for what it calls here.
  */
-import { createRequire, registerHooks } from 'node:module';
+import { createRequire, enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { readSource } from '../planted/plant.mjs';
+import { cachedResolve } from '../resolve-cache.mjs';
 import { renewGlobals } from './globals.mjs';
 import { sourceMaps } from './stacks.mjs';
 
@@ -19,10 +20,12 @@ const isSource = (url) => url.startsWith('file:') && /\.ts(\?|$)/.test(url) && !
 let current;
 let turn = 0;
 
+enableCompileCache(fileURLToPath(new URL('../../../node_modules/.cache/specs', import.meta.url)));
 registerHooks({
   resolve(specifier, context, next) {
     if (specifier === '@jest/globals') return { url: GLOBALS, shortCircuit: true };
-    const found = next(specifier, { ...context, conditions: [...context.conditions, '@coffer/source'] });
+    const conditions = [...context.conditions, '@coffer/source'];
+    const found = cachedResolve(specifier, { ...context, conditions }, next);
     // A fixture may start a server as it is loaded, or have hooks.
     return found.url.endsWith('.fixture.ts') ? { ...found, url: `${found.url}?${turn}` } : found;
   },

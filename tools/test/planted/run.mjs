@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { root } from '../../install-packages.mjs';
 import { environmentOf } from '../task-command.mjs';
 import { readFaults } from './faults.mjs';
@@ -13,7 +13,7 @@ const RUN_MS_MAX = 180_000;
 const JEST = {
   argumentsOf: (file, pattern, report) => [
     ...['tools/test/specs.mjs', file, `--testNamePattern=(^| )(${pattern})$`],
-    ...[`--roots=${join(root, dirname(file))}`, '--json', `--outputFile=${report}`],
+    ...['--json', `--outputFile=${report}`],
   ],
   resultsOf: (text) =>
     JSON.parse(text)

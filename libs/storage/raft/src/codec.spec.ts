@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import {
   CodecError,
   decodeEntry,
@@ -157,7 +158,7 @@ describe('the binary form of messages', () => {
     for (let round = 0; round < 200; round++) {
       const bytes = encodeMessage(generator.message(KINDS[round % KINDS.length] as Message['kind']));
       for (let length = 0; length < bytes.length; length++) {
-        expect(() => decodeMessage(bytes.subarray(0, length))).toThrow(CodecError);
+        assert.throws(() => decodeMessage(bytes.subarray(0, length)), CodecError);
       }
       expect(() => decodeMessage(Uint8Array.from([...bytes, 0]))).toThrow(CodecError);
     }
@@ -174,7 +175,7 @@ describe('the binary form of messages', () => {
       try {
         const message = decodeMessage(bytes);
         taken++;
-        expect(hex(encodeMessage(message))).toBe(hex(bytes));
+        assert.equal(hex(encodeMessage(message)), hex(bytes));
       } catch (error) {
         if (!(error instanceof CodecError)) throw error;
       }

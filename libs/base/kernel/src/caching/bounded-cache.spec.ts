@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { BoundedCache } from './bounded-cache.ts';
 
 /** What the cache promises, in the plainest form: an array in the order of use. */
@@ -46,17 +47,17 @@ describe('a bounded cache', () => {
     for (let step = 0; step < 20_000; step++) {
       const key = below(12);
       const what = below(10);
-      if (what < 5) expect(cache.get(key)).toBe(model.get(key));
+      if (what < 5) assert.equal(cache.get(key), model.get(key));
       else if (what < 8) {
         const size = 1 + below(33);
         cache.set(key, size);
         model.set(key, size);
-      } else if (what === 8) expect(cache.delete(key)).toBe(model.take(key) !== undefined);
+      } else if (what === 8) assert.equal(cache.delete(key), model.take(key) !== undefined);
       else if (below(40) === 0) {
         cache.clear();
         model.entries = [];
       }
-      expect([cache.count, cache.size]).toEqual([model.entries.length, model.size]);
+      assert.deepEqual([cache.count, cache.size], [model.entries.length, model.size]);
     }
   });
 
