@@ -6,6 +6,7 @@ import { planForChange } from '../../tools/test/change-plan.mjs';
 import { checkManifest, readManifest } from '../../tools/test/manifest.mjs';
 import { ciTasks, costOf, ofTier, shareOfCommit, sharesOf, withSetup } from '../../tools/test/selection.mjs';
 import { isWithin, sourceFiles } from '../../tools/test/source-files.mjs';
+import { argumentsOf } from '../../tools/test/task-command.mjs';
 import { node, root } from '../harness/program.mjs';
 
 const manifest = readManifest();
@@ -52,11 +53,21 @@ for (const [fields, file, message] of [
   [{ needs: ['oracle'] }, '', /unknown requirement "oracle"/],
   [{ tier: 'fast', needs: ['root'] }, '', /the fast tier may need nothing/],
   [{ specs: ['libs/gone'] }, '', /libs\/gone does not exist/],
+  [{ tests: ['b', 'gone'] }, '', /e2e\/a\/gone.test.mjs does not exist/],
 ])
   test(`rejects a manifest: ${message.source}`, () => {
     const tasks = { 'a/b': { tier: 'core', seconds: 1, ...fields } };
     assert.throws(() => checkManifest({ tasks }, ['e2e/a/b.test.mjs', file]), message);
   });
+
+test('a task runs the tests that it lists in one process, in their order', () => {
+  const files = ['e2e/a/c.test.mjs', 'e2e/a/b.test.mjs'];
+  const { tasks } = checkManifest(
+    { tasks: { 'in-process/a/fast': { tier: 'fast', seconds: 1, tests: ['c', 'b'] } } },
+    files,
+  );
+  assert.deepEqual(argumentsOf(tasks[0], { seed: 0 }).slice(-2), files);
+});
 
 test('a change runs its own specs whatever the budget, and names the other tasks that cover it', () => {
   const nodes = { audit: { data: { root: 'libs/core/audit' } }, cli: { data: { root: 'apps/cli' } } };

@@ -30,7 +30,7 @@ import { isWithin, sourceFiles } from './source-files.mjs';
 
 const FILE = join(import.meta.dirname, 'manifest.yaml');
 const TIERS = ['fast', 'core', 'rotating', 'optional', 'setup'];
-const FIELDS = ['tier', 'seconds', 'cores', 'needs', 'skips', 'env', 'run', 'check', 'specs'];
+const FIELDS = ['tier', 'seconds', 'cores', 'needs', 'skips', 'env', 'run', 'check', 'specs', 'tests'];
 const TEST_FILE = /\.(spec|test)\.[cm]?[jt]sx?$/;
 const IN_PROCESS = /^in-process\//;
 
@@ -44,6 +44,12 @@ function assignSpecs(entries, files) {
     .sort((a, b) => b.path.length - a.path.length);
   const specs = files.filter((file) => file.endsWith('.spec.ts'));
   return Map.groupBy(specs, (file) => paths.find(({ path }) => isWithin(file, path))?.name);
+}
+
+/** @param {string} name of a task @param {string[]} [tests] its field of that name @returns {string[]} its files in `e2e` */
+function e2eFilesOf(name, tests) {
+  const paths = tests?.map((test) => `${subjectOf(name)}/${test}`) ?? [name.replace(IN_PROCESS, '')];
+  return paths.map((path) => `e2e/${path}.test.mjs`);
 }
 
 /** @returns {string[]} */
@@ -74,7 +80,7 @@ export function checkManifest({ tasks: entries, ...rest }, files) {
     needs: [...new Set(needs.flatMap((need) => (setupOf(need) ? (setupOf(need).needs ?? []) : need)))],
     after: needs.filter(setupOf).map((need) => `setup/${need}`),
     env: { COFFER_TEST_DRIVER: IN_PROCESS.test(name) ? 'in-process' : 'program', ...env },
-    files: entry.run || entry.specs ? (specs.get(name) ?? []) : [`e2e/${name.replace(IN_PROCESS, '')}.test.mjs`],
+    files: entry.run || entry.specs ? (specs.get(name) ?? []) : e2eFilesOf(name, entry.tests),
   }));
   const listed = new Set(tasks.flatMap((task) => task.files));
   const problems = [

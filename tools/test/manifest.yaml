@@ -11,6 +11,7 @@
 #   skips    parts of the names or reasons of tests that may be skipped
 #   env      variables
 #   specs    files and directories for Jest, in place of the file. A spec belongs to the longest path that contains it
+#   tests    several NAMEs of its subject, in place of the file. They share a process, and so their top-level hooks
 #   run      arguments for Node, in place of the file. The run's seed is added to a --seed
 #   check    its exit code is its result. Every other task must print "N passed, N failed"
 
@@ -410,12 +411,11 @@ tasks:
   in-process/access/project-roles: { tier: core, seconds: 32 }
   in-process/access/projects: { tier: rotating, seconds: 20 }
   in-process/audit/entries: { tier: fast, seconds: 7 }
-  in-process/cluster/changed-disks: { tier: fast, seconds: 19, cores: 0.5 }
+  in-process/cluster/fast:
+    tier: fast
+    seconds: 45
+    tests: [member-rules, changed-disks, expiry, failover, revocation]
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
-  in-process/cluster/expiry: { tier: fast, seconds: 5 }
-  in-process/cluster/failover: { tier: fast, seconds: 15 }
-  in-process/cluster/member-rules: { tier: fast, seconds: 8 }
-  in-process/cluster/revocation: { tier: fast, seconds: 9 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 15, cores: 0.5, needs: [root] }
@@ -434,24 +434,29 @@ tasks:
   in-process/conditions/seals: { tier: rotating, seconds: 45, cores: 0.5, needs: [openssl] }
   in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
-  in-process/replication/dr: { tier: fast, seconds: 19, cores: 0.5 }
+  in-process/replication/fast:
+    tier: fast
+    seconds: 65
+    cores: 0.75
+    tests: [dr, lost-writes-status, performance, site-rules]
   in-process/replication/lost-secondary: { tier: core, seconds: 30, cores: 0.5 }
   in-process/replication/lost-writes-exposure: { tier: core, seconds: 20, cores: 0.5 }
-  in-process/replication/lost-writes-status: { tier: fast, seconds: 18, cores: 0.5 }
-  in-process/replication/performance: { tier: fast, seconds: 27, cores: 0.5 }
   in-process/replication/primary-restarts: { tier: rotating, seconds: 30, cores: 0.5 }
-  in-process/replication/site-rules: { tier: fast, seconds: 11 }
   in-process/replication/unconfirmed-primary: { tier: core, seconds: 30, cores: 0.5 }
   in-process/seals/changed-seal: { tier: fast, seconds: 15, cores: 0.5 }
-  in-process/security/joining: { tier: fast, seconds: 10, cores: 0.5 }
-  in-process/security/judged-again: { tier: fast, seconds: 6 }
-  in-process/security/plaintext: { tier: fast, seconds: 7 }
-  in-process/security/policies: { tier: fast, seconds: 7 }
-  in-process/snapshots/foreign-snapshot: { tier: fast, seconds: 11 }
-  in-process/snapshots/restore-rules: { tier: fast, seconds: 8 }
+  in-process/security/fast:
+    tier: fast
+    seconds: 20
+    tests: [joining, judged-again, plaintext, policies]
+  in-process/snapshots/fast:
+    tier: fast
+    seconds: 15
+    tests: [foreign-snapshot, restore-rules]
   in-process/snapshots/undone-revocations: { tier: core, seconds: 7 }
-  in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.5 }
-  in-process/storage/releases: { tier: fast, seconds: 8 }
+  in-process/storage/fast:
+    tier: fast
+    seconds: 14
+    tests: [database-rules, releases]
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }

@@ -17,15 +17,17 @@ export function withSetup(manifest, tasks) {
 
 /** @param {Manifest} manifest @returns {Task[][]} the rotating tier in parts of about equal cost, counting their set-up */
 export function sharesOf(manifest) {
-  const core = ofTier(manifest, 'core');
+  const core = new Set(withSetup(manifest, ofTier(manifest, 'core')));
+  const addedBy = (task) => withSetup(manifest, [task]).filter((needed) => !core.has(needed));
+  const additions = ofTier(manifest, 'rotating').map(addedBy);
   const shares = Array.from({ length: manifest.shares }, () => []);
-  const costWith = (...tasks) => costOf(withSetup(manifest, [...core, ...tasks]));
-  const tasks = ofTier(manifest, 'rotating').map((task) => ({ task, cost: costWith(task) }));
-  for (const { task } of tasks.sort((a, b) => b.cost - a.cost)) {
-    const costs = shares.map((share) => costWith(...share, task));
-    shares[costs.indexOf(Math.min(...costs))].push(task);
+  for (const added of additions.sort((a, b) => costOf(b) - costOf(a))) {
+    const candidates = shares.map((share) => [...share, ...added.filter((task) => !share.includes(task))]);
+    const costs = candidates.map(costOf);
+    const at = costs.indexOf(Math.min(...costs));
+    shares[at] = candidates[at];
   }
-  return shares;
+  return shares.map((share) => share.filter(({ tier }) => tier !== 'setup'));
 }
 
 /** @param {Manifest} manifest @param {string} commit its hash @returns {number} from 1 */
