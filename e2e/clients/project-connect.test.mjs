@@ -109,7 +109,10 @@ it('does not let a job be the requester or the approver of a change', async () =
     await must(server, 'POST', `identity/group/name/project.shop.${role}`, { member_entity_ids: [auth.entity_id] });
   assert.match((await json('show', 'shop')).warnings.join(), /github-actions\/acme\/shop .*pull requests/);
   const asJob = (path, body) => call(server.url, 'POST', path, { token: auth.client_token, body });
-  assert.match((await asJob('secret/data/shop/prod', { data: { A: 'own' } })).body.errors[0], /cannot be held/);
+  assert.match(
+    (await asJob('secret/data/shop/prod', { data: { A: 'own' } })).body.errors[0],
+    /cannot wait for control group approval/,
+  );
   assert.equal((await asJob('sys/control-group/authorize', { accessor: 'any' })).status, 403);
   await cli('project remove shop github-actions/acme/shop');
 });

@@ -80,11 +80,11 @@ it('three nodes lose no token and revive none, through a failover and a restart'
   await awaitCleanup(cluster);
   assert.equal(await countTokens(cluster), 21);
   await awaitHold(cluster.nodes, true);
-  assert.match(leader.process.log, /clock hold: /);
+  assert.match(leader.process.log, /clock grace period: /);
   const options = { file_path: `${cluster.folder}/audit.log` };
   await must(cluster, 'PUT', 'sys/audit/file', { type: 'file', options });
   const { data: report } = await must(cluster, 'POST', 'sys/incidents/report', { token: tokens[0] });
-  assert.deepEqual([report.contained, /clock hold/.test(report.warnings.join())], [false, true]);
+  assert.deepEqual([report.contained, /clock grace period/.test(report.warnings.join())], [false, true]);
   const { Gauges: gauges } = await must(cluster, 'GET', 'sys/metrics');
   assert.ok(gauges.find(({ Name }) => Name.endsWith('clock_hold.remaining_seconds')).Value > 300);
 

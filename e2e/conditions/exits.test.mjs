@@ -111,7 +111,7 @@ it('restore hold, with paused sync, webhooks and schedules', async (t) => {
   delivered.clear();
 
   const { stdout, stderr } = await run(site, RELEASE);
-  assert.equal(stdout, 'Success! Released the hold.\n');
+  assert.equal(stdout, 'Success! Ended the quarantine.\n');
   assert.equal(stderr.match(/Still paused/g).length, 4, stderr);
   const { status, headers } = await site.request('DELETE', 'sys/storage/raft/restore-hold');
   assert.equal(status, 204);
@@ -131,7 +131,11 @@ it('restore hold, with paused sync, webhooks and schedules', async (t) => {
   assert.equal((await run(site, `${RELEASE} -resume`)).stdout.match(/Resumed/g).length, 4);
   for (const at of ['', 'team/']) await site.must('POST', `${at}secret/data/app`, { data: { value: 'new' } });
   await eventually('all resume', () => store.value('VALUE') === 'new' && delivered.size === 2 && existsSync(folder));
-  assert.deepEqual(await run(site, `${RELEASE} -resume`), { code: 0, stdout: 'No restore is on hold.\n', stderr: '' });
+  assert.deepEqual(await run(site, `${RELEASE} -resume`), {
+    code: 0,
+    stdout: 'The cluster is not in quarantine.\n',
+    stderr: '',
+  });
 });
 
 it('sync pause without a hold, on a terminal, which leaves sync disabled if it was', async (t) => {

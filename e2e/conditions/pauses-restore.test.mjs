@@ -80,18 +80,18 @@ conditionTest('restore-hold', 'a snapshot was restored on hold', async () => {
       'sync-paused',
       'webhook-paused',
     ]);
-    assert.match((await check(cluster, node, '')).conditions[0].message, /restore hold or a DR drill/);
+    assert.match((await check(cluster, node, '')).conditions[0].message, /restore quarantine or a DR drill/);
     assert.deepEqual(await codesIn('team'), ['restore-hold', 'sync-paused', 'webhook-paused']);
     assert.deepEqual(await codesIn('other'), ['restore-hold']);
     assert.partialDeepStrictEqual(await site.status(), { paused: 'drill', paused_by: 'restore-hold' });
-    assert.match((await cluster.cli(node, ['operator', 'replication', 'status'])).stdout, /Paused +restore hold/);
+    assert.match((await cluster.cli(node, ['operator', 'replication', 'status'])).stdout, /Paused +quarantine/);
     const root = await site.must('POST', 'pki/root/generate/internal', { common_name: 'ca', key_type: 'ec' });
-    assert.match(root.warnings.join(), /restore hold.*reject it, now and afterwards/);
+    assert.match(root.warnings.join(), /restore quarantine.*reject it, now and afterwards/);
     const batch = await site.must('POST', 'auth/token/create', { type: 'batch', policies: ['default'] });
-    assert.match(batch.warnings.join(), /restore hold.*only until that ends/);
+    assert.match(batch.warnings.join(), /restore quarantine.*only until that ends/);
     token = batch.auth.client_token;
     await site.refuses('POST', 'team/sys/events/webhooks/hook/test', {}, 400, /release-hold.*condition: restore-hold/);
-    assert.match(cluster.logs(1e8), /in a restore hold/);
+    assert.match(cluster.logs(1e8), /in a restore quarantine/);
     assert.doesNotMatch(cluster.logs(1e8), /drill/);
   };
   const verify = async () => {

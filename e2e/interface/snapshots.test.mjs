@@ -114,13 +114,13 @@ describe('an operator with snapshots at the web interface', () => {
       await page.getByRole('button', { name: 'Restore' }).click();
       const confirm = page.getByRole('dialog').getByRole('button', { name: 'Restore' });
       assert.equal(await confirm.isDisabled(), true);
-      await page.getByLabel('Restore on hold').check();
+      await page.getByLabel('Restore in quarantine').check();
       await confirm.click();
     };
     await restoreOnHold(foreign);
     await page.getByText(/Nothing was changed.*could not unseal/).waitFor();
     await restoreOnHold(file);
-    await said('The cluster is on hold');
+    await said('The cluster is in quarantine');
     const { body } = await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/restore-hold');
     assert.equal(body.data.held, true);
   });

@@ -32,7 +32,7 @@ const healthOf = async (site, node) =>
 async function restoreHeld(site, ...args) {
   const { code, stderr } = await cli(site, 'restore', ...args);
   assert.equal(code, 0, stderr);
-  assert.match(stderr, /The cluster is on hold/);
+  assert.match(stderr, /The cluster is in quarantine/);
 }
 
 /** Gives a site a dynamic and a static role. @returns what reads the password hash of a database user */
@@ -79,10 +79,10 @@ it("leaves production's database users alone through a failover and a restart, u
   await drill.restart();
   for (const node of drill.nodes) await eventually('it is held', async () => (await healthOf(drill, node)) === 472);
   assert.equal(await metric(drill, 'replication_dr_paused'), 1);
-  await drill.refuses('GET', 'database/creds/short', undefined, 400, /in a restore hold/);
-  await drill.refuses('POST', 'database/rotate-root/pg', {}, 400, /in a restore hold/);
-  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 500, /in a restore hold/);
-  await drill.refuses('POST', `${DR}/primary/enable`, {}, 400, /on hold/);
+  await drill.refuses('GET', 'database/creds/short', undefined, 400, /in a restore quarantine/);
+  await drill.refuses('POST', 'database/rotate-root/pg', {}, 400, /in a restore quarantine/);
+  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 500, /in a restore quarantine/);
+  await drill.refuses('POST', `${DR}/primary/enable`, {}, 400, /in quarantine/);
   await drill.must('PUT', 'sys/policy/all', { policy: 'path "*" { capabilities = ["read", "update", "delete"] }' });
   const token = (await drill.must('POST', 'auth/token/create', { policies: ['all'] })).auth.client_token;
   await drill.refuses('DELETE', HOLD, undefined, 403, /denied/, { token });
@@ -104,7 +104,7 @@ it("holds a primary's own snapshot schedules and copies", async (t) => {
   await a.must('POST', 'sys/storage/raft/snapshot-auto/config/hourly', schedule);
   const savedOnHold = await saveToFile(a);
   await b.must('POST', 'sys/replication/recover');
-  await b.until('the copy is refused', (status) => /on hold/.test(JSON.stringify(status)));
+  await b.until('the copy is refused', (status) => /in quarantine/.test(JSON.stringify(status)));
   assert.deepEqual([existsSync(folder), snapshotsOf(b)], [false, 1]);
 
   assert.match((await a.must('POST', `${DR}/resume`)).warnings.join(), /release-hold/);
@@ -120,7 +120,7 @@ it('restores nothing on a server that would ignore the hold', async (t) => {
   const site = await start(t, { command: await serverCommandOf(releaseOf('d327d131')) });
   const { code, stderr } = await cli(site, 'restore', '-hold', await saveToFile(site));
   assert.equal(code, 2);
-  assert.match(stderr, /cannot hold a restore/);
+  assert.match(stderr, /cannot quarantine a restore/);
   assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
 });
 
@@ -131,5 +131,5 @@ it('restores nothing on a server that would not repeat revocations, and releases
   assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
   await restoreHeld(site, '-hold', file);
   const { code, stdout } = await cli(site, 'release-hold');
-  assert.deepEqual([code, stdout], [0, 'Success! Released the hold.\n']);
+  assert.deepEqual([code, stdout], [0, 'Success! Ended the quarantine.\n']);
 });

@@ -189,7 +189,7 @@ for (const hold of [false, true])
     await assertSilent(store, async () => {
       await restoreInto(copy, primary, archive, hold);
       if (hold) {
-        await assertPaused(copy, /restore hold/);
+        await assertPaused(copy, /restore quarantine/);
         await copy.must('DELETE', 'sys/storage/raft/restore-hold');
       }
       await assertPaused(copy, /restored/);

@@ -122,7 +122,7 @@ describe('a live cut-over from Vault', { skip: skipWithout(vault, terraform, pro
     await cluster.launch(former);
     await cluster.unseal(former);
     await useActiveNode();
-    assert.match(await operatorImport('status'), /On hold until the cut-over[^]*database\/ +database/);
+    assert.match(await operatorImport('status'), /Staged until the cut-over[^]*database\/ +database/);
     await eventually('the copy of the lease has expired', async () => !(await lease(target, renewed))?.ttl);
     await sleep(1000);
     for (const [method, path, body] of [
@@ -152,7 +152,7 @@ describe('a live cut-over from Vault', { skip: skipWithout(vault, terraform, pro
     await hvacRenews('three');
     assert.ok((await lease(target, renewed)).ttl > 3000);
     assert.deepEqual([kept, renewed].map(logsIn), [true, true]);
-    assert.match(await operatorImport('status'), /No mounts are on hold\.\nCut over from /);
+    assert.match(await operatorImport('status'), /No mounts are staged\.\nCut over from /);
   });
 
   it('Terraform has an empty plan', async () => {

@@ -260,7 +260,7 @@ it('follows a cut-over that release 0.5.0 has made', { skip }, async () => {
   assert.match((await sh(target, 'coffer operator import status')).stdout, /It is unknown what stayed behind/);
   await register(target, directory, 'secret', 'app', 'secrets');
   await register(target, directory, 'database', SNOWFLAKE, 'database');
-  assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are on hold/);
+  assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are staged/);
   for (let run = 0; run < 2; run++) await importTo(target, '-cut-over final.snap');
   for (const id of [leases.live, leases.database]) await post(target, 'sys/leases/renew', { lease_id: id });
   await assertChangesKept(target);
@@ -294,7 +294,7 @@ for (const flag of ['-cut-over', ''])
     assert.equal((await ask(target, 'GET', 'gcp/config')).status, 404);
     assert.match((await sh(target, 'coffer operator import status')).stdout, /gcp\/ \(gcp\).* without its data/);
     await must(target, 'DELETE', 'sys/mounts/gcp');
-    assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are on hold/);
+    assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are staged/);
     await importTo(target, '-cut-over final.snap');
     assert.equal((await read(target, 'gcp/config')).ttl, 1234);
   });

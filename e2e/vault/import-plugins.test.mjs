@@ -144,6 +144,6 @@ describe('operator import of plugin mounts', { skip: skipWithoutGo || skipWithou
   it("no longer writes to a plugin's storage", async () => {
     const { status, body } = await ask('POST', 'sys/plugins/import', { mount: 'app/', key: 'items/a', value: 'e30=' });
     assert.equal(status, 400);
-    assert.match(body.errors[0], /on hold/);
+    assert.match(body.errors[0], /staged/);
   });
 });

@@ -26,7 +26,7 @@ groups:
           runbook: docs/operations/auto-unseal.md#the-provider-is-unavailable
 
       - alert: CofferClockJumped
-        # The hold after an ordinary outage is five minutes long.
+        # The grace period after an ordinary outage is five minutes long.
         expr: vault_core_clock_hold_remaining_seconds > 300
         labels: { severity: critical }
         annotations:
@@ -423,7 +423,7 @@ groups:
           max by (job, namespace, cluster, code) (coffer:conditions_without_alert{severity="warning", status="active"})
           or label_replace(
           max by (job, namespace, cluster) (coffer:conditions_without_alert{status="unknown"}), "code", "unknown", "", "")
-        # The clock hold after an ordinary outage ends by itself after five minutes.
+        # The clock grace period after an ordinary outage ends by itself after five minutes.
         for: 10m
         labels: { severity: warning }
         annotations:

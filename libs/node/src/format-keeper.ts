@@ -270,7 +270,7 @@ export class FormatKeeper {
     const message =
       older.size > 0
         ? 'the data format upgrade is waiting for these nodes to be upgraded'
-        : 'these nodes hold the data format until "coffer operator upgrade finalize"';
+        : 'these nodes pin the data format until "coffer operator upgrade finalize"';
     if (nodes !== '' && message + nodes !== this.#awaited) log.info(message, { nodes });
     this.#awaited = message + nodes;
     this.#clearLooks = nodes === '' ? this.#clearLooks + 1 : 0;

@@ -10,7 +10,7 @@ export async function refuseEndingHold(source: MigrationEnd, destination: Storag
   if ((await source.backend.get(RESTORE_HOLD_KEY)) === undefined) return;
   throw new StorageError(
     'conflict',
-    'storage_source was restored on hold, which storage_destination does not support: it would revoke leases and ' +
+    'storage_source is in quarantine, which storage_destination does not support: it would revoke leases and ' +
       'rotate credentials. If that is intended, start the source and run "operator raft snapshot release-hold" first',
   );
 }

@@ -17,7 +17,9 @@ export const GAUGES = {
   'core.unsealed': { help: '1 while the node is unsealed, 0 while it is sealed.', ofCluster: true },
   'core.active': { help: '1 while this node is the active node.', ofCluster: true },
   'core.standby': { help: '1 while the node is an unsealed standby.', ofCluster: true },
-  'core.clock_hold.remaining_seconds': { help: 'Time until cleanup resumes after a clock jump; 0 without a hold.' },
+  'core.clock_hold.remaining_seconds': {
+    help: 'Time until cleanup resumes after a clock jump; 0 without a grace period.',
+  },
   'core.conditions': {
     help: 'Conditions that this node detects. Those of the cluster and of namespaces are on the active node.',
     labels: ['code', 'severity', 'status'],
@@ -168,7 +170,7 @@ export const GAUGES = {
   'storage.writes_refused': { help: '1 while the database rejects all writes; on the active node.' },
   'expire.num_leases': { help: 'Leases of secrets and tokens; on the active node.' },
   'expire.num_irrevocable_leases': { help: 'Leases that could not be revoked; on the active node.' },
-  'mounts.import_held': { help: 'Imported mounts that are on hold until the cut-over; on the active node.' },
+  'mounts.import_held': { help: 'Imported mounts that are staged until the cut-over; on the active node.' },
   'mounts.tasks_failing': {
     help: 'Rotations and other tasks of mounts whose last attempt has failed; on the active node.',
   },

@@ -21,7 +21,7 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
   },
   help: {
     synopsis: 'Takes over a lease of another server.',
-    description: 'An existing lease is replaced only while its mount is on hold.',
+    description: 'An existing lease is replaced only while its mount is staged.',
   },
   sudo: true,
   rootNamespaceOnly: true,

@@ -24,8 +24,8 @@ const leftShape = {
 };
 
 const holdResponse = returns.data({
-  held: schema.bool('Whether any mount is on hold.'),
-  mounts: schema.array('The mounts on hold.', mountShape),
+  held: schema.bool('Whether any mount is staged.'),
+  mounts: schema.array('The staged mounts.', mountShape),
   cut_overs: schema.keyValues('Time of each cut-over, by source.'),
   unfinished: schema.strings('Sources whose last import is running, failed or was interrupted.').optional(),
   rejected: schema.record('Components with rejected objects, by source.', schema.strings()).optional(),
@@ -50,10 +50,10 @@ const shown = ({ path, type, accessor, source }: HeldMount): Infer<typeof mountS
 export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
   definePath('import-hold', {
     fields: {},
-    help: { synopsis: 'Shows which imported mounts are on hold, and which sources were cut over.' },
+    help: { synopsis: 'Shows which imported mounts are staged, and which sources were cut over.' },
     rootNamespaceOnly: true,
     read: {
-      summary: 'Read the status of the import hold',
+      summary: 'Read which mounts are staged',
       response: holdResponse,
       handler: async ({ hold }: MountService, _fields, context) => {
         const left = await hold.leftBehind(hasRootToken(context));
@@ -76,14 +76,14 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
   }),
   definePath('import-cut-over', {
     fields: {
-      source: field.string('ID of the source to cut over from. Default: all sources with mounts on hold.'),
+      source: field.string('ID of the source to cut over from. Default: all sources with staged mounts.'),
       force: field.bool('Cut over even if the last import did not reach its end, or rejected objects.', {
         default: false,
       }),
     },
     destructive: { update: ['source'] },
     help: {
-      synopsis: 'Ends the hold on imported mounts.',
+      synopsis: 'Makes Coffer take over the staged mounts of an import.',
       description: 'From then on they revoke leases, rotate passwords and issue credentials. This cannot be undone.',
     },
     sudo: true,
@@ -118,7 +118,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
         if (plugins?.length) return { data: { problems: await hold.checkPlugins(plugins) } };
         const held = await hold.mounts(source);
         if (source !== undefined && held.length === 0 && !(await hold.cutOvers()).has(source))
-          throw badRequest('source: expected the ID of a source that is on hold, or was cut over');
+          throw badRequest('source: expected the ID of a source that has staged mounts, or was cut over');
         return { data: { problems: await hold.warnings(source, held) } };
       },
     },

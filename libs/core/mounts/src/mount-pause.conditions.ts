@@ -15,7 +15,7 @@ export const importHold: ConditionType<MountService> = {
   runbook: 'getting-started/migrate-from-vault.md#cut-over',
   detect: async ({ hold }) => {
     const count = await hold.count();
-    const message = `An import holds ${String(count)} of the mounts until its cut-over.`;
+    const message = `An import has staged ${String(count)} of the mounts until its cut-over.`;
     return count > 0 ? [{ message, command: [END_COMMANDS['import-hold'], '-yes'] }] : [];
   },
   affects: async ({ hold }, within) => (await hold.mounts()).some(({ path }) => path.startsWith(within.path)),

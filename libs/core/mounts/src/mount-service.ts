@@ -227,7 +227,7 @@ export class MountService implements Mounts {
   async enable(request: MountRequest): Promise<MountEntry> {
     const entry = await this.#turns.take(() => this.#enable(request));
     if (entry.heldFor !== undefined)
-      this.#deps.log.info('imported mount is on hold until the cut-over', { path: prefixOf(entry) });
+      this.#deps.log.info('imported mount is staged until the cut-over', { path: prefixOf(entry) });
     await this.#started(entry.uuid);
     if (entry.external) await this.#keepIfStarted(entry);
     return entry;
@@ -281,7 +281,7 @@ export class MountService implements Mounts {
       throw badRequest(`plugin not found in the catalog: ${request.type}${hint ? `. To get it, ${hint}` : ''}`);
     }
     if (request.backendUuid !== undefined && (version === undefined || request.heldFor === undefined))
-      throw badRequest('backend_uuid: expected an external plugin, and a mount on hold: run the import with -hold');
+      throw badRequest('backend_uuid: expected an external plugin, and a staged mount: run the import with -hold');
     const tuning = changedTuning(NO_TUNING, request.tuning ?? {});
     checkTuning(tuning, this.#deps.systemTtl.maxSeconds, true);
     refuseOverlap(this.list(table, namespace), path);

@@ -14,7 +14,7 @@ export const importPath = definePath('plugins/import', {
   destructive: { update: [] },
   help: {
     synopsis: 'Imports one storage entry of an external plugin, as it is.',
-    description: 'Used by `coffer operator import`. Requires a root token, and a mount that is on hold.',
+    description: 'Used by `coffer operator import`. Requires a root token, and a staged mount.',
   },
   sudo: true,
   rootNamespaceOnly: false,
@@ -29,7 +29,7 @@ export const importPath = definePath('plugins/import', {
       const isOpen =
         mount?.prefix === sent.mount && mount.entry.external !== undefined && pauseOf(deps, 'plugin-start', mount);
       if (!isOpen || !(await deps.mounts().stillServes(transaction, mount.entry)))
-        throw badRequest('mount: expected the path of an external plugin that an import has on hold');
+        throw badRequest('mount: expected the path of an external plugin that an import has staged');
       if (sent.key === '' || sent.key.split('/').includes('..'))
         throw badRequest('key: expected a storage key without ".." segments');
       const value = Buffer.from(sent.value, 'base64');

@@ -158,7 +158,7 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
   definePath('control-group/review/values', {
     fields,
     help: {
-      synopsis: 'Returns the review of a held KV write, with the old and new values.',
+      synopsis: 'Returns the review of a pending KV write, with the old and new values.',
       description:
         'Also requires read on the secret, without approval, and is audited as such. Other requests show no more.',
     },

@@ -20,7 +20,7 @@ export const clockConditions: readonly NodeCondition[] = [
     effect:
       'Credentials that expired in the skipped time are rejected, but not revoked. Work that was due in it waits.',
     fromHealth: ({ data: { clock_hold_remaining_seconds: seconds } }) => {
-      const message = `The clock jumped ahead, or the cluster was down. The hold ends in ${String(seconds)} s.`;
+      const message = `The clock jumped ahead, or the cluster was down. The grace period ends in ${String(seconds)} s.`;
       return seconds ? { message, command: CONFIRM } : undefined;
     },
   }),

@@ -9,14 +9,14 @@ const timeOf = (ms: number): string => new Date(ms).toISOString();
 export const clockPaths = (hold: Pick<ClockHold, 'state' | 'confirm'>): readonly PathDeclaration<unknown>[] => [
   definePath('clock', {
     fields: {},
-    help: { synopsis: 'Reports whether cleanup is on hold after a clock jump.' },
+    help: { synopsis: 'Reports whether a grace period delays cleanup after a clock jump.' },
     onSecondary: 'serve',
     read: {
       summary: 'Read the clock status of the active node',
       runs: 'active',
       response: returns.data({
-        hold: schema.bool('Whether a clock hold is in effect.'),
-        hold_remaining_seconds: schema.int('Time until the hold ends by itself.'),
+        hold: schema.bool('Whether a grace period is in effect.'),
+        hold_remaining_seconds: schema.int('Time until the grace period ends by itself.'),
         time: schema.string('Time by which expired credentials are rejected (RFC 3339).'),
         trusted_time: schema.string('Time by which they are deleted and revoked (RFC 3339).'),
         confirmed_time: schema.string('Time by which revocation and replay records are deleted (RFC 3339).'),
@@ -32,7 +32,7 @@ export const clockPaths = (hold: Pick<ClockHold, 'state' | 'confirm'>): readonly
     fields: { time: field.time("The current time. If given, the server's clock must be within a minute of it.") },
     destructive: { update: ['time'] },
     help: {
-      synopsis: 'Confirms that the clock is right, which ends a clock hold.',
+      synopsis: 'Confirms that the clock is right, which ends the grace period after a clock jump.',
       description: 'Everything that has expired by that clock is then deleted or revoked. This cannot be undone.',
     },
     sudo: true,

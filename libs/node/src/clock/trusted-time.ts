@@ -183,15 +183,16 @@ export class TrustedTime implements ClockTrust {
 
   #begin(aheadMs: number, holdMs: number): Hold {
     this.#log.warn(
-      'clock hold: the time moved far ahead, so what appears expired is rejected, but not deleted or revoked. ' +
-        'Correct the clock, or if it is right, wait or run "coffer operator clock confirm" (condition: clock-hold)',
+      'clock grace period: the time moved far ahead, so what appears expired is rejected, but not deleted or ' +
+        'revoked. Correct the clock, or if it is right, wait or run "coffer operator clock confirm" ' +
+        '(condition: clock-hold)',
       { aheadSeconds: Math.round(aheadMs / 1000), holdSeconds: Math.ceil(holdMs / 1000) },
     );
     return (this.#hold = { aheadMs, endMs: this.#clock.monotonicMs() + holdMs });
   }
 
   #end(reason: string): void {
-    if (this.#hold) this.#log.info('the clock hold has ended', { reason });
+    if (this.#hold) this.#log.info('the clock grace period has ended', { reason });
     this.#hold = undefined;
   }
 }

@@ -16,14 +16,19 @@ export const pauseConditions: readonly NodeCondition[] = [
     scope: 'cluster',
     effect: EFFECT_ON_COPY,
     remedy: 'Make sure that no other cluster uses the restored credentials: this one will revoke and rotate them.',
-    runbook: 'operations/backups.md#restore-on-hold',
+    runbook: 'operations/backups.md#restore-in-quarantine',
     detect: ({ node }) =>
-      isInEffect(node, 'restore-hold') ? [{ message: 'This cluster is in a restore hold.', command: [RELEASE] }] : [],
+      isInEffect(node, 'restore-hold')
+        ? [{ message: 'This cluster is in a restore quarantine.', command: [RELEASE] }]
+        : [],
     fromHealth: ({ data, unavailability }) => {
       if (unavailability !== 'secondary' || data.replication_dr_mode === 'secondary') return undefined;
       return {
-        message: 'This cluster is in a restore hold or a DR drill: "coffer operator replication status" shows which.',
-        remedy: `If no other cluster uses its credentials, log in. "${RELEASE}" ends a hold, and "${RESUME}" a drill.`,
+        message:
+          'This cluster is in a restore quarantine or a DR drill: "coffer operator replication status" shows which.',
+        remedy:
+          'If no other cluster uses its credentials, log in. ' +
+          `"${RELEASE}" ends a quarantine, and "${RESUME}" a drill.`,
       };
     },
   },

@@ -40,7 +40,7 @@ const differsWarning = (id: string): string =>
   `the copy of "${id}" differed at the last comparison, so its promotion needs force=true. If this cluster has the ` +
   'right data, promote it again';
 const STILL_HELD =
-  'a restore is on hold, which only "coffer operator raft snapshot release-hold" ends (condition: restore-hold)';
+  'the cluster is in quarantine until "coffer operator raft snapshot release-hold" (condition: restore-hold)';
 const CONFIRMATION_REQUIRED =
   'require_confirmation: while this primary waits for a secondary, logins and other requests return 503. If no other ' +
   'cluster is the primary then, write sys/replication/dr/resume or, without a token, create the file dr-resume in ' +

@@ -71,7 +71,7 @@ export const PART_OF_FREE_SPACE = 1 / 3;
 const RECORDS_BYTES_MAX = 64 << 20;
 
 const ON_HOLD =
-  'The cluster is on hold: it revokes no leases, rotates no credentials, and sends no webhooks or scheduled ' +
+  'The cluster is in quarantine: it revokes no leases, rotates no credentials, and sends no webhooks or scheduled ' +
   'snapshots until "operator raft snapshot release-hold". sys/health returns 472 meanwhile.';
 const WITHOUT_HOLD =
   'Without -hold (API: hold=true), this cluster revokes the leases that have expired in the snapshot, and rotates its ' +

@@ -16,23 +16,23 @@ export const restoreHoldPath = (
     fields: {},
     destructive: { delete: [] },
     help: {
-      synopsis: 'Shows and releases the hold of a restored snapshot.',
+      synopsis: 'Shows and ends the quarantine of a restored cluster.',
       description: 'After the release, the cluster revokes expired leases and rotates credentials.',
     },
     sudo: ['delete'],
     onSecondary: 'serve',
     read: {
-      summary: 'Read whether the cluster is on hold',
+      summary: 'Read whether the cluster is in quarantine',
       // The CLI learns from it whether the node that restores supports a hold.
       runs: 'active',
       response: returns.data({
-        held: schema.bool('Whether a restore is on hold.'),
+        held: schema.bool('Whether the cluster is in quarantine.'),
         can_repeat_revocations: schema.bool('Absent if the active node would ignore `repeat_revocations`.'),
       }),
       handler: () => ({ data: { held: replication?.records.isHeld === true, can_repeat_revocations: true } }),
     },
     delete: {
-      summary: 'Release the hold',
+      summary: 'End the quarantine',
       response: returns.empty,
       handler: (_: unknown, _fields, context) => ({
         afterCommit: async () => {

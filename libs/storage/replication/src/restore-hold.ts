@@ -7,7 +7,7 @@ import type { SiteContext } from './site-context.ts';
 export function requireNoHold({ isHeld }: Records): void {
   if (isHeld)
     throw rejected(
-      'a cluster that was restored on hold is not replicated until "operator raft snapshot release-hold" ' +
+      'a cluster in quarantine is not replicated until "operator raft snapshot release-hold" ' +
         '(condition: restore-hold)',
     );
 }
@@ -16,5 +16,5 @@ export function requireNoHold({ isHeld }: Records): void {
 export async function releaseHold({ store, update, log }: SiteContext): Promise<void> {
   if (!store.records().isHeld) return;
   await update(() => ({ ops: [{ kind: 'delete', key: RESTORE_HOLD_KEY }] }));
-  log.warn('released the hold of a restore: revocations and rotations resume');
+  log.warn('ended the quarantine of a restore: revocations and rotations resume');
 }

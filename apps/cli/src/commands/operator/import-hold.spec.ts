@@ -107,7 +107,7 @@ describe('the cut-over', () => {
 
   it.each([
     [['non-interactive'], [], 'Run it again with -yes'],
-    [['yes'], ['other'], 'No mounts of other are on hold'],
+    [['yes'], ['other'], 'No mounts of other are staged'],
   ])('changes nothing with %j %j', async (flags, args, message) => {
     const { context, writes } = cli(flags, HELD, args);
     await expect(importHoldCommands[0]?.run(context)).rejects.toThrow(message);

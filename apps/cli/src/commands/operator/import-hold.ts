@@ -20,9 +20,9 @@ export const holdFlags: readonly FlagSpec[] = [
   {
     name: 'hold',
     kind: 'bool',
-    help: 'Keep the imported mounts from revoking leases and rotating credentials until "operator import cut-over". The default, except for a first import with -yes.',
+    help: 'Stage the imported mounts: they revoke no leases and rotate no credentials until "operator import cut-over". The default, except for a first import with -yes.',
   },
-  { name: 'cut-over', kind: 'bool', help: 'Import on hold, then cut over if nothing was rejected.' },
+  { name: 'cut-over', kind: 'bool', help: 'Stage the mounts, then cut over if nothing was rejected.' },
 ];
 
 /** @returns undefined for a server that predates the hold */
@@ -36,13 +36,13 @@ async function readStatus({ client }: CommandContext): Promise<HoldStatus | unde
 }
 
 const unsupported = (): CommandError =>
-  new CommandError('The server cannot hold an import: upgrade all its nodes to this version first.');
+  new CommandError('The server cannot stage an import: upgrade all its nodes to this version first.');
 
 /**
  * Whether the mounts of this import are to be held. Scripts written before the hold existed pass `-yes` and never cut
  * over, so that flag alone imports without a hold, unless an earlier import of the source is on hold.
  *
- * @throws CommandError if the server cannot hold an import
+ * @throws CommandError if the server cannot stage an import
  */
 export async function wantsHold(
   context: CommandContext,
@@ -127,7 +127,7 @@ export async function afterImport(
   if (cutsOver && !rejected) return print.error(`\n${cutOverText(await cutOver(context, sourceId))}`);
   print.error(
     `\n${cutsOver ? 'Did not cut over, because objects were rejected. ' : ''}The imported mounts are ` +
-      'on hold: they revoke no leases, rotate no passwords and issue no dynamic credentials. Once the source ' +
+      'staged: they revoke no leases, rotate no passwords and issue no dynamic credentials. Once the source ' +
       `server is stopped, run: ${program} operator import cut-over`,
   );
 }
@@ -159,9 +159,9 @@ function showLeftBehind({ print, program }: CommandContext, status: HoldStatus):
 
 const statusCommand: Command = {
   name: 'operator import status',
-  synopsis: 'Shows which imported mounts are on hold',
+  synopsis: 'Shows which imported mounts are staged',
   usage: '[options]',
-  help: 'Lists the imported mounts that are on hold, the sources that were cut over, what stays behind in them, and imports that are unfinished or have rejected objects.\n\n    $ vault operator import status',
+  help: 'Lists the imported mounts that are staged, the sources that were cut over, what stays behind in them, and imports that are unfinished or have rejected objects.\n\n    $ vault operator import status',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
@@ -169,8 +169,8 @@ const statusCommand: Command = {
     const { print } = context;
     const status = await requireStatus(context);
     if (print.format !== 'table') return print.value(status) ? 0 : 1;
-    if (status.mounts.length === 0) print.line('No mounts are on hold.');
-    else print.line(`On hold until the cut-over:\n\n${mountTable(status.mounts)}`);
+    if (status.mounts.length === 0) print.line('No mounts are staged.');
+    else print.line(`Staged until the cut-over:\n\n${mountTable(status.mounts)}`);
     for (const [source, time] of Object.entries(status.cut_overs)) print.line(`Cut over from ${source} at ${time}.`);
     for (const source of status.unfinished ?? [])
       print.line(
@@ -189,9 +189,9 @@ const statusCommand: Command = {
 
 const cutOverCommand: Command = {
   name: 'operator import cut-over',
-  synopsis: 'Ends the hold on imported mounts',
+  synopsis: 'Makes Coffer take over the staged mounts of an import',
   usage: '[options] [SOURCE_ID]',
-  help: 'Makes Coffer responsible for the imported leases and credentials: it revokes expired leases, rotates passwords and issues dynamic credentials. Stop or seal the source server first. It warns of what stays behind, and of plugins that do not start. This cannot be undone, and afterwards only what stayed behind can be imported. SOURCE_ID selects one source, if several are on hold.\n\n    $ vault operator import cut-over',
+  help: 'Makes Coffer responsible for the imported leases and credentials: it revokes expired leases, rotates passwords and issues dynamic credentials. Stop or seal the source server first. It warns of what stays behind, and of plugins that do not start. This cannot be undone, and afterwards only what stayed behind can be imported. SOURCE_ID selects one source, if several are staged.\n\n    $ vault operator import cut-over',
   http: true,
   output: 'format',
   flags: [
@@ -209,7 +209,7 @@ const cutOverCommand: Command = {
     const status = await requireStatus(context);
     const held = status.mounts.filter((mount) => source === undefined || mount.source === source);
     if (held.length === 0 && source !== undefined && !Object.hasOwn(status.cut_overs, source))
-      throw new CommandError(`No mounts of ${source} are on hold. "operator import status" lists the sources.`);
+      throw new CommandError(`No mounts of ${source} are staged. "operator import status" lists the sources.`);
     const notice = `${mountTable(held)}\n\nThese mounts will revoke leases and rotate passwords. Stop the source first.`;
     // With -yes, the response of the cut-over has the warnings.
     const shown = held.length > 0 && context.flags.bool('yes') ? [] : await warnInAdvance(context, source);
@@ -219,7 +219,7 @@ const cutOverCommand: Command = {
     }
     const mounts = held.length > 0 ? await cutOver(context, source, context.flags.bool('force'), shown) : [];
     if (print.format !== 'table') return print.value({ mounts }) ? 0 : 1;
-    print.line(held.length > 0 ? cutOverText(mounts) : 'No mounts are on hold.');
+    print.line(held.length > 0 ? cutOverText(mounts) : 'No mounts are staged.');
     return 0;
   },
 };

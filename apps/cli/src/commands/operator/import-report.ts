@@ -53,7 +53,7 @@ export function showChangedParts({ print }: CommandContext, parts: readonly stri
   print.error(
     `\nWARNING! The copy is incomplete, because the source changed during the import: ${visibleLine(parts.join(', '))}. ` +
       'Stop writes to the source, and run the import again.' +
-      (isHeld ? ' Until then, the imported mounts stay on hold and the cut-over is rejected.' : ''),
+      (isHeld ? ' Until then, the imported mounts stay staged and the cut-over is rejected.' : ''),
   );
 }
 

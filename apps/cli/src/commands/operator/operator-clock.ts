@@ -6,7 +6,7 @@ import type { Data } from '@coffer/api-types';
 
 const status: Command = {
   name: 'operator clock status',
-  synopsis: 'Shows whether cleanup is on hold after a clock jump',
+  synopsis: 'Shows whether a grace period delays cleanup after a clock jump',
   usage: '[options]',
   help: "Shows the active node's time, and the time by which it cleans up.\n\n    $ vault operator clock status",
   http: true,
@@ -33,7 +33,7 @@ const status: Command = {
 
 const confirm: Command = {
   name: 'operator clock confirm',
-  synopsis: 'Confirms the time, which ends a clock hold',
+  synopsis: 'Confirms the time, which ends the grace period after a clock jump',
   usage: '[options]',
   help:
     "Confirms that the server's clock is right. Everything that has expired by it is then deleted or revoked. " +

@@ -109,7 +109,7 @@ const importing: Command = {
   name: 'operator import',
   synopsis: 'Imports data from Vault or OpenBao',
   usage: '[options] SOURCE',
-  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected, or if a running source changed during an import that is not a rehearsal on hold.',
+  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected, or if a running source changed during an import that does not leave its mounts staged.',
   http: true,
   output: 'format',
   flags: [

@@ -107,7 +107,7 @@ const restore: Command = {
     {
       name: 'hold',
       kind: 'bool',
-      help: 'For a restore drill: revoke no leases, rotate no credentials, and send no webhooks or scheduled snapshots until "operator raft snapshot release-hold".',
+      help: 'Quarantine the cluster, as for a restore drill: it revokes no leases, rotates no credentials, and sends no webhooks or scheduled snapshots until "operator raft snapshot release-hold".',
     },
     {
       name: 'repeat-revocations',
@@ -172,21 +172,24 @@ async function readHold(client: ApiClient): Promise<ApiResponse['data']> {
     if (error instanceof ApiError && error.status === 404) return undefined;
     throw error;
   });
-  return (await withErrorPrefix('Error reading the status of the hold', read))?.data;
+  return (await withErrorPrefix('Error reading the quarantine status', read))?.data;
 }
 
 /** @throws CommandError, also if the server does not support a hold */
 async function isHeld(client: ApiClient): Promise<boolean> {
   const held = (await readHold(client))?.held;
   if (typeof held === 'boolean') return held;
-  throw new CommandError('The server cannot hold a restore: that needs Raft storage, and Coffer 0.5.0 or later.', 2);
+  throw new CommandError(
+    'The server cannot quarantine a restore: that needs Raft storage, and Coffer 0.5.0 or later.',
+    2,
+  );
 }
 
 const releaseHold: Command = {
   name: 'operator raft snapshot release-hold',
-  synopsis: 'Ends the hold of a restored snapshot',
+  synopsis: 'Ends the quarantine of a restored cluster',
   usage: '[options]',
-  help: 'Ends the hold that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without a hold, has left paused. On a terminal, it offers for 30 seconds to resume that.\n\n    $ vault operator raft snapshot release-hold',
+  help: 'Ends the quarantine that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without quarantine, has left paused. On a terminal, it offers for 30 seconds to resume that.\n\n    $ vault operator raft snapshot release-hold',
   http: true,
   flags: [
     {
@@ -200,9 +203,9 @@ const releaseHold: Command = {
     const { client, print } = context;
     const wasHeld = await isHeld(client);
     const response = wasHeld
-      ? await withErrorPrefix('Error releasing the hold', client.send({ method: 'DELETE', path: HOLD_PATH }))
+      ? await withErrorPrefix('Error ending the quarantine', client.send({ method: 'DELETE', path: HOLD_PATH }))
       : undefined;
-    print.line(wasHeld ? 'Success! Released the hold.' : 'No restore is on hold.');
+    print.line(wasHeld ? 'Success! Ended the quarantine.' : 'The cluster is not in quarantine.');
     // A release that waits for approval has not happened.
     if (!response?.wrap_info) await resumeRestored(context);
     return 0;

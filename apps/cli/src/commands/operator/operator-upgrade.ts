@@ -131,7 +131,7 @@ export const upgradeStatus: Command = {
   name: 'operator upgrade status',
   synopsis: 'Shows the data format, and whether the upgrade is finalized',
   usage: '[options]',
-  help: 'Shows the data format in use, the nodes and secondaries that hold it, and those that are down or not upgraded yet.\n\n    $ vault operator upgrade status',
+  help: 'Shows the data format in use, the nodes and secondaries that pin it, and those that are down or not upgraded yet.\n\n    $ vault operator upgrade status',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
@@ -165,7 +165,7 @@ export const upgradeFinalize: Command = {
   name: 'operator upgrade finalize',
   synopsis: 'Raises the data format, after which the upgrade cannot be rolled back',
   usage: '[options]',
-  help: 'Raises the data format that hold_data_format has held. Run it on the primary, while all nodes of all sites are up and upgraded. The previous release cannot start on the data afterwards. Requires sudo.\n\n    $ vault operator upgrade finalize',
+  help: 'Raises the data format that hold_data_format has pinned. Run it on the primary, while all nodes of all sites are up and upgraded. The previous release cannot start on the data afterwards. Requires sudo.\n\n    $ vault operator upgrade finalize',
   http: true,
   arguments: { min: 0, max: 0 },
   async run({ client, probe, print }): Promise<number> {

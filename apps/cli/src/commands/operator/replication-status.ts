@@ -64,7 +64,7 @@ function lagText({ lag_seconds: seconds, lag_known: isKnown }: Peer | Replicatio
 function statusText(status: ReplicationStatus): string {
   const fields = new Map<string, unknown>(Object.entries(status));
   if (status.lag_seconds !== undefined) fields.set('lag_seconds', lagText(status));
-  if (status.paused_by === 'restore-hold') fields.set('paused', 'restore hold');
+  if (status.paused_by === 'restore-hold') fields.set('paused', 'quarantine');
   const shown = [
     ...ROWS.filter(([, field]) => (fields.get(field) ?? '') !== ''),
     ...ALARMS.filter(([, field]) => fields.get(field) === true),

@@ -32,7 +32,7 @@ export function EntryDetail({ found, close }: EntryDetailProps): ReactElement {
   return (
     <aside className="entry" aria-label="Request details">
       <h2>
-        {found.events?.includes('held') ? 'Held for approval' : OUTCOME_LABELS[outcome]}
+        {found.events?.includes('held') ? 'Pending approval' : OUTCOME_LABELS[outcome]}
         <button type="button" className="link" onClick={close}>
           Close
         </button>

@@ -56,10 +56,10 @@ function Source({ id, hold }: { readonly id: string; readonly hold: ImportHold }
   };
   return (
     <section className="import-source">
-      <h2>On hold until the cut-over</h2>
+      <h2>Staged until the cut-over</h2>
       <p className="read">
-        Imported mounts that are on hold revoke no leases, rotate no passwords and issue no dynamic credentials. Import
-        a newer snapshot to catch up, verify, and then cut over.
+        Staged mounts revoke no leases, rotate no passwords and issue no dynamic credentials. Import a newer snapshot to
+        catch up, verify, and then cut over.
       </p>
       <details>
         <summary>

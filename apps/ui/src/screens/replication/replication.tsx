@@ -16,7 +16,7 @@ const RESUME = `${DR}/resume`;
 const DISABLE = `${DR}/primary/disable`;
 
 const RESTORE_HOLD =
-  'A restore hold pauses lease expiry, rotations and webhooks until "coffer operator raft snapshot release-hold".';
+  'Quarantine pauses lease expiry, rotations and webhooks until "coffer operator raft snapshot release-hold".';
 
 const SUMMARIES = {
   disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',

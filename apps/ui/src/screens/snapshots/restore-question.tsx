@@ -34,16 +34,16 @@ export function RestoreQuestion({ takenMs, isForced, restore, close }: RestoreQu
       {isForced && (
         <>
           <p>
-            Without a hold, this cluster revokes the leases that have expired in the snapshot, and rotates its
+            Without quarantine, this cluster revokes the leases that have expired in the snapshot, and rotates its
             passwords. That breaks the credentials of the original cluster.
           </p>
           <label className="check">
             <input type="radio" name="hold" checked={hold === true} onChange={() => setHold(true)} />
-            Restore on hold: the original cluster is still in use
+            Restore in quarantine: the original cluster is still in use
           </label>
           <label className="check">
             <input type="radio" name="hold" checked={hold === false} onChange={() => setHold(false)} />
-            Restore without a hold: this cluster replaces the original
+            Restore without quarantine: this cluster replaces the original
           </label>
           <label className="check">
             <input type="checkbox" checked={skipsCheck} onChange={(event) => setSkipsCheck(event.target.checked)} />

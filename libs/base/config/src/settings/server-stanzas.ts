@@ -34,7 +34,7 @@ const TOP: Settings = {
   compatibility: ['string', '`"0.3"` keeps the behavior of 0.3, `"none"` does not. Unset: the stored data decides.'],
   hold_data_format: [
     'bool',
-    'Keeps an upgrade reversible until `operator upgrade finalize`. `COFFER_HOLD_DATA_FORMAT` overrides it.',
+    'Pins the data format, which keeps an upgrade reversible until `operator upgrade finalize`. `COFFER_HOLD_DATA_FORMAT` overrides it.',
     'false',
   ],
   pid_file: ['string', 'File that receives the process ID. It is removed at a graceful shutdown.'],

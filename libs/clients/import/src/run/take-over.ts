@@ -61,7 +61,7 @@ export interface RunSettings {
 }
 
 const NOT_HELD =
-  'Coffer already had this mount, so it is not held and would act on the object while the source still does. ' +
+  'Coffer already had this mount, so it is not staged and would act on the object while the source still does. ' +
   'Import it after the cut-over, or disable the mount in Coffer first';
 const NO_REMOVAL = 'the source deleted it, but the API cannot: reset it by hand';
 const REJECTED = { why: 'rejected or held back', remedy: 'fix the cause that the import prints, and import again' };

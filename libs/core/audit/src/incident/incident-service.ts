@@ -47,8 +47,8 @@ export interface Trace {
 /** Of the time that `max_request_duration` leaves. The rest is for the actions. */
 const SEARCH_SHARE = 0.8;
 const CLOCK_HOLD =
-  'a clock hold is in effect: credentials that appear expired count as inactive, but are valid again if the clock is ' +
-  'corrected. Repeat this request after the hold (condition: clock-hold)';
+  'a clock grace period is in effect: credentials that appear expired count as inactive, but are valid again if the ' +
+  'clock is corrected. Repeat this request after the grace period (condition: clock-hold)';
 const BUSY = 'another incident report is in progress; try again';
 
 /** Reports what a leaked token and its descendants did, and contains the damage. Runs on the active node. */

@@ -50,7 +50,7 @@ export class OpenSessions {
 
 async function findingOf(mount: LiveMount, ask: () => Promise<SessionFinding>): Promise<SessionFinding> {
   if (mount.unavailable !== undefined || pauseOf({}, 'lease-request', mount))
-    return { unknown: 'its mount is held or unavailable' };
+    return { unknown: 'its mount is paused or unavailable' };
   return ask().catch((error: unknown) => {
     if (error instanceof RequestError) return { unknown: error.message };
     throw error;

@@ -87,7 +87,7 @@ export const reportResponse = returns.data(
       token_label,
       operation: schema.string('Its operation.'),
       outcome: schema.string('`fine`, `refused` or `failed`.'),
-      held: schema.bool('Set if it was held for approval, and so read or changed nothing.').optional(),
+      held: schema.bool('Set if it had to wait for approval, and so read or changed nothing.').optional(),
       remote_address: schema.string('Address of the client.'),
     }),
   },

@@ -19,9 +19,8 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
   const { request, token, operation, services } = run;
   if (!token) throw new RequestError('permission-denied');
   if (request.bodyStream || run.path.rawBody)
-    throw badRequest('a request with this type of body cannot be held for control group approval');
-  if (token.type === 'batch')
-    throw badRequest('a request with a batch token cannot be held for control group approval');
+    throw badRequest('a request with this type of body cannot wait for control group approval');
+  if (token.type === 'batch') throw badRequest('a request with a batch token cannot wait for control group approval');
   const entity = token.entityId === '' ? undefined : await services.identity.entity(token.entityId);
   // Its sender would be unknown, and could approve it by another token.
   if (!entity) throw badRequest('control group approval requires a token with an entity: log in first');

@@ -12,7 +12,7 @@ export const END_COMMANDS = {
 } as const;
 
 const REMEDIES: Readonly<Partial<Record<PauseReason, string>>> = {
-  'restore-hold': `. If no other cluster uses these credentials, "${END_COMMANDS['restore-hold']}" ends the hold`,
+  'restore-hold': `. If no other cluster uses these credentials, "${END_COMMANDS['restore-hold']}" ends the quarantine`,
   'dr-drill': `. If no other cluster is the primary, "${END_COMMANDS['dr-drill']}" ends the drill`,
   'import-hold': `: use the source server, or run "${END_COMMANDS['import-hold']}"`,
 };
@@ -26,8 +26,14 @@ const RELEASED: Readonly<Record<string, string>> = {
   'sign credentials': 'it does not sign what production would accept: send this request to the primary',
 };
 
-export const pauseName = (reason: PauseReason): string =>
-  reason === 'dr-drill' ? 'disaster recovery drill' : reason.replace('-', ' ');
+const NAMES: Readonly<Partial<Record<PauseReason, string>>> = {
+  'dr-drill': 'disaster recovery drill',
+  'restore-hold': 'restore quarantine',
+  'import-hold': 'staged import',
+  'clock-hold': 'clock grace period',
+};
+
+export const pauseName = (reason: PauseReason): string => NAMES[reason] ?? reason.replace('-', ' ');
 
 const causeOf = (reason: PauseReason): string => `this cluster is in a ${pauseName(reason)}`;
 

@@ -36,8 +36,8 @@ export interface SnapshotOperations {
 
 const fields = {
   hold: field.bool(
-    'For a restore, in the query string: revoke no leases, rotate no credentials, and send no webhooks or scheduled ' +
-      'snapshots until sys/storage/raft/restore-hold is deleted.',
+    'For a restore, in the query string: quarantine the cluster. It revokes no leases, rotates no credentials, and ' +
+      'sends no webhooks or scheduled snapshots until sys/storage/raft/restore-hold is deleted.',
     { default: false, sinceFormat: 6 },
   ),
   repeat_revocations: field.bool(

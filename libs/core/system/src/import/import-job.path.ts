@@ -169,7 +169,7 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
   return definePath('import-job/run', {
     ...RIGHTS,
     fields: {
-      hold: field.bool('Holds the imported mounts until the cut-over.', { default: false }),
+      hold: field.bool('Stages the imported mounts until the cut-over.', { default: false }),
       dry_run: field.bool('Imports into a temporary in-memory server instead, to show what would be rejected.', {
         default: false,
       }),
