@@ -32,7 +32,7 @@ export async function npmStart() {
   return {
     url: 'http://127.0.0.1:8200',
     token,
-    type: (commands) => shell(`${KEEP_STATE}\n${commands.replace('<root token>', token)}`, root, variables),
+    type: (commands) => shell(`${KEEP_STATE}\n${commands.replace('./data/', `${home}/data/`)}`, root, variables),
     async stop() {
       npm.kill('SIGTERM');
       await closed;
