@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { JoinTargets, TlsTransport, askMembers, openRaftNode } from '@coffer/cluster';
+import { JoinTargets, TlsTransport, askMembers, connectionTimeouts, openRaftNode } from '@coffer/cluster';
 import type { RaftNode, RaftWatch, SharedPortServer } from '@coffer/cluster';
 import type { Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
@@ -65,6 +65,7 @@ export function raftNode(
     listenAddress,
     codec: { form: MESSAGE_FORM, encode: encodeMessage, decode: decodeMessage },
     log: log.named('transport'),
+    limits: connectionTimeouts(storage.performanceMultiplier),
     ...(leafLifeMs === undefined ? {} : { leafLifeMs }),
     ...(shared && { shared }),
   });

@@ -13,7 +13,11 @@ const RESERVE: Settings = {
 const RAFT: Settings = {
   path: ['string', 'Data directory. Required. `VAULT_RAFT_PATH` overrides it.'],
   node_id: ['string', 'Unique name of the node, up to 64 characters. `VAULT_RAFT_NODE_ID` overrides it.'],
-  performance_multiplier: ['int', 'Scales heartbeat and election timeouts, 1 to 10. Raise it on slow networks.', '1'],
+  performance_multiplier: [
+    'int',
+    'Scales heartbeat, election and connection timeouts, 1 to 10. Raise it on slow networks.',
+    '1',
+  ],
   trailing_logs: ['int', 'Log entries kept, plus `snapshot_threshold`. If neither is set, 20,000 are kept.', '10000'],
   snapshot_threshold: ['int', 'Added to `trailing_logs`.'],
   max_entry_size: ['int', 'Maximum bytes of a storage entry, 1 KiB to 64 MiB.', '1048576'],

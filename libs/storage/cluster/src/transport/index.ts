@@ -13,5 +13,5 @@ export { endpointOf } from './endpoint.ts';
 export { ForwardPort } from './forward-port.ts';
 export { SnapshotTransferError } from './snapshot-frames.ts';
 export { TlsTransport } from './tls-transport.ts';
-export { DEFAULT_LIMITS } from './transport-options.ts';
+export { DEFAULT_LIMITS, connectionTimeouts } from './transport-options.ts';
 export type { MessageCodec, TransportLimits, TransportOptions } from './transport-options.ts';

@@ -61,6 +61,11 @@ export const DEFAULT_LIMITS: TransportLimits = {
   unknownMax: 256,
 };
 
+/** A slow machine needs longer for a TLS handshake. @param multiplier `performance_multiplier`, 1 to 10 */
+export const connectionTimeouts = (multiplier: number): Partial<TransportLimits> => ({
+  connectTimeoutMs: DEFAULT_LIMITS.connectTimeoutMs * multiplier,
+});
+
 /** What a transport is made of. */
 export interface TransportOptions {
   /** This node; its `nodeId` must be that of the identity it is opened with. */
