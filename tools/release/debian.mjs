@@ -1,6 +1,6 @@
 /** A Debian package: the program below /usr/lib, a unit for systemd, and a configuration to begin with. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { OWN_PROGRAMS, linkPrograms } from './programs.mjs';
@@ -20,6 +20,23 @@ Description: secrets service compatible with the HashiCorp Vault API
  Stores, issues and rotates secrets, on one node or in a replicated cluster.
 `;
 
+const LAUNCHER = 'apps/cli/bin/coffer';
+
+/**
+ * Packages up to 0.5.0 had the program directly in `home`, where one of their servers may still be running. So it goes
+ * into a directory of its own, and links keep the paths that users know.
+ *
+ * @param {string} staged
+ * @param {string} home the package's /usr/lib/coffer
+ */
+function addProgram(staged, home) {
+  cpSync(staged, join(home, 'program'), { recursive: true, verbatimSymlinks: true });
+  for (const entry of readdirSync(staged, { withFileTypes: true }).filter((each) => !each.isDirectory()))
+    symlinkSync(`program/${entry.isSymbolicLink() ? LAUNCHER : entry.name}`, join(home, entry.name));
+  mkdirSync(join(home, 'apps/cli/bin'), { recursive: true });
+  symlinkSync(`../../../program/${LAUNCHER}`, join(home, LAUNCHER));
+}
+
 /**
  * @param {{root: string, staged: string, version: string, platform: string, into: string}} options `staged` by stage.mjs
  * @returns {string} the package's file
@@ -30,14 +47,17 @@ export function makeDebianPackage({ root, staged, version, platform, into, level
     const deploy = join(root, 'deploy/debian');
     for (const folder of ['DEBIAN', 'usr/bin', 'usr/lib/systemd/system', 'etc/coffer'])
       mkdirSync(join(tree, folder), { recursive: true });
-    cpSync(staged, join(tree, 'usr/lib/coffer'), { recursive: true, verbatimSymlinks: true });
+    addProgram(staged, join(tree, 'usr/lib/coffer'));
+    cpSync(join(deploy, 'manage-builds'), join(tree, 'usr/lib/coffer/manage-builds'));
     linkPrograms(OWN_PROGRAMS, join(tree, 'usr/bin'), (name) => `../lib/coffer/${name}`);
-    cpSync(join(root, 'deploy/systemd/coffer.service'), join(tree, 'usr/lib/systemd/system/coffer.service'));
+    for (const unit of ['coffer.service', 'coffer-cleanup.service'])
+      cpSync(join(root, 'deploy/systemd', unit), join(tree, 'usr/lib/systemd/system', unit));
     cpSync(join(deploy, 'coffer.hcl'), join(tree, 'etc/coffer/coffer.hcl'));
     cpSync(join(root, 'LICENSE'), join(tree, 'usr/share/doc/coffer/copyright'));
     writeFileSync(join(tree, 'DEBIAN/control'), control(version, platform));
     writeFileSync(join(tree, 'DEBIAN/conffiles'), '/etc/coffer/coffer.hcl\n');
-    for (const script of ['postinst', 'prerm', 'postrm']) cpSync(join(deploy, script), join(tree, 'DEBIAN', script));
+    for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
+      cpSync(join(deploy, script), join(tree, 'DEBIAN', script));
     execFileSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
     const file = join(into, `coffer_${version}_${ARCHITECTURES[platform]}.deb`);
     execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', `-z${level}`, '--build', tree, file]);

@@ -1,7 +1,8 @@
 /** Puts together the folder that an archive, a Debian package and an image are made of. */
-import { chmodSync, cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { chmodSync, cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { NODE_FILES } from '../node-runtime.mjs';
 import { downloadLockedPackage } from '../npm-download.mjs';
 import { isLicense, licensesOf } from './licenses.mjs';
@@ -38,6 +39,17 @@ function copyPackage(from, to, platform) {
   });
 }
 
+/** @param {string} folder @returns {string} a short hash of the names and contents of all files below it */
+function hashOfFiles(folder) {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const hash = createHash('sha256');
+  for (const file of files.map(({ parentPath, name }) => join(parentPath, name)).sort()) {
+    const contents = readFileSync(file);
+    hash.update(`${relative(folder, file)}\0${contents.length}\0`).update(contents);
+  }
+  return hash.digest('hex').slice(0, 12);
+}
+
 /**
  * @param {{root: string, bundle: string, docs: string, metafile: object, platform: string, into: string, runtime?: import('./runtime.mjs').Runtime}} options
  *   `bundle`, `docs`: their folders; `into`: one that is there and empty; without `runtime`, the machine's Node runs it
@@ -68,6 +80,8 @@ export function stage({ root, bundle, docs, metafile, platform, into, runtime })
     writeFileSync(join(into, 'THIRD_PARTY_LICENSES'), licensesOf(parts));
     const sbom = sbomOf({ version, runtime, folders: parts });
     writeFileSync(join(into, 'sbom.cdx.json'), `${JSON.stringify(sbom, null, 2)}\n`);
+    // Two builds of one version can differ, for example in their Node.
+    writeFileSync(join(into, 'apps/cli/dist/build-id'), `${version}-${hashOfFiles(into)}\n`);
     chmodSync(into, 0o755);
     return { version };
   } finally {

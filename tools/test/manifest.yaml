@@ -460,6 +460,7 @@ tasks:
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
+  conditions/restart: { tier: rotating, seconds: 25, needs: [openssl] }
   conditions/silent-nodes: { tier: rotating, seconds: 50, needs: [releases] }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }
 
@@ -728,6 +729,7 @@ tasks:
   operations/proxies-and-harnesses: { tier: rotating, seconds: 6, needs: [curl] }
   operations/recovery-mode: { tier: rotating, seconds: 44, needs: [postgresql] }
   operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
+  operations/package-upgrade: { tier: rotating, seconds: 120, needs: [curl, releases, root] }
   operations/release: { tier: rotating, seconds: 80, needs: [root, softhsm, systemd] }
   operations/saved-files: { tier: rotating, seconds: 14, needs: [openssl] }
   operations/syslog: { tier: rotating, seconds: 4, needs: [root, rsyslog] }

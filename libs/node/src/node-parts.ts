@@ -93,6 +93,8 @@ export interface NodeParts {
     readonly plaintextListeners: readonly string[];
     unauthenticatedAccess(): readonly Finding[];
     processFindings(): readonly Finding[];
+    /** Not empty if a restart would run another build. */
+    restartFindings(): Promise<readonly Finding[]>;
   };
   /** When the certificates of listeners end. */
   readonly certificates?: () => readonly Reading[];

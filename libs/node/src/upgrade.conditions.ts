@@ -16,3 +16,13 @@ export const formatHold: NodeCondition = {
     return format < DATA_FORMAT ? [{ message, command: ['coffer operator upgrade finalize'] }] : [];
   },
 };
+
+export const restartRequired: NodeCondition = {
+  code: 'restart-required',
+  severity: 'warning',
+  scope: 'node',
+  effect: 'The node lacks the fixes of the installed program, and runs that program after its next restart or crash.',
+  remedy: 'Restart and unseal the node: the standbys first, and the active node last.',
+  runbook: 'operations/upgrades.md#installing-without-a-restart',
+  detect: ({ parts }) => parts.deployment.restartFindings(),
+};

@@ -1,6 +1,7 @@
 import type { Finding } from '@coffer/core-api';
 import type { NodeParts } from '@coffer/node';
 import { withOpens } from '../listeners/listeners.ts';
+import { restartFindings, thisProgram } from '../process/installation.ts';
 import { readSystemFile, swapWarning } from '../process/swap.ts';
 import type { ReadSystemFile } from '../process/swap.ts';
 import type { ListenerSettings, ServerSettings } from '../settings/settings.ts';
@@ -30,4 +31,5 @@ export const deploymentOf = (settings: ServerSettings): NodeParts['deployment'] 
         .map((opening) => ({ message: `The listener ${addressOf(listener)} allows ${opening}.` })),
     ),
   processFindings: () => processFindings(process.geteuid?.(), readSystemFile),
+  restartFindings: () => restartFindings(thisProgram),
 });

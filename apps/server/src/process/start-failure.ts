@@ -1,5 +1,5 @@
 import { ConfigError } from '@coffer/config';
-import { urlHost } from '@coffer/kernel';
+import { sandboxHint, urlHost } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { FlagError } from '../settings/server-flags.ts';
 
@@ -13,7 +13,8 @@ export function explainStartFailure(error: unknown): string {
     const { address, port } = error as NodeJS.ErrnoException & { readonly address?: string; readonly port?: number };
     return `Error starting the listener: ${urlHost(address ?? '')}:${String(port ?? '')} is in use by another process`;
   }
-  if (code === 'EACCES') return `Error starting the server: permission denied (${error.message})`;
-  if (error instanceof StorageError) return `Error opening the storage: ${error.message}`;
-  return `Error starting the server: ${error.message}`;
+  const hint = sandboxHint(error) || sandboxHint(error.cause);
+  if (code === 'EACCES') return `Error starting the server: permission denied (${error.message})${hint}`;
+  if (error instanceof StorageError) return `Error opening the storage: ${error.message}${hint}`;
+  return `Error starting the server: ${error.message}${hint}`;
 }

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ReservedFolder } from '@coffer/sdk';
+import { thisProgram } from '../process/installation.ts';
 import type { ServerSettings, StorageSettings } from './settings.ts';
 
 /**
@@ -9,8 +10,8 @@ import type { ServerSettings, StorageSettings } from './settings.ts';
  */
 const ANYWHERE: readonly string[] = ['/', '/var/log', '/vault/logs', '/vault/audit'];
 
-/** A release or a checkout: this file lies four levels below it, bundled or not. */
-const INSTALLATION = resolve(import.meta.dirname, '../../../..');
+/** The Debian package runs one of several copies, which share their files with the installed one. */
+const PROGRAMS = thisProgram.directory.replace(/(?<=\/coffer)\/builds\/[^/]+$/, '');
 
 interface OwnPlaces {
   readonly storage: StorageSettings;
@@ -29,7 +30,7 @@ export function auditPlaces({
   auditLogFolders,
 }: OwnPlaces): Pick<ServerSettings, 'auditLogFolders' | 'reservedFolders'> {
   const reserved: ReservedFolder[] = [
-    { path: INSTALLATION, purpose: 'program' },
+    { path: PROGRAMS, purpose: 'program' },
     { path: dirname(process.execPath), purpose: 'program', isShallow: true },
     ...configPaths.flatMap((path) => configurationFolder(resolve(path), auditLogFolders ?? [])),
   ];

@@ -47,6 +47,7 @@ export * from './system/make-folders.ts';
 export * from './scheduling/maybe-promise.ts';
 export * from './system/memory-limit.ts';
 export * from './system/runtime-self-test.ts';
+export * from './system/sandbox-hint.ts';
 export * from './system/special-file.ts';
 export * from './system/sync-path.ts';
 export * from './system/windows.ts';

@@ -5,7 +5,7 @@ import { membershipConditions } from '../cluster/membership.conditions.ts';
 import { storageConditions } from '../cluster/storage.conditions.ts';
 import { integrityConditions } from '../integrity/integrity.conditions.ts';
 import { listenerCertificateExpiry } from '../monitoring/listener.conditions.ts';
-import { formatHold } from '../upgrade.conditions.ts';
+import { formatHold, restartRequired } from '../upgrade.conditions.ts';
 import { linkConditions } from '../replication/link.conditions.ts';
 import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
 import { pauseConditions } from '../replication/pause.conditions.ts';
@@ -32,6 +32,7 @@ export const NODE_CONDITIONS: readonly NodeCondition[] = [
   snapshotPaused,
   ...integrityConditions,
   formatHold,
+  restartRequired,
   listenerCertificateExpiry,
 ];
 

@@ -8,7 +8,7 @@ import type {
   SnapshotSchedules,
   SnapshotTarget,
 } from '@coffer/core-system';
-import { LONGEST_TIMER_MS, SerialQueue } from '@coffer/kernel';
+import { LONGEST_TIMER_MS, SerialQueue, sandboxHint } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
 import { isMadeBy, isSnapshotName, snapshotName } from './snapshot-name.ts';
@@ -205,7 +205,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
         consecutiveErrors: before.consecutiveErrors + 1,
         lastStartMs: startMs,
         lastEndMs: clock.nowMs(),
-        lastError: error instanceof Error ? error.message : String(error),
+        lastError: error instanceof Error ? error.message + sandboxHint(error) : String(error),
       };
       log.error('an automated snapshot failed', { name, error });
     }

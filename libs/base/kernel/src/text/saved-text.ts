@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { normalizePem } from '../crypto/normalize-pem.ts';
+import { sandboxHint } from '../system/sandbox-hint.ts';
 
 const BYTE_ORDER_MARK = '\uFEFF';
 const LINE_FEED = 0x0a;
@@ -59,7 +60,7 @@ export function readFailureOf(error: unknown): string {
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   if (code === undefined) return 'unknown error';
   const meaning = FILE_ERRORS[code];
-  return meaning === undefined ? code : `${code} (${meaning})`;
+  return (meaning === undefined ? code : `${code} (${meaning})`) + sandboxHint(error);
 }
 
 /** JSON without the commas that follow the last member of an object or array. Every position stays the same. */

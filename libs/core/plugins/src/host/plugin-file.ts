@@ -5,7 +5,7 @@ import { open, realpath, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { PluginFileCheck, PluginSettings } from '@coffer/core-api';
-import { rejectOnWindows } from '@coffer/kernel';
+import { rejectOnWindows, sandboxHint } from '@coffer/kernel';
 
 const WRITABLE_BY_OTHERS = 0o022;
 const EXECUTABLE = 0o111;
@@ -74,7 +74,8 @@ async function resolved(path: string, what: string): Promise<string> {
     return await realpath(path);
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    throw new Error(`${what} ${code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`}`, { cause: error });
+    const reason = code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`;
+    throw new Error(`${what} ${reason}${sandboxHint(error)}`, { cause: error });
   }
 }
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { EngineOverdue, callEngine, workFor } from '@coffer/core-engine-host';
 import { pauseOf, rejectIfPaused } from '@coffer/core-records';
 import type { MountEntry } from '@coffer/core-api';
-import { KeyedLock, backoffMs } from '@coffer/kernel';
+import { KeyedLock, backoffMs, sandboxHint } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -237,7 +237,7 @@ export class PluginMount {
   #failureOf(error: unknown): Error {
     if (error instanceof StorageError) return error;
     if (error instanceof RequestError && error.code === 'tenant-quota-exceeded') return error;
-    const reason = error instanceof Error ? error.message : 'unknown error';
+    const reason = error instanceof Error ? error.message + sandboxHint(error) : 'unknown error';
     return new StartFailure(`plugin "${this.context.type}" could not be started: ${reason}`, { cause: error });
   }
 }

@@ -1,4 +1,4 @@
-import { Backoff, SerialQueue, assert, messageOf, sleep } from '@coffer/kernel';
+import { Backoff, SerialQueue, assert, messageOf, sleep, unitHint } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
 import { KeyConfigurationError, KeyRefusal } from '@coffer/sdk';
 import type { SigningHost } from '@coffer/sdk';
@@ -8,6 +8,11 @@ import { guardedLogin, isWrongPin } from './token-login.ts';
 
 /** A session ends when it was not used for this long: each later check then logs in, as a restart would. */
 const IDLE_MS = 5000;
+
+/** A library reports only this much if it cannot open its device or write its files. */
+const TOKEN_UNREACHABLE = /^no token|C_Initialize|CKR_(DEVICE_ERROR|SLOT_ID_INVALID|TOKEN_NOT_)/;
+const SANDBOX_REMEDY =
+  'hides devices and makes most files read-only: the library may need PrivateDevices=no or ReadWritePaths=';
 /** The same for managed keys, whose clients would wait for each login. */
 const SIGNING_IDLE_MS = 600_000;
 
@@ -145,7 +150,8 @@ export class TokenLine {
   #errorOf(failed: Failed): Error {
     const { failure, refusal, isAmbiguous } = failed;
     if (isAmbiguous) return new KeyConfigurationError(failure);
-    const message = `the HSM operation failed: ${failure}`;
+    const hint = TOKEN_UNREACHABLE.test(failure) ? unitHint(SANDBOX_REMEDY) : '';
+    const message = `the HSM operation failed: ${failure}${hint}`;
     if (!refusal) return new Error(message);
     if (isWrongPin(failed)) {
       if (this.#options.acquireLogin)

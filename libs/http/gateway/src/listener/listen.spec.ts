@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,5 +19,22 @@ describe('a Unix socket', () => {
     await expect(listen(createServer(), at(path))).rejects.toMatchObject({ code: 'EADDRINUSE' });
     expect(statSync(path).mode & 0o777).toBe(0o640);
     running.close();
+  });
+
+  it.each([
+    ['gid', /^socket_group: .*SupplementaryGroups=4321$/],
+    ['uid', /^socket_user: .*CAP_CHOWN/],
+  ])('names the remedy if it may not set the %s', async (member, expected) => {
+    const server = createServer();
+    const isRoot = process.geteuid!() === 0;
+    chmodSync(directory, 0o777);
+    if (isRoot) process.seteuid!(65534);
+    try {
+      const socket = { path: join(directory, member), [member]: 4321 };
+      await expect(listen(server, { host: '', port: 0, socket })).rejects.toThrow(expected);
+    } finally {
+      if (isRoot) process.seteuid!(0);
+      server.close();
+    }
   });
 });

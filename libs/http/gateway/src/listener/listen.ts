@@ -43,7 +43,7 @@ function bind(server: Server, options: ListenOptions): Promise<void> {
   });
 }
 
-async function listenAtFile(server: Server, { path, mode, uid = -1, gid = -1 }: SocketFile): Promise<void> {
+async function listenAtFile(server: Server, { path, mode, uid, gid }: SocketFile): Promise<void> {
   rejectOnWindows('Unix sockets', 'listen');
   if (await isStaleSocket(path)) rmSync(path);
   // The file is private until it has its owner and mode. `listen` creates it at once.
@@ -51,8 +51,25 @@ async function listenAtFile(server: Server, { path, mode, uid = -1, gid = -1 }: 
   const bound = bind(server, { path });
   process.umask(umask);
   await bound;
-  chownSync(path, uid, gid);
+  if (gid !== undefined) changeOwner(path, -1, gid);
   chmodSync(path, mode ?? 0o777 & ~umask);
+  // The owner changes last, because only the owner may change the mode.
+  if (uid !== undefined) changeOwner(path, uid, -1);
+}
+
+function changeOwner(path: string, uid: number, gid: number): void {
+  try {
+    chownSync(path, uid, gid);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error;
+    const text =
+      uid === -1
+        ? `socket_group: the server's user is not in group ${String(gid)}, so it cannot give ${path} to it. ` +
+          `Add the user to the group; under systemd, set SupplementaryGroups=${String(gid)}`
+        : `socket_user: giving ${path} to user ${String(uid)} needs CAP_CHOWN. Use socket_group instead; ` +
+          'or under systemd, add CAP_CHOWN to AmbientCapabilities= and CapabilityBoundingSet=';
+    throw new Error(text, { cause: error });
+  }
 }
 
 /** Left by a process that was killed. Any other file, and the socket of a running server, stay. */

@@ -3,6 +3,7 @@ import type { Stats } from 'node:fs';
 import { lstat, open, realpath, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, isAbsolute } from 'node:path';
+import { sandboxHint } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { Rotation, moveAside, withRotated } from '@coffer/log-rotation';
@@ -181,7 +182,9 @@ export class FileDevice implements AuditDevice {
     } catch (cause) {
       if (cause instanceof RequestError) throw cause;
       const code = typeof cause === 'object' && cause !== null && 'code' in cause ? String(cause.code) : 'unknown';
-      throw badRequest(`sanity check failed; unable to open "${options.path}" for writing: ${code}`);
+      throw badRequest(
+        `sanity check failed; unable to open "${options.path}" for writing: ${code}${sandboxHint(cause)}`,
+      );
     }
     return device;
   }

@@ -1,3 +1,4 @@
+import { sandboxHint } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { ReceiverHangs } from './connection.ts';
@@ -77,7 +78,7 @@ export class SocketDevice implements AuditDevice {
 
 /** For the client. What lies in the server's file system is not told: only the server log has the code. */
 function reasonOf(error: unknown, { receiver }: SocketOptions): string {
-  if (receiver.type === 'unix') return `nothing is listening at ${receiver.path}`;
+  if (receiver.type === 'unix') return `nothing is listening at ${receiver.path}${sandboxHint(error, receiver.path)}`;
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   const reason = typeof code === 'string' ? code : error instanceof ReceiverHangs ? error.message : 'unknown';
   return `failed to connect to ${receiver.host}, port ${String(receiver.port)}: ${reason}`;

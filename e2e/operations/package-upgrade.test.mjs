@@ -1,0 +1,192 @@
+/** Real dpkg installs packages over running programs, in a sandbox. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import manifest from '../../package.json' with { type: 'json' };
+import { makeDebianPackage } from '../../tools/release/debian.mjs';
+import { OWN_PLATFORM } from '../../tools/release/platforms.mjs';
+import { release } from '../containers/built.mjs';
+import { isPossible } from '../document/sandboxes.mjs';
+import { root } from '../harness/program.mjs';
+import { extract, programOf, releaseOf } from '../releases/releases.mjs';
+
+/** Their packages have the program directly in /usr/lib/coffer. */
+const OLD_RELEASES = ['b65a16bd', 'd327d131'].map(releaseOf);
+
+/** As in a real release, the modules get other names, and the manual another text. */
+const MAKE_LATER = `
+  cd apps/cli/dist
+  echo "$0-later" >build-id
+  echo "release $0" >>docs/index.html
+  sed -Ei "s/(-[A-Z0-9]{8})\\.mjs/\\1$0.mjs/g" bundle/*.mjs
+  for file in $(ls bundle/*.mjs | grep -E -- '-[A-Z0-9]{8}\\.mjs$'); do mv "$file" "\${file%.mjs}$0.mjs"; done`;
+
+const FUNCTIONS = `
+  set -eu -o pipefail
+  trap '[ $? = 0 ] || { echo "failed: $BASH_COMMAND"; tail /run/test/coffer.log; }' EXIT
+  export VAULT_ADDR=http://127.0.0.1:8200 PATH=$PATH:/usr/sbin
+  home=/usr/lib/coffer packages=$PWD
+  mkdir /run/test && cd /run/test
+  same() { [ "$1" = "$2" ] || { echo "expected: $2"; echo "got: $1"; return 1; }; }
+  # Slim systems do not unpack /usr/share/doc.
+  install() { dpkg --install "$packages/$1.deb"; same "$(dpkg --verify coffer | sed /copyright/d)" ''; }
+  start() { setpriv --reuid=coffer --regid=coffer --clear-groups "$@" >>coffer.log 2>&1 & }
+  await() { for try in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; "$@"; }
+  serve() { start coffer server -config=/etc/coffer; server=$!; await curl -sf $VAULT_ADDR/v1/sys/seal-status; }
+  stop() { kill $1; wait $1 || true; }
+  contents() { (cd "$1"; find apps node_modules -type f ! -path '*/.cache/*' ! -path apps/cli/bin/coffer | sort | xargs -d '\\n' cksum | cksum); }
+  builds() { ls $home/builds | xargs; }
+  condition() { { coffer operator check -conditions-only -format=json || true; } | { grep -o 'The node runs build[^"]*' || true; }; }
+  unseal() {
+    [ -e keys ] || coffer operator init -key-shares=1 -key-threshold=1 >keys
+    coffer operator unseal "$(sed -n 's/^Unseal Key 1: //p' keys)"
+    export VAULT_TOKEN=$(sed -n 's/^Initial Root Token: //p' keys)
+    await curl -sf $VAULT_ADDR/v1/sys/health
+  }
+  # Each of these loads modules, native code or a worker thread for the first time.
+  use_features() {
+    coffer secrets enable transit
+    coffer write -f transit/keys/k type=rsa-2048
+    coffer auth enable userpass
+    coffer write auth/userpass/users/ann password=one
+    coffer login -method=userpass -no-store username=ann password=one
+    coffer audit enable file file_path=/var/log/coffer/audit.log
+    curl -sf $VAULT_ADDR/ui/ >/dev/null
+  }
+`;
+
+describe('the Debian package', { skip: isPossible() ? false : 'needs root, unshare and overlayfs' }, () => {
+  let folder;
+  const shell = (cwd, script, ...args) => execFileSync('sh', ['-ec', script, ...args], { cwd: join(folder, cwd) });
+
+  /** Packages this release's files, after `change`, as NAME.deb. */
+  function pack(name, version, change, { make = makeDebianPackage, from = root } = {}) {
+    const staged = join(folder, 'changed');
+    shell('.', 'cp -al staged changed; rm -r changed/apps; cp -a staged/apps changed');
+    change();
+    const file = make({ root: from, staged, version, platform: OWN_PLATFORM, into: folder, level: 0 });
+    renameSync(file, join(folder, `${name}.deb`));
+    rmSync(staged, { recursive: true });
+  }
+
+  /** The release's own packaging code, scripts, launcher and bundle, with today's Node and libraries. */
+  async function packRelease(old) {
+    const from = join(folder, old.id);
+    mkdirSync(from);
+    extract(old, from, ['tools/release', 'deploy', 'LICENSE']);
+    const { makeDebianPackage: make } = await import(join(from, 'tools/release/debian.mjs'));
+    const cli = join(await programOf(old), '../..');
+    const script = 'rm -r bin dist/bundle dist/build-id; cp -a "$0/bin" .; cp -a "$0/dist/bundle" dist';
+    pack(old.version, old.version, () => shell('changed/apps/cli', script, cli), { make, from });
+  }
+
+  before(
+    async () => {
+      folder = mkdtempSync(join(tmpdir(), 'coffer-package-test-'));
+      const unpack = 'cp "$0"/*.deb this.deb; mkdir staged; tar -xzf "$0"/*.tar.gz -C staged --strip-components=1';
+      shell('.', unpack, await release());
+      for (const version of ['98', '99']) pack(version, version, () => shell('changed', MAKE_LATER, version));
+      shell('.', 'head -c $(($(stat -c %s 99.deb) * 9 / 10)) 99.deb >truncated.deb');
+      for (const old of OLD_RELEASES) await packRelease(old);
+    },
+    { timeout: 800_000 },
+  );
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  function inSandbox(script) {
+    const file = join(folder, 'script.sh');
+    writeFileSync(file, `${FUNCTIONS}${script}\necho passed`);
+    const { stdout, stderr } = spawnSync(join(root, 'e2e/document/sandbox.sh'), ['bash', file], {
+      cwd: folder,
+      encoding: 'utf8',
+      env: { PATH: process.env.PATH, HOME: '/root' },
+      timeout: 600_000,
+      killSignal: 'SIGKILL',
+    });
+    assert.ok(stdout.endsWith('passed\n'), `${stderr}${stdout}`);
+  }
+
+  for (const { version } of OLD_RELEASES)
+    it(`leaves a sealed server of ${version} its files, until it has stopped`, () =>
+      inSandbox(`
+        install ${version}
+        serve
+        before=$(contents $home)
+        paths=$(find $home -maxdepth 1)
+        if dpkg --install $packages/truncated.deb; then false; fi
+        same "$(contents $home)" "$before"
+        same "$(find $home -maxdepth 1)" "$paths"
+        install this
+        install 99
+        same "$(contents $home)" "$before"
+        unseal
+        use_features
+        for program in $home/coffer $home/vault $home/apps/cli/bin/coffer; do $program version | grep -F ${manifest.version}; done
+
+        stop $server
+        $home/manage-builds prune
+        same "$(find $home/apps $home/node_modules -type f)" ''
+        ls -dL $paths
+        $home/node_modules/node/bin/node --version
+        install ${version}
+        same "$(contents $home)" "$before"
+        same "$(find $home -maxdepth 1 | sort)" "$(sort <<<"$paths")"
+      `));
+
+  it('leaves a server and a proxy their build through any change, and deletes it when both have stopped', () =>
+    inSandbox(`
+      install this
+      first=$(builds)
+      before=$(contents $home/program)
+      serve
+      echo 'listener "tcp" { address = "127.0.0.1:8100", tls_disable = true }' >proxy.hcl
+      start coffer proxy -config=proxy.hcl
+      proxy=$!
+      await curl -sf http://127.0.0.1:8100/v1/sys/seal-status
+
+      # A reinstallation repairs the files that run.
+      echo damage >>$home/program/apps/cli/dist/docs/index.html
+      install this
+      if dpkg --install $packages/truncated.deb; then false; fi
+      same "$(builds)" "$first"
+      install 98
+      dpkg --unpack $packages/99.deb
+      same "$(contents $home/builds/$first)" "$before"
+      coffer version
+      unseal
+      use_features
+      curl -sf $VAULT_ADDR/ui/docs/ >manual
+      cmp manual $packages/staged/apps/cli/dist/docs/index.html
+      dpkg --configure coffer
+      same "$(builds)" "$first 99-later"
+      same "$(condition)" "The node runs build $first, but /usr/bin/coffer starts 99-later."
+
+      install 0.5.0
+      same "$(contents $home/builds/$first)" "$before"
+      same "$(builds)" "$first"
+      install this
+      same "$(condition)" ''
+
+      install 99
+      stop $server
+      serve
+      unseal
+      same "$(condition)" ''
+      $home/manage-builds prune
+      same "$(builds)" "$first 99-later"
+      # Without this capability, root cannot see what the proxy runs.
+      setpriv --bounding-set=-sys_ptrace $home/manage-builds prune
+      same "$(builds)" "$first 99-later"
+      stop $proxy
+      $home/manage-builds prune
+      same "$(builds)" 99-later
+
+      stop $server
+      dpkg --remove coffer
+      [ ! -e $home ]
+      dpkg --purge coffer
+    `));
+});
