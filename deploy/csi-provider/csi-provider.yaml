@@ -57,13 +57,18 @@ spec:
     metadata: { labels: { app: coffer-csi-provider } }
     spec:
       serviceAccountName: coffer-csi-provider
+      securityContext: { seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: provider
           image: localhost/coffer:0.6.0
           command: [coffer-csi-provider, -endpoint=/provider/vault.sock]
           # The socket is owned by root, and the driver connects as root.
           securityContext:
-            { runAsUser: 0, runAsGroup: 1000, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+            runAsUser: 0
+            runAsGroup: 1000
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           env: [{ name: VAULT_ADDR, value: 'unix:///var/run/vault/agent.sock' }]
           ports: [{ name: health, containerPort: 8080 }]
           # On a busy node, startup can take longer than the liveness probe allows.

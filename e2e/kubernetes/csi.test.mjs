@@ -153,7 +153,7 @@ describe('the CSI provider in a cluster', { skip: whyNoKubernetes() || skipWitho
   it('mounts the example of the manual, through the agent', async () => {
     const [, example] = /```yaml\n([^]*?)```/.exec(readFileSync(join(root, 'docs/kubernetes/csi.md'), 'utf8'));
     await ask('auth/kubernetes/role/app', { audience: 'vault', bound_service_account_names: 'myapp' });
-    await cluster.apply(example.replace('app-secrets', 'example'));
+    await cluster.apply(example.replace('app-secrets, namespace: shop', 'example'));
     await start('example', 'example');
     assert.equal(read(await running('example'), 'password'), 'first-password');
   });

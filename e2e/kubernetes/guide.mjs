@@ -4,17 +4,16 @@ import { promisify } from 'node:util';
 import { blocksOf } from '../harness/printed-commands.mjs';
 import { root } from '../harness/program.mjs';
 
-/**
- * What the test cluster lacks: a registry, a route from the API server to the injector's Service, and the kubelet's
- * API for `logs` and `exec`.
- */
+/** What the test cluster lacks: a registry, and the kubelet's API for `logs` and `exec`. */
 const SHIMS = `server=("$@")
 docker() { :; }
-helm() { command helm "$@" --set injector.enabled=false; }
+helm() { command helm "$@" \${HELM_FLAGS---set injector.enabled=false}; }
 kubectl() {
   case $3 in
     logs) cat "$HOME/pods/$(command kubectl "$1" "$2" get pod "$4" -o jsonpath='{.metadata.uid}')/$4.log" ;;
-    exec) [ "$2 $4 $5" = 'vault vault-0 --' ] && shift 5 && "\${server[@]}" "$@" ;;
+    exec)
+      if [ "$2 $4 $5 $6" = 'vault -i vault-0 --' ]; then "\${server[@]}" "\${@:7}"
+      else [ "$2 $4 $5" = 'vault vault-0 --' ] && "\${server[@]}" "\${@:6}" </dev/null; fi ;;
     *) command kubectl "$@" ;;
   esac
 }`;

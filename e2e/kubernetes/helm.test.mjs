@@ -157,6 +157,43 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       }
     });
 
+  it('meets the restricted Pod Security level by default, hooks included', async () => {
+    const labels = { 'pod-security.kubernetes.io/warn': 'restricted' };
+    await cluster.must('POST', '/api/v1/namespaces', { body: { metadata: { name: 'strict', labels } } });
+    await eventually('the account', () => cluster.must('GET', '/api/v1/namespaces/strict/serviceaccounts/default'));
+    const plugin = `server.plugins[0].name=a,server.plugins[0].url=https://a.test/a,server.plugins[0].sha256=${'a'.repeat(64)}`;
+    const flags = ['-n', 'strict', '--set', `csi.enabled=true,${plugin}`];
+    const rendered = await cluster.run('helm', ['template', 'dry', CHART, ...flags]);
+    assert.match(rendered.stdout, /^kind: Job$/m, rendered.stderr);
+    const { stderr } = await cluster.run('kubectl', ['apply', '--dry-run=server', '-f', '-'], rendered.stdout);
+    // Only the CSI provider is left, with what its job needs.
+    assert.match(stderr, /^Warning: would violate [^\n]*"vault-csi-provider"[^\n]*hostPath[^\n]*\n$/);
+    assert.doesNotMatch(stderr, /seccomp|allowPrivilegeEscalation|"vault-agent"/);
+  });
+
+  it("keeps a pod's own seccomp profile, and the capabilities of a pod that starts as root", async () => {
+    const pod = 'server.statefulSet.securityContext.pod';
+    const { containers } = await podOf(
+      'server-statefulset',
+      `${pod}.runAsUser=0,${pod}.seccompProfile.type=Unconfined`,
+    );
+    assert.deepEqual(containers[0].securityContext, { allowPrivilegeEscalation: false });
+  });
+
+  it('mounts /tmp for a read-only server, unless the values do', async () => {
+    const readOnly = 'server.statefulSet.securityContext.container.readOnlyRootFilesystem=true';
+    const own = 'server.volumeMounts[0].name=own,server.volumeMounts[0].mountPath=/tmp/';
+    for (const [values, expected] of [
+      ['ui.enabled=false', []],
+      [readOnly, ['coffer-tmp']],
+      [`${readOnly},${own}`, ['own']],
+    ]) {
+      const [{ volumeMounts }] = (await podOf('server-statefulset', values)).containers;
+      const names = volumeMounts.filter(({ mountPath }) => mountPath.startsWith('/tmp')).map(({ name }) => name);
+      assert.deepEqual(names, expected);
+    }
+  });
+
   it('exposes only the cluster port of the active node to another cluster, and needs Raft for it', async () => {
     const values = ['server.replication.service.enabled=true'];
     values.push('server.replication.service.loadBalancerSourceRanges={192.0.2.0/24}');

@@ -19,7 +19,7 @@
     - { name: coffer-plugins, mountPath: /vault/plugins }
     {{- include "vault.yaml" (list . $server.volumeMounts) | nindent 4 }}
   {{- include "vault.field" (list . "resources" $server.resources) | nindent 2 }}
-  {{- include "vault.securityContext" (list . $server.statefulSet.securityContext.container "allowPrivilegeEscalation: false") | nindent 2 }}
+  {{- include "vault.serverSecurity" . | nindent 2 }}
 {{ end -}}
 {{- include "vault.yaml" (list . $server.extraInitContainers) | trim -}}
 {{- end -}}

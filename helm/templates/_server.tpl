@@ -160,6 +160,16 @@ true
 {{- with .Values.server.enterpriseLicense }}{{ if .secretName }}{{ .secretKey }}{{ end }}{{ end -}}
 {{- end -}}
 
+{{/* "true" if the root file system is read-only, and the values mount nothing at /tmp. The start script and plugins write there. */}}
+{{- define "vault.needsTmp" -}}
+{{- $security := include "vault.yaml" (list . .Values.server.statefulSet.securityContext.container) | fromYaml -}}
+{{- $needs := $security.readOnlyRootFilesystem -}}
+{{- range include "vault.mounts" . | fromYamlArray -}}
+{{- if eq (clean .mountPath) "/tmp" -}}{{- $needs = false -}}{{- end -}}
+{{- end -}}
+{{- if $needs -}}true{{- end -}}
+{{- end -}}
+
 {{- define "vault.volumes" -}}
 {{- if ne (include "vault.mode" .) "dev" }}
 - name: config
@@ -188,6 +198,9 @@ true
 {{- end }}
 {{- if .Values.server.plugins }}
 - { name: coffer-plugins, emptyDir: {} }
+{{- end }}
+{{- if include "vault.needsTmp" . }}
+- { name: coffer-tmp, emptyDir: {} }
 {{- end }}
 - name: home
   emptyDir: {}

@@ -114,6 +114,26 @@ Takes a list: the context, the value, the default. */}}
 {{- end -}}
 {{- end -}}
 
+{{/* The default security context of a container, which meets the `restricted` Pod Security level unless its pod's rules that out.
+Takes a list: the context, the value of the pod's security context. */}}
+{{- define "vault.restricted" -}}
+{{- $pod := include "vault.yaml" . | fromYaml -}}
+allowPrivilegeEscalation: false
+{{- /* As root, the image's entrypoint needs capabilities to change its user. */}}
+{{- if or (not $pod) $pod.runAsNonRoot $pod.runAsUser }}
+capabilities: { drop: [ALL] }
+{{- end }}
+{{- if not $pod.seccompProfile }}
+seccompProfile: { type: RuntimeDefault }
+{{- end }}
+{{- end -}}
+
+{{/* The security context of each container that runs the server's image. */}}
+{{- define "vault.serverSecurity" -}}
+{{- $given := .Values.server.statefulSet.securityContext -}}
+{{- include "vault.securityContext" (list . $given.container (include "vault.restricted" (list . $given.pod))) -}}
+{{- end -}}
+
 {{/* User and group IDs of a pod. Takes `uid` and `gid`. */}}
 {{- define "vault.podIdentity" -}}
 runAsNonRoot: true

@@ -2,6 +2,7 @@
 {{- $csi := .Values.csi }}
 {{- $hasAgent := eq (include "vault.csiHasAgent" .) "true" }}
 {{- $authority := include "vault.authoritySecret" . }}
+{{- $seccomp := pick (include "vault.restricted" (list . $csi.daemonSet.securityContext.pod) | fromYaml) "seccompProfile" }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -44,8 +45,10 @@ spec:
       containers:
         - name: {{ include "vault.name" . }}-csi-provider
           {{- include "vault.field" (list . "resources" $csi.resources) | nindent 10 }}
-          {{- $privileged := .Values.global.openshift | ternary "privileged: true" "" }}
-          {{- $given := include "vault.yaml" (list . ($csi.daemonSet.securityContext.container | default $privileged)) | fromYaml }}
+          {{- /* DAC_OVERRIDE opens the agent's socket, which belongs to another user. */}}
+          {{- $least := merge (dict "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL") "add" (list "DAC_OVERRIDE"))) $seccomp }}
+          {{- $default := .Values.global.openshift | ternary "privileged: true" $least }}
+          {{- $given := include "vault.yaml" (list . ($csi.daemonSet.securityContext.container | default $default)) | fromYaml }}
           {{- /* The socket directory is owned by root, and the image runs as another user by default. */}}
           {{- include "vault.field" (list . "securityContext" (merge $given (dict "runAsUser" 0))) | nindent 10 }}
           image: {{ include "vault.image" (list . $csi.image) }}
@@ -92,7 +95,7 @@ spec:
           image: {{ include "vault.image" (list . $csi.agent.image) }}
           imagePullPolicy: {{ $csi.agent.image.pullPolicy }}
           {{- include "vault.field" (list . "resources" $csi.agent.resources) | nindent 10 }}
-          {{- include "vault.field" (list . "securityContext" $csi.agent.securityContext.container) | nindent 10 }}
+          {{- include "vault.field" (list . "securityContext" (merge (include "vault.yaml" (list . $csi.agent.securityContext.container) | fromYaml) (.Values.global.openshift | ternary dict $seccomp))) | nindent 10 }}
           command: [vault]
           args:
             - agent

@@ -41,7 +41,8 @@ spec:
           {{- include "vault.field" (list . "resources" $injector.resources) | nindent 10 }}
           image: {{ include "vault.image" (list . $injector.image) }}
           imagePullPolicy: {{ $injector.image.pullPolicy }}
-          {{- include "vault.securityContext" (list . $injector.securityContext.container "allowPrivilegeEscalation: false\ncapabilities: { drop: [ALL] }") | nindent 10 }}
+          {{- $restricted := include "vault.restricted" (list . $injector.securityContext.pod) | fromYaml }}
+          {{- include "vault.securityContext" (list . $injector.securityContext.container (set $restricted "capabilities" (dict "drop" (list "ALL")))) | nindent 10 }}
           args: [agent-inject, "2>&1"]
           env:
             {{- include "vault.uniqueVariables" (list . "Deployment" "-agent-injector" (include "vault.injectorEnvironment" .)) | nindent 12 }}

@@ -22,7 +22,7 @@ spec:
     - name: set-up
       image: {{ include "vault.image" (list . $server.image) }}
       imagePullPolicy: {{ $server.image.pullPolicy }}
-      {{- include "vault.securityContext" (list . $server.statefulSet.securityContext.container "allowPrivilegeEscalation: false") | nindent 6 }}
+      {{- include "vault.serverSecurity" . | nindent 6 }}
       resources:
         requests: { cpu: 50m, memory: 64Mi }
         limits: { cpu: 500m, memory: 256Mi }

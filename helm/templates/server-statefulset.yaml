@@ -72,11 +72,14 @@ spec:
           args:
             - |
               {{- include "vault.script" . | nindent 14 }}
-          {{- include "vault.securityContext" (list . $server.statefulSet.securityContext.container "allowPrivilegeEscalation: false") | nindent 10 }}
+          {{- include "vault.serverSecurity" . | nindent 10 }}
           env:
             {{- include "vault.uniqueVariables" (list . "StatefulSet" "" (include "vault.environment" .)) | nindent 12 }}
           volumeMounts:
             {{- include "vault.mounts" . | nindent 12 }}
+            {{- if include "vault.needsTmp" . }}
+            - { name: coffer-tmp, mountPath: /tmp }
+            {{- end }}
           ports:
             - containerPort: 8200
               name: {{ include "vault.scheme" . }}

@@ -683,6 +683,7 @@ tasks:
   kubernetes/container: { tier: rotating, seconds: 4 }
   kubernetes/csi: { tier: rotating, seconds: 29, needs: [go, image, kubernetes, redis] }
   kubernetes/csi-provider: { tier: rotating, seconds: 4, needs: [go] }
+  kubernetes/guide: { tier: rotating, seconds: 60, needs: [image, kubernetes] }
   kubernetes/helm: { tier: core, seconds: 224, needs: [image, kubernetes, micromamba] }
   kubernetes/injector: { tier: rotating, seconds: 18, needs: [image, kubernetes] }
   kubernetes/load: { tier: rotating, seconds: 170, needs: [image, kubernetes] }

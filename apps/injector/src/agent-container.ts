@@ -132,8 +132,17 @@ function securityOf({ spec }: V1Pod, annotations: Annotations): V1SecurityContex
     readOnlyRootFilesystem: true,
     allowPrivilegeEscalation: false,
     capabilities: { drop: ['ALL'] },
+    ...(needsSeccompProfile(spec) && { seccompProfile: { type: 'RuntimeDefault' } }),
   };
 }
+
+/**
+ * The `restricted` Pod Security level needs a profile on the pod or on every container. Agents inherit the pod's. A pod
+ * that has none at all gets none, because some of OpenShift's constraints reject any profile.
+ */
+const needsSeccompProfile = (spec: V1Pod['spec']): boolean =>
+  !spec?.securityContext?.seccompProfile &&
+  (spec?.containers.some(({ securityContext }) => securityContext?.seccompProfile) ?? false);
 
 /** The agent itself may be gone before the application has used its token for the last time. */
 function revocationOf(annotations: Annotations): V1Lifecycle {

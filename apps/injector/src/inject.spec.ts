@@ -53,6 +53,18 @@ function configOf(container: V1Container | undefined): unknown {
   return JSON.parse(Buffer.from(text, 'base64').toString('utf8'));
 }
 
+it.each([
+  ['its containers', undefined, { type: 'Localhost', localhostProfile: 'app.json' }, { type: 'RuntimeDefault' }],
+  ['the pod', { type: 'Localhost', localhostProfile: 'pod.json' }, { type: 'RuntimeDefault' }, undefined],
+  ['nothing', undefined, undefined, undefined],
+])('gives agents a seccomp profile only if they need one, with a profile on %s', (_, ofPod, ofContainers, expected) => {
+  const pod = podWith(ASKS);
+  if (ofPod) pod.spec!.securityContext = { seccompProfile: ofPod };
+  if (ofContainers) for (const one of pod.spec!.containers) one.securityContext = { seccompProfile: ofContainers };
+  const agents = patched(pod, injection(pod, 'shop', SETTINGS).patch ?? []).spec!.initContainers!;
+  expect(agents.map(({ securityContext }) => securityContext?.seccompProfile)).toEqual([expected, expected]);
+});
+
 it('lets a job end: the agent that stays is a native side car', () => {
   const { spec, metadata } = injected({});
   expect(names(spec?.containers)).toEqual(['web', 'proxy']);

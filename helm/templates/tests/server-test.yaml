@@ -11,11 +11,13 @@ metadata:
     helm.sh/hook: test
 spec:
   restartPolicy: Never
+  {{- include "vault.securityContext" (list . $server.statefulSet.securityContext.pod (include "vault.podIdentity" $server)) | nindent 2 }}
   {{- include "vault.pullSecrets" . | nindent 2 }}
   containers:
     - name: {{ .Release.Name }}-server-test
       image: {{ include "vault.image" (list . $server.image) }}
       imagePullPolicy: {{ $server.image.pullPolicy }}
+      {{- include "vault.serverSecurity" . | nindent 6 }}
       command: [/bin/sh, -c]
       args:
         - |

@@ -118,6 +118,8 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
         ...[`--service-account-key-file=${accountKey}`, `--service-account-signing-key-file=${accountKey}`],
         `--token-auth-file=${file('tokens.csv', `${ADMIN},admin,1,system:masters\n`)}`,
         ...['--authorization-mode=RBAC', '--service-cluster-ip-range=10.0.0.0/24', '--endpoint-reconciler-type=none'],
+        // Webhooks are called at their pods' addresses, because no proxy serves those of Services.
+        '--enable-aggregator-routing',
       ],
       user: undefined,
       answers: async () => (await ask('GET', '/readyz')).status === 200,
