@@ -186,6 +186,20 @@ describe('import from cloud stores', { skip: skipWithout() }, () => {
     assert.deepEqual(await keys(), ['deleted', 'differs']);
   });
 
+  it('shows in the plan what max_versions will remove', async () => {
+    stores.aws.plant('short', VALUE);
+    await api('POST', `${mount}/config`, { max_versions: 1 });
+    await api('POST', `${mount}/data/short`, { data: { own: 'x' } });
+    configure(mapping('aws'));
+    assert.match((await run(0, '-overwrite', 'plan')).stdout, /short: max_versions may permanently remove/);
+    const reads = ['config', 'metadata/short'].map((path) => `path "${mount}/${path}" { capabilities = ["read"] }`);
+    await api('PUT', 'sys/policies/acl/import', { policy: [POLICY, ...reads].join('\n') });
+    const loss = /max_versions=1 permanently removes version 1, so/;
+    assert.match((await run(0, '-overwrite', 'plan')).stdout, loss);
+    assert.match((await apply(0, '-overwrite')).secrets[0].warnings[0], loss);
+    assert.deepEqual(Object.keys((await api('GET', `${mount}/metadata/short`)).data.versions), ['2']);
+  });
+
   it('keeps a secret that is written after the plan', async () => {
     stores.aws.plant('raced', VALUE);
     stores.gcp.intercept(() => api('POST', `${mount}/data/raced`, { data: { own: 'x' } }));

@@ -52,6 +52,39 @@ tests:
               summary: Something deletes or changes the database files of a
               runbook: docs/operations/storage.md#integrity
 
+  - name: requests that match no audit filter
+    interval: 1m
+    input_series:
+      - { series: 'vault_audit_fallback_miss{instance="a"}', values: 0x5 2x5 }
+      - { series: 'vault_audit_fallback_miss{instance="b"}', values: 7x10 }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferRequestsNotAudited
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: a serves requests that match no audit filter. Enable a fallback device
+              runbook: docs/operations/audit.md#filtering
+
+  - name: encryptions under one key version
+    interval: 1m
+    input_series:
+      # Each node alone stays below the threshold. Only one of them has seen the rotation of `rotated`.
+      - { series: 'vault_encryption_key_encryptions{instance="a",path="old"}', values: 0+864000x60 }
+      - { series: 'vault_encryption_key_encryptions{instance="b",path="old"}', values: 0+864000x60 }
+      - { series: 'vault_encryption_key_creation_time_epoch{instance="a",path="old"}', values: -2996400x60 }
+      - { series: 'vault_encryption_key_encryptions{instance="a",path="rotated"}', values: 0+1728000x60 }
+      - { series: 'vault_encryption_key_creation_time_epoch{instance="a",path="rotated"}', values: 0x60 }
+      - { series: 'vault_encryption_key_creation_time_epoch{instance="b",path="rotated"}', values: -2996400x60 }
+    alert_rule_test:
+      - eval_time: 60m
+        alertname: CofferKeyNeedsRotation
+        exp_alerts:
+          - exp_labels: { severity: warning, path: old }
+            exp_annotations:
+              summary: 'Rotate old: an estimated 3.6G encryptions are over half of its limit'
+              runbook: docs/secrets/transit.md#nonces-and-convergent-encryption
+
   - name: a cluster that is well
     interval: 1m
     input_series:

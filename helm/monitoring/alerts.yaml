@@ -123,6 +123,13 @@ groups:
           summary: An audit device of {{ $labels.instance }} missed entries. The server log names it
           runbook: docs/operations/audit.md
 
+      - alert: CofferRequestsNotAudited
+        expr: increase(vault_audit_fallback_miss[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} serves requests that match no audit filter. Enable a fallback device'
+          runbook: docs/operations/audit.md#filtering
+
       - alert: CofferAuditDiskNearlyFull
         expr: vault_audit_disk_free_bytes < 1e9
         labels: { severity: warning }
@@ -257,6 +264,18 @@ groups:
         annotations:
           summary: 'Deprovisioning will soon stop: renew the token of the SCIM client {{ $labels.client }}'
           runbook: docs/concepts/scim.md
+
+      - alert: CofferKeyNeedsRotation
+        # The last day's rate times the key version's age estimates its encryptions. The limit is 2^32.
+        expr: >-
+          sum by (job, namespace, cluster, path, mount_accessor) (rate(vault_encryption_key_encryptions[1d]))
+          * (time() - max by (job, namespace, cluster, path, mount_accessor) (vault_encryption_key_creation_time_epoch))
+          > 2 ^ 31
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Rotate {{ $labels.path }}: an estimated {{ $value | humanize }} encryptions are over half of its limit'
+          runbook: docs/secrets/transit.md#nonces-and-convergent-encryption
 
       - alert: CofferSecretExpires
         expr: vault_secret_kv_expiry{state=~"expiring|expired"} > 0

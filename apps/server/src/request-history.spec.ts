@@ -39,3 +39,31 @@ describe('sys/metrics?format=history', () => {
     expect(history.samples()[1]).toMatchObject({ durationMs: 60_000, leases: 3 });
   });
 });
+
+it('counts encryptions for the alert on nonce limits, with the age of each key version', async () => {
+  const write = async (path: string, data: Data = {}) => {
+    const { status, json } = await request(rootToken, 'update', path, data);
+    expect(status).toBeLessThan(300);
+    return json.data as Data;
+  };
+  await write('sys/mounts/transit', { type: 'transit' });
+  await write('transit/keys/busy');
+  await clock.advance(5000);
+  await write('transit/keys/busy/rotate');
+  await write('transit/encrypt/busy', { batch_input: Array.from({ length: 4093 }, () => ({ plaintext: '' })) });
+  await write('transit/encrypt/quiet', { plaintext: '' });
+  await write('transit/rewrap/busy', await write('transit/encrypt/busy', { plaintext: '' }));
+  await write('transit/datakey/wrapped/busy');
+  await write('auth/token/create', { type: 'batch', policies: ['default'] });
+  const { body } = await handle(await node.namespaces.resolve('', 'sys/metrics'), rootToken, 'read', {
+    format: 'prometheus',
+  });
+  const series = [...String(body).matchAll(/^vault_encryption_key_(\w+)\{.*path="([^"]+)".* (\S+)$/gm)];
+  const now = Math.floor(clock.nowMs() / 1000);
+  expect(series.map(([, name, path, value]) => [name, path, Number(value)]).sort()).toEqual([
+    ['creation_time_epoch', 'sys/rotate/batch-token-key', now],
+    ['creation_time_epoch', 'transit/keys/busy', now],
+    ['encryptions', 'sys/rotate/batch-token-key', 1],
+    ['encryptions', 'transit/keys/busy', 4096],
+  ]);
+});

@@ -4,7 +4,7 @@ import { inParallel, messageOf, retryWhile, systemClock, withoutSlashes } from '
 import { differing, displayJson } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { ReadableStore } from '@coffer/secret-store';
-import { kvPath, kvValues, mergeTags } from './kv-secret.ts';
+import { droppedVersions, kvPath, kvValues, mergeTags } from './kv-secret.ts';
 import { ABSENT, KvTarget } from './kv-target.ts';
 import type { Missing } from './kv-target.ts';
 import type { Tags } from './mapping-rules.ts';
@@ -29,7 +29,7 @@ interface Entry {
   readonly path: string;
   readonly tags: Tags;
   /** Without `cas`, only tags are missing. */
-  change?: { readonly values: Values; readonly cas: number | undefined };
+  change?: { readonly values: Values; readonly cas: number | undefined; readonly losses: readonly string[] };
 }
 
 type Outcome = Pick<SecretReport, 'status' | 'reason' | 'warnings'>;
@@ -146,7 +146,10 @@ export class ImportPlan {
         status: 'conflict',
         reason: `${stored.values ? 'differs' : 'deleted'} in KV: -overwrite adds a version, and max_versions may drop the oldest`,
       };
-    entry.change = { values, cas: hasValues ? undefined : stored.version };
+    const isOverwritten = !hasValues && stored.version > 0;
+    const losses = isOverwritten ? droppedVersions(stored.version, await entry.target.history(entry.path)) : [];
+    warnings.push(...losses);
+    entry.change = { values, cas: hasValues ? undefined : stored.version, losses };
     return { status: stored.version === 0 ? 'create' : 'update', ...(hasValues && { reason: 'tags only' }), warnings };
   }
 
@@ -165,7 +168,7 @@ export class ImportPlan {
 
   async #write({ target, path, tags, change }: Entry): Promise<Outcome> {
     if (!change || this.missing.has(target)) return { status: 'failed', reason: 'the mount was not created' };
-    const { values, cas } = change;
+    const { values, cas, losses } = change;
     if (cas !== undefined) await target.write('data', path, { data: values, options: { cas } });
     const stored = await target.read(path);
     if (!isEqual(stored.values, values))
@@ -176,7 +179,7 @@ export class ImportPlan {
     } catch (error) {
       return { status: 'failed', reason: `the value is stored, but not its tags: ${reasonOf(error)}` };
     }
-    return { status: cas === 0 ? 'created' : 'updated', warnings };
+    return { status: cas === 0 ? 'created' : 'updated', warnings: [...warnings, ...losses] };
   }
 
   /** A failure is recorded in the secret's report, and does not stop the others. */

@@ -1,4 +1,4 @@
-import { kvPath, kvValues, mergeTags } from './kv-secret.ts';
+import { droppedVersions, kvPath, kvValues, mergeTags } from './kv-secret.ts';
 
 describe('kvPath', () => {
   it.each(['', '/', '..', '../../sys/x', 'a/./b', 'a//b', 'a\n', '\u001b[2J', 'a\u009b', 'a\u202e', '\ud800'])(
@@ -52,4 +52,14 @@ describe('mergeTags', () => {
       warnings: { length },
     });
   });
+});
+
+it.each([
+  [2, { versionsMax: 3, versions: [1, 2] }, undefined],
+  [3, { versionsMax: 3, versions: [2, 3] }, undefined],
+  [3, { versionsMax: 3, versions: [1, 2, 3] }, /^max_versions=3 permanently removes version 1$/],
+  [3, { versionsMax: 1, versions: [2, 3] }, /versions 2, 3, so the value that is overwritten cannot be restored$/],
+  [1, undefined, /^max_versions may /],
+])('names what a write after version %i drops from %j', (current, history, warning) => {
+  expect(droppedVersions(current, history)).toEqual(warning ? [expect.stringMatching(warning)] : []);
 });

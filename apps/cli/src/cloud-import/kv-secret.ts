@@ -2,6 +2,7 @@
 import { jsonObjectIn, withoutSlashes } from '@coffer/kernel';
 import { displayJson, hasDuplicateKey, parseExact } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
+import type { History } from './kv-target.ts';
 import type { Tags } from './mapping-rules.ts';
 
 /** The API client resolves `..`, so it would leave the mount. The client escapes `?`, `#` and `%`. @throws Error */
@@ -41,4 +42,15 @@ export function mergeTags(existing: Tags, tags: Tags, overwrite: boolean): { met
     else merged.set(key, value);
   }
   return { metadata: Object.fromEntries(merged), warnings };
+}
+
+/** Warns of the versions that a write after version `current` removes for good. */
+export function droppedVersions(current: number, history: History | undefined): string[] {
+  if (!history)
+    return ["max_versions may permanently remove a version: the token cannot read the metadata or the mount's config"];
+  const dropped = history.versions.filter((version) => version <= current + 1 - history.versionsMax);
+  if (dropped.length === 0) return [];
+  const which = `${dropped.length > 1 ? 'versions' : 'version'} ${dropped.join(', ')}`;
+  const loss = dropped.includes(current) ? ', so the value that is overwritten cannot be restored' : '';
+  return [`max_versions=${String(history.versionsMax)} permanently removes ${which}${loss}`];
 }

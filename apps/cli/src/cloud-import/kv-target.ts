@@ -14,6 +14,15 @@ export interface StoredSecret {
   readonly metadata: Tags;
 }
 
+export interface History {
+  /** The `max_versions` that applies. */
+  readonly versionsMax: number;
+  /** Those that still have a value, deleted or not, in ascending order. */
+  readonly versions: readonly number[];
+}
+
+const DEFAULT_VERSIONS_MAX = 10;
+
 export interface Missing {
   readonly kind: 'namespace' | 'mount';
   readonly path: string;
@@ -33,6 +42,7 @@ async function send(client: ApiClient, request: ApiRequest): Promise<Values | un
 export class KvTarget {
   readonly #client: ApiClient;
   readonly #mount: string;
+  #config: Promise<Values | undefined> | undefined;
   /** Namespace and mount, with a slash at the end. */
   readonly path: string;
   /** The same for destinations that name the same mount. */
@@ -90,6 +100,28 @@ export class KvTarget {
     if (!data?.metadata) return ABSENT;
     const { version, custom_metadata: metadata } = data.metadata as { version: number; custom_metadata: Tags | null };
     return { version, values: (data.data as Values | null) ?? undefined, metadata: metadata ?? {} };
+  }
+
+  /** @returns undefined if the token may not read the secret's metadata or the mount's configuration */
+  async history(name: string): Promise<History | undefined> {
+    const config = await (this.#config ??= this.#readIfAllowed('config'));
+    const metadata = config && (await this.#readIfAllowed(`metadata/${name}`));
+    if (!metadata) return undefined;
+    const versions = Object.entries(metadata.versions as Record<string, { destroyed: boolean }>);
+    return {
+      versionsMax: Math.max(Number(metadata.max_versions), Number(config.max_versions)) || DEFAULT_VERSIONS_MAX,
+      versions: versions.filter(([, { destroyed }]) => !destroyed).map(([version]) => Number(version)),
+    };
+  }
+
+  async #readIfAllowed(path: string): Promise<Values | undefined> {
+    try {
+      const response = await this.#client.send({ method: 'GET', path: this.#mount + path });
+      return response?.wrap_info ? undefined : (response?.data ?? undefined);
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 403) return undefined;
+      throw error;
+    }
   }
 
   async write(part: 'data' | 'metadata', name: string, body: Values): Promise<void> {

@@ -29,7 +29,7 @@ export function meterByName(typed: Meter | undefined): MeterByName {
   return {
     count(name, times = 1, labels) {
       check(COUNTERS, name, labels);
-      for (let left = times; left > 0; left--) meter?.count(name, labels);
+      if (times > 0) (typed?.times(times) as Unchecked | undefined)?.count(name, labels);
     },
     took(name, value, labels) {
       check(SUMMARIES, name, labels);

@@ -168,6 +168,10 @@ export const GAUGES = {
   'storage.silent_ms': { help: 'Time since the last response of the database, in milliseconds.' },
   'storage.answer_ms': { help: 'Latency of the last response of the database, in milliseconds.' },
   'storage.writes_refused': { help: '1 while the database rejects all writes; on the active node.' },
+  'encryption_key.creation_time_epoch': {
+    help: 'When the key version of the last counted encryption was created, in Unix seconds.',
+    labels: ['path', 'mount_accessor'],
+  },
   'expire.num_leases': { help: 'Leases of secrets and tokens; on the active node.' },
   'expire.num_irrevocable_leases': { help: 'Leases that could not be revoked; on the active node.' },
   'mounts.import_held': { help: 'Imported mounts that are staged until the cut-over; on the active node.' },
@@ -301,6 +305,10 @@ export const COUNTERS = {
   'database.{type}.NewUser.error': { help: 'Failures to create a user, by database type.', labels: ['type'] },
   'database.{type}.UpdateUser.error': { help: 'Failures to update a user, by database type.', labels: ['type'] },
   'database.{type}.DeleteUser.error': { help: 'Failures to delete a user, by database type.', labels: ['type'] },
+  'encryption_key.encryptions': {
+    help: 'Batch tokens, and encryptions by a transit key in steps of 4,096.',
+    labels: ['path', 'mount_accessor'],
+  },
   'expire.lease_expiration': { help: 'Expired leases that were revoked.' },
   'expire.lease_expiration.error': { help: 'Failed attempts to revoke an expired lease.' },
   'identity.entity.creation': { help: 'Entities created.' },

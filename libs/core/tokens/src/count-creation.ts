@@ -14,3 +14,11 @@ export function countCreation(meter: Meter | undefined, router: () => Router, to
     token_type: type,
   });
 }
+
+const BATCH_KEY = { path: 'sys/rotate/batch-token-key', mount_accessor: '' };
+
+/** Counts a batch token towards the limit of its key's nonces. */
+export function countBatchEncryption(meter: Meter | undefined, keyCreatedMs: number): void {
+  meter?.count('encryption_key.encryptions', BATCH_KEY);
+  meter?.set('encryption_key.creation_time_epoch', Math.floor(keyCreatedMs / 1000), BATCH_KEY);
+}

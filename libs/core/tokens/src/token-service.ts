@@ -39,7 +39,7 @@ import type { BatchKeyDeps } from './batch-keys.ts';
 import { BatchRevocations } from './batch-revocations.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
 import type { BatchRecord } from './batch-tokens.ts';
-import { countCreation } from './count-creation.ts';
+import { countBatchEncryption, countCreation } from './count-creation.ts';
 import { roleGrants } from './engine/role-grants.ts';
 import { findCreators } from './creators.ts';
 import { periodicTtlOf } from './engine/renewal-terms.ts';
@@ -129,6 +129,8 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   readonly uiSessions: UiSessions;
   readonly #tasks: TokenTasks;
   readonly #deps: TokenServiceDeps;
+  /** Stands for the creation of the initial batch token key, which is not recorded. */
+  #firstBatchMs: number | undefined;
   /** Undefined once stopped. */
   #keyed: { readonly salts: Salts; readonly batch: BatchTokens } | undefined;
   readonly #revocations: Revocations;
@@ -395,6 +397,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     // Outside of the transaction, so that pruning makes no login conflict.
     const generation = await currentGeneration(this.#deps.backend);
     const text = this.#batch.seal({ ...sealed, generation }, key);
+    countBatchEncryption(this.#deps.meter, key.createdMs ?? (this.#firstBatchMs ??= this.#deps.clock.nowMs()));
     if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
     const entry = Object.freeze({
       ...sealed,

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isLocalHost } from '@coffer/kernel';
 import { RetiredCredentials, describeRotation, nextRotationMs, rootRotationOf } from '@coffer/schedule';
 import {
   badRequest,
@@ -250,6 +251,15 @@ function warningsOf(connection: Connection): readonly string[] {
   ];
 }
 
+function warnOfUnverifiedServer(connection: Connection, { warn }: RequestContext): void {
+  const { unverifiedByDefault: check } = driverTypeOf(connection);
+  if (!check || check.hostsOf(settingsOf(connection)).every(isLocalHost)) return;
+  warn(
+    "the database's certificate is not verified, so an attacker on the network can impersonate it and obtain " +
+      `passwords: send tls_ca, or set ${check.remedy} in connection_url`,
+  );
+}
+
 /** Warnings of what was sent for a built-in driver, and only an external plugin could read. */
 function unusedByDrivers(fields: Fields, sent: JsonObject): readonly string[] {
   const unused = PASSED_ON.filter((name) => Boolean(fields[name as keyof Fields]));
@@ -310,6 +320,7 @@ export async function writeConnection(
   else if (!isDeepStrictEqual(rotation, activeRotation(before)))
     await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
   warnOfStatements(context.warn, connection, { stored: fields, sent: fields });
+  if (!external) warnOfUnverifiedServer(connection, context);
   const warnings = external ? [] : [...unusedByDrivers(fields, data), ...warningsOf(connection)];
   return warnings.length > 0 ? { warnings } : undefined;
 }

@@ -12,7 +12,7 @@ import * as mssqlString from './mssql/connection-string.ts';
 import * as mssql from './mssql/data-source.ts';
 import * as mysql from './mysql/data-source.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
-import { connectionTarget } from './postgresql/connection-target.ts';
+import { connectionTarget, tlsModeOf } from './postgresql/connection-target.ts';
 import { leadsElsewhere } from './postgresql/leads-elsewhere.ts';
 
 export interface Login {
@@ -51,6 +51,11 @@ export interface DriverType {
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
   /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
+  /** The hosts whose certificates only a default leaves unverified. @throws DatabaseFailure `settings` */
+  readonly unverifiedByDefault?: {
+    readonly hostsOf: (settings: ConnectionSettings) => readonly string[];
+    readonly remedy: string;
+  };
   /** Whether the server must support something that earlier releases did not enforce. */
   readonly needsServerCheck?: (settings: ConnectionSettings) => boolean;
   /** What it takes to terminate the sessions of other users, if the driver can. */
@@ -170,6 +175,14 @@ export const DRIVERS: readonly DriverType[] = [
       'insecure_tls',
     ],
     warningsOf: (settings) => connectionTarget(settings).client.warnings,
+    unverifiedByDefault: {
+      hostsOf: (settings) => {
+        const target = connectionTarget(settings);
+        const isChosen = target.tlsModeGiven || tlsModeOf(target, settings.tlsCa).startsWith('verify-');
+        return isChosen ? [] : target.hosts.map(({ host }) => host).filter((host) => !host.startsWith('/'));
+      },
+      remedy: 'sslmode=verify-full',
+    },
     needsServerCheck: (settings) => connectionTarget(settings).client.channelBinding === 'require',
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
@@ -254,6 +267,13 @@ export const DRIVERS: readonly DriverType[] = [
       ...['tls_certificate', 'private_key', 'tls_certificate_key'],
     ],
     warningsOf: (settings) => mssql.dataSource(settings).warnings,
+    unverifiedByDefault: {
+      hostsOf: (settings) => {
+        const { host, isUnverifiedByDefault } = mssql.dataSource(settings);
+        return isUnverifiedByDefault ? [host] : [];
+      },
+      remedy: 'encrypt=true',
+    },
     statementsMax: { renew_statements: 0 },
     load: async () => {
       const { MssqlDriver } = await import('./mssql/mssql.driver.ts');

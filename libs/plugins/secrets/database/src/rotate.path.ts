@@ -37,7 +37,7 @@ export const rotateRolePath = definePath('rotate-role/:name', {
       if (!role) throw badRequest('no static role found for role name');
       await connectionForRole(view, role.dbName, name);
       await staticPassword.inRequest(database, name, context);
-      await warnOfUnsavedUsers(database, role.dbName, context);
+      await warnOfUnsavedUsers(database, role.dbName, context, await staticRoles.get(view, name));
     },
   },
 });

@@ -17,6 +17,7 @@ import { isNotLetIn } from './database.ts';
 import type { Database } from './database.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseConnectionUser } from './own-user.ts';
+import { warnOfUnsavedUsers } from './redis/unsaved-users.ts';
 import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
@@ -146,6 +147,9 @@ export const staticRolePath = definePath('static-roles/:name', {
       const stored = before
         ? withChangedType(before, after, context.warn)
         : await takeOver(database, name, after, fields.skip_import_rotation, context);
+      // Scheduled rotations have no response that could warn.
+      if (!before && (!stored.skippedImportRotation || connection?.verifies))
+        await warnOfUnsavedUsers(database, dbName, context, stored);
       staticRoles.put(view, name, stored);
       await tell(database, view, before ? 'static-role-update' : 'static-role-create', 'static-roles', name);
       await staticRotation.at(database.mount, view, name, stored.nextChangeMs);

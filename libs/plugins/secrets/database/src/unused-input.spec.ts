@@ -1,3 +1,4 @@
+import { rootCertificates } from 'node:tls';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { DatabaseEngine } from './database.engine.ts';
@@ -87,4 +88,22 @@ describe.each([
     expect(response).toBeUndefined();
     expect(engine.warnings.join()).toMatch(/^rotation_statements: .* are not run/);
   });
+});
+
+it.each([
+  ['mssql', 'db.test', {}, true],
+  ['mssql', 'db.test?encrypt=true', {}, false],
+  ['mssql', 'db.test?TrustServerCertificate=true', {}, false],
+  ['mssql', 'db.test', { tls_skip_verify: true }, false],
+  ['mssql', 'localhost', {}, false],
+  ['postgresql', 'db.test/a', {}, true],
+  ['postgresql', '127.0.0.1,db.test/a?ssl=true', {}, true],
+  ['postgresql', 'db.test/a?sslmode=require', {}, false],
+  ['postgresql', 'db.test/a', { tls_ca: rootCertificates[0] }, false],
+  ['postgresql', '[::1]/a', {}, false],
+])('warns of a %s certificate that a default leaves unverified: %s (%#)', async (type, place, more, warns) => {
+  const url = `${type === 'mssql' ? 'sqlserver' : type}://{{username}}:{{password}}@${place}`;
+  await connect(type, url, more);
+  // The engine's other channel would turn the 204 into a 200.
+  expect(engine.warnings).toEqual(warns ? [expect.stringContaining('certificate is not verified')] : []);
 });

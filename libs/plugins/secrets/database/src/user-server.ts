@@ -31,6 +31,7 @@ const DERIVED_NAME = /([\w.@-]{0,63})\{\{(?:user)?name\}\}([\w.@-]*)/g;
 
 interface LeasedUser extends LeaseServer {
   readonly instanceId?: string | undefined;
+  readonly wasFound?: boolean | undefined;
   readonly username: string;
   readonly dbName: string;
   readonly database?: string | undefined;
@@ -41,11 +42,12 @@ interface LeasedUser extends LeaseServer {
 export async function currentServer(
   database: Database,
   connection: Connection,
-  { dbName, server, instanceId }: LeasedUser,
+  { dbName, server, instanceId, wasFound = false }: LeasedUser,
   signal: AbortSignal,
 ): Promise<{ readonly address: string | undefined; readonly isOtherInstance?: boolean }> {
   const address = serverOf(connection);
-  if (!instanceId) return { address };
+  // Nothing proves that this is the same server, so the user is looked up.
+  if (!instanceId) return { address, isOtherInstance: wasFound };
   const found = await database.askToRemove(dbName, connection, signal, (driver, until) => driver.instanceId(until));
   return found === instanceId ? { address: server } : { address, isOtherInstance: true };
 }

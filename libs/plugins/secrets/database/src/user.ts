@@ -26,6 +26,8 @@ export interface User extends LeaseServer {
   readonly database?: string | undefined;
   /** See `DatabaseDriver.instanceId`. */
   readonly instanceId?: string | undefined;
+  /** Without `instanceId`: a lookup found it after its creation, so a later one tells whether it is missing. */
+  readonly wasFound?: boolean | undefined;
   /** Of the role as it was, which may be gone by then. */
   readonly revocationStatements: readonly string[];
   /** An operator's template may make the same name again. */

@@ -8,6 +8,7 @@ import { cacheConfigPath } from './keys/cache-config.path.ts';
 import { csrPath, setCertificatePath } from './signing/certificates.path.ts';
 import { dataKeyPath } from './encryption/datakey.path.ts';
 import { decryptPath, encryptPath, rewrapPath } from './encryption/encrypt.path.ts';
+import { EncryptionCounts } from './encryption/encryption-counts.ts';
 import { exportPath } from './import-export/export.path.ts';
 import { byokExportPath, importPath, importVersionPath, wrappingKeyPath } from './import-export/import.path.ts';
 import { keyConfigPath, rotatePath, softDeletePath, softRestorePath, trimPath } from './keys/key-changes.path.ts';
@@ -62,6 +63,6 @@ export class TransitEngine implements EngineType<Transit> {
   readonly taskTypes = [rotation.task];
 
   create(mount: MountContext): Transit {
-    return { mount };
+    return { mount, encryptions: new EncryptionCounts(mount) };
   }
 }

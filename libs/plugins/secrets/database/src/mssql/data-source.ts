@@ -18,6 +18,8 @@ export interface DataSource {
   readonly workstationId: string;
   /** `strict` is TDS 8. */
   readonly tls: (typeof TLS_MODES)[number];
+  /** Nothing in the settings asks for `unverified`. */
+  readonly isUnverifiedByDefault: boolean;
   readonly serverName: string;
   readonly needsTls13: boolean;
   readonly connectTimeoutMs: number;
@@ -91,7 +93,10 @@ function placeOf(take: Take): Pick<DataSource, 'host' | 'port' | 'instance'> {
   return { host: address.host, port: port === '' && instance !== '' ? undefined : address.port, instance };
 }
 
-function tlsOf(take: Take, settings: ConnectionSettings): Pick<DataSource, 'tls' | 'serverName' | 'needsTls13'> {
+function tlsOf(
+  take: Take,
+  settings: ConnectionSettings,
+): Pick<DataSource, 'tls' | 'isUnverifiedByDefault' | 'serverName' | 'needsTls13'> {
   const [encrypt = '', trust = ''] = ['encrypt', 'trustservercertificate'].map((key) => take(key).toLowerCase());
   if (!['', 'disable', 'strict', 'mandatory', 'optional', ...YES, ...NO].includes(encrypt))
     throw invalidUrl('encrypt: expected true, false, strict or disable');
@@ -103,10 +108,12 @@ function tlsOf(take: Take, settings: ConnectionSettings): Pick<DataSource, 'tls'
   const serverName = take('hostnameincertificate') || settings.tlsServerName;
   if (encrypt === 'disable' && settings.tlsCa !== '') throw invalidUrl('encrypt=disable cannot be used with tls_ca');
   if (encrypt === 'disable' || encrypt === 'strict')
-    return { tls: encrypt === 'strict' ? 'strict' : 'off', serverName, needsTls13 };
+    return { tls: encrypt === 'strict' ? 'strict' : 'off', isUnverifiedByDefault: false, serverName, needsTls13 };
   // As in Go's driver, any certificate is accepted where nothing is said about TLS.
   const skips = trust === '' ? encrypt === '' && settings.tlsCa === '' : YES.includes(trust);
-  return { tls: skips || settings.skipsTlsVerification ? 'unverified' : 'verified', serverName, needsTls13 };
+  const tls = skips || settings.skipsTlsVerification ? 'unverified' : 'verified';
+  const isUnverifiedByDefault = skips && trust === '' && !settings.skipsTlsVerification;
+  return { tls, isUnverifiedByDefault, serverName, needsTls13 };
 }
 
 /** Whether a password that was meant for one server could get to somebody else by the new settings. */

@@ -2,9 +2,10 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { ManualClock } from '@coffer/testing';
+import { ManualClock, openEngine } from '@coffer/testing';
 import type { RunningMariadb } from '@coffer/testing/databases';
 import { runMariadb } from '@coffer/testing/databases';
+import { DatabaseEngine } from '../database.engine.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { MysqlDriver } from './mysql.driver.ts';
 import { STEWARD, letsIn, settingsFor } from './mysql.fixture.ts';
@@ -45,6 +46,30 @@ describe('the driver for MySQL', () => {
     expect(await driver.hasUser('plain', signal)).toBe(true);
     await driver.deleteUser({ name: 'plain', statements: [`DROP USER '{{name}}'@'%'`] }, signal);
     expect(await driver.hasUser('plain', signal)).toBe(false);
+  });
+
+  it.each([
+    [STEWARD.username, CREATE, 1],
+    ['maker', CREATE, 1],
+    ['maker', `SELECT '{{name}}', '{{password}}'`, 0],
+  ])('warns of a missing user if there was one: %s, %s', async (username, creation_statements, count) => {
+    const engine = await openEngine(new DatabaseEngine());
+    const connection_url = `{{username}}:{{password}}@tcp(127.0.0.1:${String(server.port)})/`;
+    const login = { username, password: username === 'maker' ? 'maker-pw' : STEWARD.password };
+    await engine.update('config/db', {
+      plugin_name: 'mysql-database-plugin',
+      connection_url,
+      allowed_roles: '*',
+      ...login,
+    });
+    await engine.update('roles/app', { db_name: 'db', creation_statements });
+    const [kept, missing] = [await engine.read('creds/app'), await engine.read('creds/app')];
+    await engine.revoke(kept);
+    expect(engine.warnings).toEqual([]);
+    server.run(`DROP USER IF EXISTS '${String(missing?.data?.username)}'`);
+    await engine.revoke(missing);
+    await engine.close();
+    expect(engine.warnings).toEqual(Array(count).fill(expect.stringContaining('was not found')));
   });
 
   it('leaves a user alone who was there before', async () => {

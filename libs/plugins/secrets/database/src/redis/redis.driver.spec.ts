@@ -43,6 +43,27 @@ describe('the database engine on Redis', () => {
     ask(REDIS_ADMIN, 'ACL', 'SETUSER', 'unsaved', '-acl|save');
     await engine.update('rotate-root/unsaved');
     expect(engine.warnings).toEqual([expect.stringContaining('may be lost when the server restarts')]);
+    ask(REDIS_ADMIN, 'ACL', 'SETUSER', 'alone', 'on', '>alone-pw', '+@all', '-acl|save');
+    await engine.update('config/alone', { ...connection(), username: '', password: '', self_managed: true });
+    await engine.update('static-roles/alone', {
+      db_name: 'alone',
+      username: 'alone',
+      password: 'alone-pw',
+      rotation_period: '1h',
+    });
+    expect(engine.warnings).toEqual([expect.stringMatching(/may be lost.*NOPERM/)]);
+    ask(REDIS_ADMIN, 'ACL', 'SETUSER', 'alone', '+acl|save');
+    await engine.update('rotate-role/alone');
+    expect(engine.warnings).toEqual([]);
+  });
+
+  it('warns when a revocation finds its user missing', async () => {
+    await engine.update('roles/missing', { db_name: 'cache' });
+    const creds = await engine.read('creds/missing');
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([]);
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
   });
 
   it('makes users who may do what the rules of the role say', async () => {

@@ -4,18 +4,24 @@ import { connections, settingsOf } from '../connection.ts';
 import type { Database } from '../database.ts';
 import { openRedis } from './redis-session.ts';
 
-/** After a rotation: warns if the connection leads to a Redis or Valkey that cannot save its users. */
+/**
+ * Warns if the connection leads to a Redis or Valkey that cannot save its users.
+ *
+ * @param own the user of a static role, who logs in if the connection is self-managed
+ */
 export async function warnOfUnsavedUsers(
   database: Database,
   name: string,
   { request, warn }: RequestContext,
+  own?: { readonly username: string; readonly password: string },
 ): Promise<void> {
   const connection = await connections.get(database.mount.view, name);
-  if (!connection || connection.external || connection.details.self_managed) return;
+  if (!connection || connection.external) return;
   if (!/^(redis|valkey)-/.test(connection.pluginName)) return;
+  const login = connection.details.self_managed && own && { username: own.username, password: own.password };
   try {
     await database.ask(name, connection, request.signal, async (_, signal) => {
-      const session = await openRedis(settingsOf(connection), signal);
+      const session = await openRedis({ ...settingsOf(connection), ...login }, signal);
       signal.addEventListener('abort', () => session.close(), { once: true });
       await session.ask(['ACL', 'SAVE']).finally(() => session.close());
     });

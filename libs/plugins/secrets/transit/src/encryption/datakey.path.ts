@@ -28,7 +28,7 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
     summary: 'A new data key',
     runs: 'any',
     response: dataKeyResponse,
-    handler: async ({ mount }: Transit, sent, { view, offLoop, isLegacy, warn }) => {
+    handler: async ({ mount, encryptions }: Transit, sent, { view, offLoop, isLegacy, warn }) => {
       if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
         throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
       const key = await usableKey(view, sent.name, 'encryption key not found');
@@ -45,6 +45,7 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
         offLoop,
         padding,
       );
+      encryptions.add(sent.name, key, keyVersion);
       const data = { ciphertext, key_version: keyVersion };
       return { data: sent.plaintext === 'plaintext' ? { ...data, plaintext } : data };
     },

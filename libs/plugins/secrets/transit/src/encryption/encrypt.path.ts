@@ -57,7 +57,7 @@ export const encryptPath = definePath('encrypt/:name', {
     summary: 'Encrypt',
     runs: 'any',
     response: encryptResponse,
-    handler: async ({ mount }: Transit, sent, context) => {
+    handler: async ({ mount, encryptions }: Transit, sent, context) => {
       const batch = batchOf(sent.batch_input, context.warn, 'plaintext');
       if (!batch && sent.plaintext === undefined) throw badRequest('missing plaintext to encrypt');
       checkContexts(batch ?? []);
@@ -76,6 +76,7 @@ export const encryptPath = definePath('encrypt/:name', {
           context.offLoop,
           encryptionPadding(key, item, context),
         );
+        encryptions.add(sent.name, key, keyVersion);
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch) return { data: await one(sent, sent.key_version) };
@@ -90,7 +91,7 @@ export const encryptPath = definePath('encrypt/:name', {
 
 /** The key, or a new one where the mount has new ones made by encrypting. */
 async function keyFor(
-  transit: Transit,
+  transit: Pick<Transit, 'mount'>,
   { name, type, convergent_encryption: isConvergent }: FieldValues<typeof encryptFields>,
   first: BatchItem,
   { view, offLoop }: RequestContext,
@@ -170,7 +171,7 @@ export const rewrapPath = definePath('rewrap/:name', {
     summary: 'Rewrap ciphertext',
     runs: 'any',
     response: encryptResponse,
-    handler: async ({ mount }: Transit, sent, context) => {
+    handler: async ({ mount, encryptions }: Transit, sent, context) => {
       const { view, offLoop, warn } = context;
       const batch = batchOf(sent.batch_input, warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
@@ -185,6 +186,7 @@ export const rewrapPath = definePath('rewrap/:name', {
         ];
         const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
         const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, mount.random, offLoop, to);
+        encryptions.add(sent.name, key, keyVersion);
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch)

@@ -1,0 +1,75 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { openEngine } from '@coffer/testing';
+import type { OpenEngine } from '@coffer/testing';
+import { DatabaseEngine } from '../database.engine.ts';
+
+const users = new Set<string>();
+let hasAclFile: boolean;
+let mayLookUp: boolean;
+let engine: OpenEngine;
+
+function replyTo([, command, name = '']: readonly string[]): string {
+  if (command === 'SETUSER') users.add(name);
+  if (command === 'DELUSER') users.delete(name);
+  if (command === 'GETUSER') return mayLookUp ? (users.has(name) ? '*0' : '$-1') : '-NOPERM no permission';
+  return command === 'SAVE' && !hasAclFile ? '-ERR This Redis instance is not configured to use an ACL file' : '+OK';
+}
+
+// `redis.driver.spec.ts` has the same cases on a real server.
+const server = createServer((socket) => {
+  socket.on('data', (data) => socket.write(`${replyTo(String(data).match(/^[^*$\r\n].*/gm) ?? [])}\r\n`));
+});
+beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
+afterAll(() => void server.close());
+
+const connect = (name: string, login: object) => {
+  const { port } = server.address() as AddressInfo;
+  const connection = { plugin_name: 'redis-database-plugin', host: '127.0.0.1', port, allowed_roles: '*' };
+  return engine.update(`config/${name}`, { ...connection, ...login });
+};
+
+beforeEach(async () => {
+  [hasAclFile, mayLookUp] = [false, true];
+  users.add('app');
+  engine = await openEngine(new DatabaseEngine());
+  await connect('cache', { username: 'admin', password: 'pw' });
+  await connect('own', { self_managed: true });
+  await engine.update('roles/reader', { db_name: 'cache' });
+});
+afterEach(() => engine.close());
+
+it.each([{ db_name: 'cache' }, { db_name: 'cache', skip_import_rotation: true }, { db_name: 'own', password: 'pw' }])(
+  'warns that a server without an ACL file loses the password of the static role %j',
+  async (role) => {
+    const lost = [expect.stringContaining('may be lost when the server restarts')];
+    expect(
+      await engine.update('static-roles/app', { username: 'app', rotation_period: '1h', ...role }),
+    ).toBeUndefined();
+    expect(engine.warnings).toEqual(lost);
+    await engine.update('rotate-role/app');
+    expect(engine.warnings).toEqual(lost);
+    hasAclFile = true;
+    await engine.update('rotate-role/app');
+    expect(engine.warnings).toEqual([]);
+  },
+);
+
+it('warns when a revocation finds its user missing', async () => {
+  const [first, second] = [await engine.read('creds/reader'), await engine.read('creds/reader')];
+  await engine.revoke(first);
+  expect(engine.warnings).toEqual([]);
+  users.clear();
+  await engine.revoke(second);
+  expect(engine.warnings).toEqual([expect.stringContaining(`"${String(second?.data?.username)}" was not found`)]);
+});
+
+it('issues and revokes without a warning where it may not look users up', async () => {
+  mayLookUp = false;
+  const creds = await engine.read('creds/reader');
+  mayLookUp = true;
+  users.clear();
+  await engine.revoke(creds);
+  expect(engine.warnings).toEqual([]);
+});
