@@ -452,3 +452,21 @@ move-takes-over-synced-copies:
   test:
     file: apps/server/src/sync/moves.spec.ts
     name: a move gives no control over the copies of a secret that is read-only
+
+reference-reads-dynamic-credentials:
+  kind: access
+  file: apps/cli/src/run/secret-cache.ts
+  find: if (!isNamedByUser) throw
+  replace: if (false) throw
+  test:
+    file: apps/cli/src/run/run-program.spec.ts
+    name: for a secret's reference to credentials that the user has not named
+
+sync-destroys-foreign-versions:
+  kind: durability
+  file: libs/plugins/sync/gcp-sm/src/google-store.ts
+  find: writer === owner ?
+  replace: 'true ?'
+  test:
+    file: apps/server/src/sync/stores/google.spec.ts
+    name: after the annotation d-2 2 destroys only []
