@@ -667,6 +667,7 @@ tasks:
   kit/dev: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   kit/faults: { tier: rotating, seconds: 62 }
   kit/generator: { tier: rotating, seconds: 70 }
+  kit/import-cycles: { tier: fast, seconds: 1 }
   kit/isolated-tasks: { tier: fast, seconds: 1 }
   kit/lint-rules: { tier: rotating, seconds: 9, needs: [history] }
   kit/manifest: { tier: fast, seconds: 3 }
