@@ -87,7 +87,7 @@ await warmUp(servers, WARM_UP_REQUESTS);
 console.log(`${cpus().length} cores (${cpus()[0].model}), nodes: ${nodes}, ${rounds} rounds of ${roundMs} ms`);
 const measured = new Map();
 for (const workload of workloads) {
-  const runs = await alternate(servers, workload, rounds, (load) => load.round(roundMs));
+  const runs = await alternate(servers, workload, rounds, roundMs);
   measured.set(workload, runs);
   console.log(`\n${workload}:\n\n${costTable(servers, runs)}`);
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CONNECTIONS, clientCommand, connectionsOf, startClient } from '../fleet/clients.mjs';
 import { requestLines } from '../fleet/workloads.mjs';
 
-/** @typedef {{requests: number, rate: number, microseconds: number, mainThread: number}} Round CPU is per request */
+/** @typedef {{requests: number, microseconds: number, mainThread: number}} Round CPU is per request */
 
 const PREPARED_REQUESTS = 50_000;
 /** For the client, which is interrupted before. */
@@ -43,7 +43,6 @@ export class PausedLoad {
     const log = join(this.#cluster.folder, 'audit.log');
     truncateSync(log);
     const cpuPerRequest = this.#cluster.startCpuTimer();
-    const beganMs = Date.now();
     this.#client.child.kill('SIGCONT');
     await sleep(ms);
     this.#client.child.kill('SIGSTOP');
@@ -52,8 +51,7 @@ export class PausedLoad {
     const requests = countLines(readFileSync(log)) / 2;
     this.#counted += requests;
     if (requests === 0) throw new Error(`a server responded to no request in ${ms} ms: is the machine busy?`);
-    const seconds = Math.max(ms, statSync(log).mtimeMs - beganMs) / 1000;
-    return { requests, rate: requests / seconds, ...cpuPerRequest(requests) };
+    return { requests, ...cpuPerRequest(requests) };
   }
 
   /** Rejects if the rounds measured something else than successful requests to the leader. */

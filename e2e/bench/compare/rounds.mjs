@@ -22,17 +22,16 @@ export function ratioOf(runs, baseline, figure) {
 /**
  * Servers take turns, in reverse order every other round.
  *
- * @param {Server[]} servers @param {string} workload @param {number} rounds
- * @param {(load: PausedLoad, server: Server) => Promise<Run>} runRound
+ * @param {Server[]} servers @param {string} workload @param {number} rounds @param {number} roundMs
  * @returns {Promise<Run[][]>} of each server
  */
-export async function alternate(servers, workload, rounds, runRound) {
-  const turns = servers.map((server) => ({ server, load: new PausedLoad(server, workload), runs: [] }));
+export async function alternate(servers, workload, rounds, roundMs) {
+  const turns = servers.map((server) => ({ load: new PausedLoad(server, workload), runs: [] }));
   for (const { load } of turns) await load.round(WARM_UP_MS);
-  for (const { load, server } of turns) await runRound(load, server);
+  for (const { load } of turns) await load.round(roundMs);
   const order = [...turns];
   for (let round = 0; round < rounds; round++)
-    for (const { load, server, runs } of order.reverse()) runs.push(await runRound(load, server));
+    for (const { load, runs } of order.reverse()) runs.push(await load.round(roundMs));
   for (const { load } of turns) await load.end();
   return turns.map(({ runs }) => runs);
 }
