@@ -1,3 +1,4 @@
+import type { ServerConfig } from '@coffer/config';
 import type { Clock } from '@coffer/kernel';
 import { WARNING_HEADER } from '@coffer/kernel';
 import type { Operation } from '@coffer/sdk';
@@ -14,7 +15,7 @@ export interface Asked {
 }
 
 /** A node of its own, asked by any token. */
-export async function askedNode(clock?: Clock, kmsLibraries?: Readonly<Record<string, string>>) {
+export async function askedNode(clock?: Clock, kmsLibraries?: ServerConfig['kmsLibraries']) {
   const { node, handle, rootToken, close } = await wholeNode(
     new InmemBackend(),
     1 << 24,

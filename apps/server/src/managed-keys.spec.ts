@@ -37,7 +37,7 @@ async function addKey(type: string, name: string, settings: Data): Promise<void>
 beforeAll(async () => {
   await Promise.all([azure.open(), google.open()]);
   Object.assign(process.env, { SOFTHSM2_CONF: hsm.settings, AZURE_AUTHORITY_HOST: azure.url });
-  node = await askedNode(undefined, { hsm: hsm.library });
+  node = await askedNode(undefined, { hsm: { library: hsm.library } });
   for (const type of ['transit', 'pki', 'ssh']) await mount(type, type);
   await node.done('sys/namespaces/red');
   await addKey('pkcs11', 'ec', { ...EC, key_label: 'ec' });

@@ -1,3 +1,4 @@
+import type { ServerConfig } from '@coffer/config';
 import type { Located, SizeLimits } from '@coffer/core-api';
 import { Pipeline } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
@@ -30,7 +31,7 @@ export async function wholeNode(
   clock: Clock = systemClock,
   compatibility?: '0.3',
   sizeLimits?: Partial<SizeLimits>,
-  kmsLibraries?: Readonly<Record<string, string>>,
+  kmsLibraries?: ServerConfig['kmsLibraries'],
 ): Promise<WholeNode> {
   const ttls = { defaultLeaseTtlSeconds: 3600, maxLeaseTtlSeconds: 3600 };
   const server = await InProcessServer.start(

@@ -20,7 +20,7 @@ import {
 import type { ListenerSettings, ServerSettings, StorageSettings } from '../settings/settings.ts';
 import { Secret, isWindows, makeFoldersSync } from '@coffer/kernel';
 import type { LogLevel } from '@coffer/kernel';
-import type { SeedRequest } from '@coffer/config';
+import type { SeedRequest, ServerConfig } from '@coffer/config';
 import type { CofferNode } from '@coffer/node';
 import { authorityTimes } from '@coffer/node/cluster-tls';
 
@@ -28,7 +28,7 @@ import { authorityTimes } from '@coffer/node/cluster-tls';
 export interface DevOptions {
   /** `-dev-plugin-dir`, or `plugin_directory` of a configuration file. */
   readonly pluginDirectory?: string | undefined;
-  readonly kmsLibraries?: Readonly<Record<string, string>> | undefined;
+  readonly kmsLibraries?: ServerConfig['kmsLibraries'];
   /** Whether all plugins in it are registered at the start. */
   readonly registersPlugins?: boolean;
   readonly rootTokenId: string;

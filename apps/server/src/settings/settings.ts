@@ -96,7 +96,7 @@ export interface ServerSettings {
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
   /** See `ServerConfig`. */
-  readonly kmsLibraries?: Readonly<Record<string, string>> | undefined;
+  readonly kmsLibraries?: ServerConfig['kmsLibraries'];
   readonly externalPlugins?: PluginSettings;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;

@@ -1,8 +1,9 @@
 import type { ManagedKeyProviders } from '@coffer/sdk';
+import type { KmsLibraries } from './pkcs11/messages.ts';
 
-/** Each provider is loaded at first use. @param libraries the paths of the `kms_library` blocks, by lower-case name */
+/** Each provider is loaded at first use. */
 export const managedKeyProviders =
-  (libraries: Readonly<Record<string, string>> = {}): ManagedKeyProviders =>
+  (libraries: KmsLibraries = {}): ManagedKeyProviders =>
   async (type, settings, nodeIdentity) => {
     switch (type) {
       case 'pkcs11':

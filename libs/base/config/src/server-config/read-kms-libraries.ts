@@ -21,8 +21,10 @@ export function readKmsLibraries(
     for (const { type, body, at: position } of reader.typedBlocks(KEY)) {
       const block = new BlockReader(file, body);
       const [name, library] = [block.text('name')?.toLowerCase(), block.text('library')];
+      const hidesNodeSymbols = block.bool('hide_node_symbols');
       const reason = 'expected the type "pkcs11", a unique name and a library';
-      if (type === 'pkcs11' && name && library && !libraries.has(name)) libraries.set(name, library);
+      if (type === 'pkcs11' && name && library && !libraries.has(name))
+        libraries.set(name, { library, hidesNodeSymbols });
       else notes.push({ key: KEY, file, position, kind: 'not-in-effect', reason });
       notes.push(...block.rest());
     }

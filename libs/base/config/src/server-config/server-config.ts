@@ -312,8 +312,10 @@ export interface ServerConfig {
   readonly auditLogFolders?: readonly string[];
   /** `plugin_directory`: the programs of external plugins. */
   readonly pluginDirectory?: string;
-  /** The paths of PKCS#11 libraries for managed keys, by lower-case name. */
-  readonly kmsLibraries?: Readonly<Record<string, string>>;
+  /** PKCS#11 libraries for managed keys, by lower-case name. */
+  readonly kmsLibraries?: Readonly<
+    Record<string, { readonly library: string; readonly hidesNodeSymbols?: boolean | undefined }>
+  >;
   readonly pluginTmpdir?: string;
   readonly pluginFileUid?: number;
   /** `plugin_file_permissions`. */

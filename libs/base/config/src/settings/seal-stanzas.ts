@@ -40,6 +40,12 @@ const GCP: Settings = {
   endpoint: ['string', 'Alternative endpoint, such as one of Private Service Connect.'],
 };
 
+const HIDE_NODE_SYMBOLS: Settings[string] = [
+  'bool',
+  "On Linux, makes the library use its own OpenSSL instead of Node's, by patching its process's symbol table.",
+  'true',
+];
+
 const PKCS11: Settings = {
   lib: ['string', 'Path of the PKCS#11 library. Required.'],
   token_label: ['string', 'Label of the token. Set this or `slot`.'],
@@ -57,6 +63,7 @@ const PKCS11: Settings = {
     'Logs in even if a wrong PIN would lock the token. For tokens with a single attempt.',
     'false',
   ],
+  hide_node_symbols: HIDE_NODE_SYMBOLS,
 };
 
 const TRANSIT: Settings = {
@@ -88,6 +95,7 @@ const ENTROPY: Settings = {
 const KMS_LIBRARY: Settings = {
   name: ['string', 'What managed keys give as `library`. Case-insensitive.'],
   library: ['string', 'Path of the PKCS#11 library.'],
+  hide_node_symbols: HIDE_NODE_SYMBOLS,
 };
 
 /** Auto-unseal. `@coffer/seals` reads the settings of each type. */

@@ -20,7 +20,7 @@ function seal(changes: Partial<TokenAccess> = {}): Promise<Steps> {
 function managedKey(changes: Record<string, string> = {}, path = library): Promise<Steps> {
   const token = { library: 'hsm', token_label: hsm.label, pin: hsm.pin };
   const key = { key_label: 'new', mechanism: '0x1041', curve: 'P256', allow_generate_key: 'true' };
-  return diagnoseManagedKey({ ...token, ...key, ...changes }, { hsm: path }, () => undefined);
+  return diagnoseManagedKey({ ...token, ...key, ...changes }, { hsm: { library: path } }, () => undefined);
 }
 
 const passed = (steps: Steps): string[] => steps.filter(({ status }) => status === 'ok').map(({ name }) => name);

@@ -2,7 +2,7 @@ import { constants, createHash, createPublicKey, randomBytes, verify } from 'nod
 import type { ManagedKeySettings, ProviderPublicKey, KeyAlgorithm, SignatureScheme } from '@coffer/sdk';
 import { Diagnosis } from './diagnosis.ts';
 import type { DiagnosisStep } from './diagnosis.ts';
-import type { Done, SigningKeyChoice } from './messages.ts';
+import type { Done, KmsLibraries, SigningKeyChoice } from './messages.ts';
 import type { Pkcs11Seal } from './pkcs11.seal.ts';
 import { readSigningKey } from './pkcs11.signer.ts';
 import { nameOf } from './token-objects.ts';
@@ -45,7 +45,7 @@ export function diagnoseSeal(
  */
 export function diagnoseManagedKey(
   settings: ManagedKeySettings,
-  libraries: Readonly<Record<string, string>>,
+  libraries: KmsLibraries,
   check: (found: ProviderPublicKey, wanted: KeyAlgorithm) => void,
 ): Promise<readonly DiagnosisStep[]> {
   const { access, key, algorithm, scheme } = readSigningKey(settings, libraries);

@@ -26,7 +26,12 @@ export interface TokenAccess {
   readonly isReadWrite?: boolean;
   /** For a token that allows a single attempt, and so always reports `CKF_USER_PIN_FINAL_TRY`. */
   readonly allowsFinalTry?: boolean;
+  /** False loads the library without `hideNodeSymbols`. */
+  readonly hidesNodeSymbols?: boolean | undefined;
 }
+
+/** The `kms_library` blocks, by lower-case name. */
+export type KmsLibraries = Readonly<Record<string, Pick<TokenAccess, 'library' | 'hidesNodeSymbols'>>>;
 
 /** What a token reports before a login. */
 export interface TokenStatus {

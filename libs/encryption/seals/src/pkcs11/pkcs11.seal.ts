@@ -82,7 +82,8 @@ function accessOf(options: SealOptions): TokenAccess {
     throw options.refuse('token_label', 'token_label: expected the label of the token, or slot');
   const isReadWrite = truthOf(options, 'force_rw_session') ?? false;
   const allowsFinalTry = truthOf(options, 'allow_final_pin_attempt') ?? false;
-  return { library, slot, tokenLabel, pin: pinOf(options), isReadWrite, allowsFinalTry };
+  const hidesNodeSymbols = truthOf(options, 'hide_node_symbols');
+  return { library, slot, tokenLabel, pin: pinOf(options), isReadWrite, allowsFinalTry, hidesNodeSymbols };
 }
 
 function pinOf(options: SealOptions): string {

@@ -2,7 +2,7 @@ import { ecdsaToDer } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedKeySettings, SigningService } from '@coffer/sdk';
 import { algorithmOf, required } from '../signing-settings.ts';
-import type { SigningKeyChoice, TokenAccess } from './messages.ts';
+import type { KmsLibraries, SigningKeyChoice, TokenAccess } from './messages.ts';
 import { hexIn, numberIn } from './pkcs11.seal.ts';
 import { TokenLine } from './token-line.ts';
 import { sharedToken } from './token-pool.ts';
@@ -10,8 +10,8 @@ import type { TokenHandle } from './token-pool.ts';
 
 const [CKM_RSA_PKCS, CKM_RSA_PKCS_PSS, CKM_ECDSA] = [1n, 0xdn, 0x1041n];
 
-/** A signing key in a PKCS#11 token. @param libraries paths by lower-case name @throws RequestError */
-export function pkcs11Signer(settings: ManagedKeySettings, libraries: Readonly<Record<string, string>>): ConfiguredKey {
+/** A signing key in a PKCS#11 token. @throws RequestError */
+export function pkcs11Signer(settings: ManagedKeySettings, libraries: KmsLibraries): ConfiguredKey {
   const { access, key, algorithm, scheme, parallel } = readSigningKey(settings, libraries);
   return {
     algorithm,
@@ -32,7 +32,7 @@ interface SigningKey extends Omit<ConfiguredKey, 'open'> {
 }
 
 /** Validates the fields of a managed key. @throws RequestError */
-export function readSigningKey(settings: ManagedKeySettings, libraries: Readonly<Record<string, string>>): SigningKey {
+export function readSigningKey(settings: ManagedKeySettings, libraries: KmsLibraries): SigningKey {
   const access = accessOf(settings, libraries);
   const mechanism = numberIn(settings.mechanism ?? '');
   if (mechanism !== CKM_RSA_PKCS && mechanism !== CKM_RSA_PKCS_PSS && mechanism !== CKM_ECDSA)
@@ -47,10 +47,10 @@ export function readSigningKey(settings: ManagedKeySettings, libraries: Readonly
   return { access, key: { label, id, type: algorithm.type }, algorithm, scheme, parallel: Number(parallel) };
 }
 
-function accessOf(settings: ManagedKeySettings, libraries: Readonly<Record<string, string>>): TokenAccess {
+function accessOf(settings: ManagedKeySettings, libraries: KmsLibraries): TokenAccess {
   const name = required(settings, 'library').toLowerCase();
-  const library = Object.hasOwn(libraries, name) ? libraries[name] : undefined;
-  if (library === undefined)
+  const block = Object.hasOwn(libraries, name) ? libraries[name] : undefined;
+  if (block === undefined)
     throw badRequest(`library: the configuration of this node has no kms_library "pkcs11" block named "${name}"`);
   const { slot: slotText, token_label: tokenLabel } = settings;
   const slot = slotText === undefined ? undefined : numberIn(slotText);
@@ -58,7 +58,7 @@ function accessOf(settings: ManagedKeySettings, libraries: Readonly<Record<strin
   if (slot === undefined && tokenLabel === undefined) throw badRequest('slot or token_label is required');
   const isReadWrite = settings.force_rw_session === 'true';
   const allowsFinalTry = settings.allow_final_pin_attempt === 'true';
-  return { library, slot, tokenLabel, pin: required(settings, 'pin'), isReadWrite, allowsFinalTry };
+  return { ...block, slot, tokenLabel, pin: required(settings, 'pin'), isReadWrite, allowsFinalTry };
 }
 
 const serviceOf = (token: TokenHandle, key: SigningKeyChoice): SigningService => ({

@@ -20,10 +20,15 @@ export async function serveToken(isTraced: boolean): Promise<void> {
   // A process that hangs in the library would outlive a server that is killed.
   if (process.platform === 'linux') koffi.load(null).func('int prctl(int, unsigned long)')(PR_SET_PDEATHSIG, SIGKILL);
   const trace = isTraced ? await traceToStdout() : undefined;
-  const warning = process.platform === 'linux' ? await isolateLibrary() : undefined;
+  const { hideNodeSymbols } = await import('./hide-node-symbols.ts');
+  let warning: string | undefined;
+  let isFirstOrder = true;
   let session: TokenSession | undefined;
   process.on('message', (order: Order) => {
     let answer: Answer;
+    if (isFirstOrder && process.platform === 'linux' && order.access.hidesNodeSymbols !== false)
+      warning = isolateLibrary(hideNodeSymbols);
+    isFirstOrder = false;
     try {
       session ??= new TokenSession(order.access, trace);
       session.mayLogIn = order.mayLogIn ?? false;
@@ -38,8 +43,7 @@ export async function serveToken(isTraced: boolean): Promise<void> {
 }
 
 /** @returns a warning if it fails: most libraries work nevertheless */
-async function isolateLibrary(): Promise<string | undefined> {
-  const { hideNodeSymbols } = await import('./hide-node-symbols.ts');
+function isolateLibrary(hideNodeSymbols: () => void): string | undefined {
   try {
     hideNodeSymbols();
     return undefined;

@@ -25,11 +25,11 @@ async function seal(options: Record<string, string> = {}): Promise<KeyService> {
   return service;
 }
 
-function signer(settings: Record<string, string> = {}): SigningService {
+function signer(settings: Record<string, string> = {}, block = {}): SigningService {
   const acquireLogin: SigningHost['acquireLogin'] = async () => ({ pin: 'allowed', release: async () => false });
   const fields = { ...token, library: 'hsm', mechanism: '1', key_label: 'always', ...settings };
   const host = { clock: systemClock, acquireLogin } as SigningHost;
-  const service = pkcs11Signer(fields, { hsm: library }).open(host, true);
+  const service = pkcs11Signer(fields, { hsm: { library, ...block } }).open(host, true);
   opened.push(service);
   return service;
 }
@@ -60,16 +60,28 @@ function importPair(type: 'rsa' | 'ec', id: string, labels: { privkey?: string; 
     hsm.tool('--write-object', join(hsm.folder, half), '--type', half, '--label', label, '--id', id);
 }
 
+/** The files whose `EVP_` functions SoftHSM calls during `use`. */
+async function opensslsOf(name: string, use: () => Promise<unknown>): Promise<readonly unknown[]> {
+  Object.assign(process.env, { LD_DEBUG: 'bindings', LD_DEBUG_OUTPUT: join(hsm.folder, name) });
+  await use().finally(() => delete process.env.LD_DEBUG);
+  const logs = readdirSync(hsm.folder).filter((file) => file.startsWith(name));
+  const log = logs.map((file) => readFileSync(join(hsm.folder, file), 'utf8')).join('');
+  return [...new Set(log.matchAll(/libsofthsm2.* to (\S+) .* `EVP_/g).map(([, target]) => target))];
+}
+
 it.each([
   ['the library', hsm.library],
   ['a library that it loads', library],
 ])("binds %s to its own OpenSSL, and not to Node's", async (name, lib) => {
-  Object.assign(process.env, { LD_DEBUG: 'bindings', LD_DEBUG_OUTPUT: join(hsm.folder, name) });
-  await decrypts(await seal({ lib })).finally(() => delete process.env.LD_DEBUG);
-  const logs = readdirSync(hsm.folder).filter((file) => file.startsWith(name));
-  const log = logs.map((file) => readFileSync(join(hsm.folder, file), 'utf8')).join('');
-  const targets = [...log.matchAll(/libsofthsm2.* to (\S+) .* `EVP_/g)].map(([, target]) => target);
-  expect([...new Set(targets)]).toEqual([expect.stringContaining('libcrypto')]);
+  const targets = await opensslsOf(name, async () => decrypts(await seal({ lib })));
+  expect(targets).toEqual([expect.stringContaining('libcrypto')]);
+});
+
+it.each([
+  ['a seal', async () => decrypts(await seal({ hide_node_symbols: 'false' }))],
+  ['a managed key', () => signs(signer({}, { hidesNodeSymbols: false }))],
+])("leaves Node's symbols to %s with hide_node_symbols = false", async (name, use) => {
+  expect(await opensslsOf(name, use)).toContain(process.execPath);
 });
 
 describe('AES-GCM', () => {
