@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemClock } from '@coffer/kernel';
@@ -22,4 +23,19 @@ describe('options of V8 that the start does without', () => {
     waiting.forEach((run) => run());
     expect(hasCollector()).toBe(true);
   });
+});
+
+// V8 goes on after an unknown flag that is set at run time, but Node does not start with one.
+it('uses only flags that V8 knows', () => {
+  const flags = [
+    '--clear-free-memory',
+    '--expose-gc',
+    '--external-memory-accounted-in-global-limit',
+    '--heap-growing-percent=30',
+    '--initial-old-space-size=80',
+    '--max-semi-space-size=8',
+    '--no-allocation-site-pretenuring',
+  ];
+  const { status, stderr } = spawnSync(process.execPath, [...flags, '--eval', ''], { encoding: 'utf8' });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
 });

@@ -83,6 +83,8 @@ describe('clients that are asked for certificates', () => {
     expect(without && shownCertificates(without)).toEqual([]);
   });
 
+  it('have one piece buffered at most', async () => expect((await meet({}))?.readableHighWaterMark).toBe(1));
+
   it('keep their addresses', async () => {
     for (const maxVersion of VERSIONS) {
       const secured = await meet({ maxVersion });
