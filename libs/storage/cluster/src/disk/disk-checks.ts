@@ -1,10 +1,10 @@
+import type { SerialQueue } from '@coffer/kernel';
 import type { StorageError } from '@coffer/storage';
 import { verifyTables } from './check-files.ts';
 import type { FileWatch } from './files/file-watch.ts';
 import type { Progress } from './files/verify-files.ts';
 import type { BatchWriter } from './integrity/batch-writer.ts';
 import type { Found } from './load-disk.ts';
-import type { OneWrite } from './one-write.ts';
 import { isFault, levelError, type Level } from './open-level.ts';
 import { buildDatabase, copyRecords } from './rebuild.ts';
 import { StateView, type ViewHost } from './state-view.ts';
@@ -24,17 +24,17 @@ export class DiskChecks {
   readonly #path: string;
   readonly #db: Level;
   readonly #writer: BatchWriter;
-  readonly #oneWrite: OneWrite;
+  readonly #writes: SerialQueue;
   readonly #views = new Set<StateView>();
   #onFault: (error: StorageError) => void = () => undefined;
 
-  constructor({ path, db, files, synced }: OpenedDatabase, { writer, isBaseline }: Found, oneWrite: OneWrite) {
+  constructor({ path, db, files, synced }: OpenedDatabase, { writer, isBaseline }: Found, writes: SerialQueue) {
     this.files = files;
     this.unchecked = isBaseline ? 'records' : !synced.isCurrent && writer.batch > 0 ? 'completeness' : undefined;
     this.#path = path;
     this.#db = db;
     this.#writer = writer;
-    this.#oneWrite = oneWrite;
+    this.#writes = writes;
   }
 
   /** See `IntegrityRecord.batch`. */
@@ -85,7 +85,7 @@ export class DiskChecks {
    * @throws StorageError `corrupt` if the copy is incomplete, `disk`
    */
   rebuild(): Promise<void> {
-    return this.#oneWrite.run(async () => {
+    return this.#writes.take(async () => {
       this.#writer.stop();
       await buildDatabase(this.#path, async (copy) => {
         await copyRecords(this.#db, copy);

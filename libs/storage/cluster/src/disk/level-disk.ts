@@ -1,4 +1,4 @@
-import { assert } from '@coffer/kernel';
+import { SerialQueue, assert } from '@coffer/kernel';
 import type { KeyRange, ListOptions, WriteOp } from '@coffer/storage';
 import { NOBODY } from 'raft-ts';
 import type { HardState, LogIndex, PeerId, SnapshotMeta, Term, Entry } from 'raft-ts';
@@ -14,7 +14,6 @@ import { loadDisk, type Found } from './load-disk.ts';
 import type { LogBatch, LogStore } from './log-store.ts';
 import type { Members } from './members.ts';
 import { EMPTY_META, type DiskMeta } from './meta.codec.ts';
-import { OneWrite } from './one-write.ts';
 import { levelError, openLevel, written, type Level } from './open-level.ts';
 import { PresentState } from './present-state.ts';
 import { RangeClearing } from './range-clearing.ts';
@@ -50,7 +49,7 @@ export class LevelDisk {
   readonly #db: Level;
   readonly #space: SpaceKeeper;
   readonly #clearing: RangeClearing;
-  readonly #oneWrite = new OneWrite();
+  readonly #writes = new SerialQueue();
   readonly #state: PresentState;
   readonly #restore: RestoreStaging;
   #identity: DiskIdentity | undefined;
@@ -68,17 +67,17 @@ export class LevelDisk {
     const { db } = opened;
     const { meta, members, identity, log, indexes, writer } = found;
     this.#writer = writer;
-    this.checks = new DiskChecks(opened, found, this.#oneWrite);
+    this.checks = new DiskChecks(opened, found, this.#writes);
     this.#db = db;
     this.#space = new SpaceKeeper(db);
     this.#clearing = new RangeClearing({
       db,
       space: this.#space,
-      exclusively: (run) => this.#oneWrite.run(run),
+      exclusively: (run) => this.#writes.take(run),
       failed: (error) => this.checks.report(levelError('failed to delete old data', error)),
     });
     const generation = (): number => 1 - this.#meta.generation;
-    this.staged = new StagedState({ db, clearing: this.#clearing, oneWrite: this.#oneWrite, generation });
+    this.staged = new StagedState({ db, clearing: this.#clearing, writes: this.#writes, generation });
     this.#meta = meta;
     this.#durable = { ...meta, lastIndex: log.lastIndex() };
     this.#members = members;
@@ -234,7 +233,7 @@ export class LevelDisk {
    * @throws StorageError `disk`; whether it took effect is open, and the disk has to be opened anew
    */
   async commit(change: DiskChange): Promise<void> {
-    await this.#oneWrite.run(async () => {
+    await this.#writes.take(async () => {
       this.#mayLose((change.entries[0]?.index ?? Infinity) - 1);
       const batch = this.#db.batch();
       this.log.append(change.entries, batch);
@@ -295,7 +294,7 @@ export class LevelDisk {
    */
   async adopt(identity: DiskIdentity, members?: Members): Promise<void> {
     assert(this.blank, 'a disk with a state belongs to one cluster for ever');
-    await this.#oneWrite.run(async () => {
+    await this.#writes.take(async () => {
       const batch = this.#db.batch();
       const first = { term: 1, commit: 1, applied: 1, appliedTerm: 1, cut: 1, cutTerm: 1 };
       this.#meta = { ...EMPTY_META, ...(members && first) };
@@ -330,7 +329,7 @@ export class LevelDisk {
   ): Promise<void> {
     assert(this.#identity !== undefined, 'only a member changes');
     const identity = { ...this.#identity, ...change };
-    await this.#oneWrite.run(async () => {
+    await this.#writes.take(async () => {
       const meta = { ...this.#meta, ...hardState };
       const batch = this.#db.batch();
       await this.#writer.write(batch, { meta, identity, members: alsoWrite(batch) });
@@ -381,7 +380,7 @@ export class LevelDisk {
     switched: () => void,
     restore?: OpenRestore,
   ): Promise<void> {
-    await this.#oneWrite.run(async () => {
+    await this.#writes.take(async () => {
       const batch = this.#db.batch();
       const { index, term } = snapshot;
       this.#space.cut(this.log.bytes);
@@ -416,7 +415,7 @@ export class LevelDisk {
   /** Ends the work in the background. */
   async stop(): Promise<void> {
     await this.#clearing.stop();
-    await this.#oneWrite.ended();
+    await this.#writes.drain();
     await this.#space.stop();
   }
 

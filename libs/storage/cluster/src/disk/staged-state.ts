@@ -1,8 +1,8 @@
 import { forEachSharing } from '@coffer/kernel';
+import type { SerialQueue } from '@coffer/kernel';
 import type { LogIndex } from 'raft-ts';
 import { checksumOf } from './integrity/digest.ts';
 import { KeyIndex } from './integrity/key-index.ts';
-import type { OneWrite } from './one-write.ts';
 import { written, type Level } from './open-level.ts';
 import type { RangeClearing } from './range-clearing.ts';
 import { PAGE_RECORDS } from './read-range.ts';
@@ -16,7 +16,7 @@ const noKeys = (): StateIndexes => ({ state: new KeyIndex(), restore: new KeyInd
 export class StagedState {
   readonly #db: Level;
   readonly #clearing: RangeClearing;
-  readonly #oneWrite: OneWrite;
+  readonly #writes: SerialQueue;
   readonly #generation: () => number;
   #indexes = noKeys();
 
@@ -24,12 +24,12 @@ export class StagedState {
   constructor(parts: {
     readonly db: Level;
     readonly clearing: RangeClearing;
-    readonly oneWrite: OneWrite;
+    readonly writes: SerialQueue;
     readonly generation: () => number;
   }) {
     this.#db = parts.db;
     this.#clearing = parts.clearing;
-    this.#oneWrite = parts.oneWrite;
+    this.#writes = parts.writes;
     this.#generation = parts.generation;
   }
 
@@ -52,7 +52,7 @@ export class StagedState {
     const prefix = statePrefix(this.#generation(), root);
     const index = root === 0 ? this.#indexes.state : this.#indexes.restore;
     await forEachSharing(records, ([key, value]) => index.set(key, checksumOf(key, value)), PAGE_RECORDS);
-    await this.#oneWrite.run(async () => {
+    await this.#writes.take(async () => {
       const batch = this.#db.batch();
       for (const [key, value] of records) batch.put(prefix + key, value);
       // Synced: the switch-over must not be durable before what it switches to (LevelDB changes files between batches).

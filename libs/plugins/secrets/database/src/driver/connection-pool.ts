@@ -1,3 +1,4 @@
+import { Semaphore } from '@coffer/kernel';
 import type { CancelTimer, Clock } from '@coffer/kernel';
 
 export interface PoolSettings<C> {
@@ -22,6 +23,8 @@ interface Pooled<C> {
 
 /** Firewalls forget connections that say nothing, and whoever uses one then waits in vain. In milliseconds. */
 const IDLE_MS_MAX = 60_000;
+/** The queue has no limit of length or time, so only a signal ends a wait. */
+const ABORTED = new Error('the wait for a connection was aborted');
 
 /**
  * A bounded number of connections that are used one at a time, for drivers whose client library has no pool that can be
@@ -31,15 +34,14 @@ export class ConnectionPool<C> {
   readonly #settings: PoolSettings<C>;
   readonly #clock: Clock;
   readonly #idle: Pooled<C>[] = [];
-  /** In the order of their coming. */
-  readonly #waiting = new Set<() => void>();
-  #open = 0;
+  readonly #permits: Semaphore;
   #isRetired = false;
   #cancelSweep: CancelTimer | undefined;
 
   constructor(settings: PoolSettings<C>, clock: Clock) {
     this.#settings = settings;
     this.#clock = clock;
+    this.#permits = new Semaphore({ permits: settings.openMax, lengthMax: Infinity, clock, error: () => ABORTED });
   }
 
   /**
@@ -48,6 +50,16 @@ export class ConnectionPool<C> {
    * @throws what `work` and `open` throw; the reason of the signal
    */
   async use<T>(until: AbortSignal, work: (connection: C) => Promise<T>): Promise<T> {
+    try {
+      return await this.#permits.run({ connection: { remoteAddress: '' }, signal: until }, () =>
+        this.#run(until, work),
+      );
+    } catch (error) {
+      throw error === ABORTED ? until.reason : error;
+    }
+  }
+
+  async #run<T>(until: AbortSignal, work: (connection: C) => Promise<T>): Promise<T> {
     const pooled = await this.#take(until);
     const { connection } = pooled;
     const close = (): void => this.#settings.close(connection);
@@ -59,7 +71,6 @@ export class ConnectionPool<C> {
       return result;
     } catch (error) {
       close();
-      this.#gone();
       // The connection was closed under it: what it says of that is of no use.
       throw until.aborted ? until.reason : error;
     } finally {
@@ -73,58 +84,26 @@ export class ConnectionPool<C> {
     this.#sweep();
   }
 
+  /** A connection is opened only if none is idle, so the permits also limit the open ones. */
   async #take(until: AbortSignal): Promise<Pooled<C>> {
-    for (;;) {
-      until.throwIfAborted();
-      const idle = this.#idle.pop();
-      if (idle && this.#isGood(idle)) return idle;
-      if (idle) {
-        this.#settings.close(idle.connection);
-        this.#gone();
-        continue;
-      }
-      if (this.#open < this.#settings.openMax) return this.#openOne(until);
-      await this.#turn(until);
+    until.throwIfAborted();
+    for (let idle = this.#idle.pop(); idle; idle = this.#idle.pop()) {
+      if (this.#isGood(idle)) return idle;
+      this.#settings.close(idle.connection);
     }
-  }
-
-  async #openOne(until: AbortSignal): Promise<Pooled<C>> {
-    this.#open++;
-    try {
-      const connection = await this.#settings.open(until);
-      const nowMs = this.#clock.monotonicMs();
-      return { connection, openedMs: nowMs, usedMs: nowMs };
-    } catch (error) {
-      this.#gone();
-      throw error;
-    }
-  }
-
-  #turn(until: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const stop = (): void => {
-        this.#waiting.delete(wake);
-        reject(until.reason as Error);
-      };
-      const wake = (): void => {
-        until.removeEventListener('abort', stop);
-        resolve();
-      };
-      this.#waiting.add(wake);
-      until.addEventListener('abort', stop, { once: true });
-    });
+    const connection = await this.#settings.open(until);
+    const nowMs = this.#clock.monotonicMs();
+    return { connection, openedMs: nowMs, usedMs: nowMs };
   }
 
   #giveBack(pooled: Pooled<C>): void {
     pooled.usedMs = this.#clock.monotonicMs();
     if (this.#isRetired || this.#idle.length >= this.#settings.idleMax || !this.#isGood(pooled)) {
       this.#settings.close(pooled.connection);
-      this.#gone();
       return;
     }
     this.#idle.push(pooled);
     this.#cancelSweep ??= this.#clock.after(IDLE_MS_MAX, () => this.#sweep());
-    this.#wakeOne();
   }
 
   /** Closes what nobody needs any more. */
@@ -134,23 +113,8 @@ export class ConnectionPool<C> {
     const kept = this.#isRetired ? [] : this.#idle.filter((pooled) => this.#isGood(pooled));
     const gone = this.#idle.filter((pooled) => !kept.includes(pooled));
     this.#idle.splice(0, this.#idle.length, ...kept);
-    for (const { connection } of gone) {
-      this.#settings.close(connection);
-      this.#gone();
-    }
+    for (const { connection } of gone) this.#settings.close(connection);
     if (kept.length > 0) this.#cancelSweep = this.#clock.after(IDLE_MS_MAX, () => this.#sweep());
-  }
-
-  #gone(): void {
-    this.#open--;
-    this.#wakeOne();
-  }
-
-  #wakeOne(): void {
-    const [next] = this.#waiting;
-    if (!next) return;
-    this.#waiting.delete(next);
-    next();
   }
 
   #isGood({ connection, openedMs, usedMs }: Pooled<C>): boolean {
