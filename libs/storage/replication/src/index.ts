@@ -18,6 +18,7 @@ export * from './records.ts';
 export { copyAgeMs } from './replica.ts';
 export * from './replication-error.ts';
 export { asSecondary } from './site-context.ts';
+export { PAUSE_MS } from './role-keeper.ts';
 export * from './site.ts';
 export * from './stale-sites.ts';
 export { Staleness } from './staleness.ts';

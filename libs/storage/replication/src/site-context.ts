@@ -4,6 +4,7 @@ import type { Change, SiteDeps } from './ports.ts';
 import { enabledSite } from './records.ts';
 import type { Addresses, Records, ReplicationSet, SiteRecord } from './records.ts';
 import { rejected } from './replication-error.ts';
+import type { Moment } from './transitions.ts';
 
 /** What the parts of a site share while one node leads it. */
 export interface SiteContext extends SiteDeps {
@@ -54,3 +55,16 @@ export const addressesOf = ({ clusterAddresses, apiAddress }: Addresses): Addres
 /** The API address is that of the active node: a change of it alone is worth no write. */
 export const isSamePlace = (one: Addresses, other: Addresses): boolean =>
   one.clusterAddresses.toSorted().join() === other.clusterAddresses.toSorted().join();
+
+/** The present position and time of a site, with which a new timeline begins. */
+export function momentOf(context: SiteContext, advertised: string | undefined): Moment {
+  const { store, random, clock } = context;
+  const addresses = ownAddresses(context, advertised);
+  return {
+    timelineId: random.uuid(),
+    index: store.appliedIndex(),
+    epoch: store.epoch,
+    nowMs: clock.nowMs(),
+    addresses,
+  };
+}

@@ -1,4 +1,4 @@
-import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
+import { SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
 import { activate, admit, invite } from './activation.ts';
@@ -11,13 +11,11 @@ import {
   primaryAt,
   replyTo,
 } from './announcer.ts';
-import { claimOf, claimOfCaller } from './claims.ts';
-import { awaitsConfirmation, possibleSuccessors, unconfirmedOf, withSilentSites } from './confirmation.ts';
+import { claimOfCaller } from './claims.ts';
+import { unconfirmedOf } from './confirmation.ts';
 import { dismissed, isRevocable, performanceDisabled } from './enrollment.ts';
-import { isNewPrimary, primaryVerdict } from './fencing.ts';
-import type { Claim, Verdict } from './fencing.ts';
 import { currentTimeline } from './history.ts';
-import { memberState, replacedPrimary, withMemberState } from './member-states.ts';
+import { replacedPrimary, withMemberState } from './member-states.ts';
 import { NO_TIMELINE } from './messages.ts';
 import type { SiteCalls } from './messages.ts';
 import { performanceOf, reconfigured, withPerformance } from './performance.ts';
@@ -26,31 +24,18 @@ import { refuseUnsafePromotion } from './promotion-checks.ts';
 import { dataLossOf, pollSites } from './promotion-evidence.ts';
 import type { DataLoss } from './promotion-evidence.ts';
 import { DEFAULT_PERFORMANCE, enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, PerformanceConfig, ReplicationConfig, SiteRecord, Unconfirmed } from './records.ts';
+import type { KnownPrimary, PerformanceConfig, ReplicationConfig, SiteRecord } from './records.ts';
 import { Replica, copyAgeMs } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { requireNoHold } from './restore-hold.ts';
+import { RoleKeeper } from './role-keeper.ts';
 import { Shipper } from './shipper.ts';
-import { asPrimary, asSecondary, ownAddresses, siteContext } from './site-context.ts';
+import { asPrimary, asSecondary, momentOf, ownAddresses, siteContext } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
-import {
-  elected,
-  founded,
-  inConflict,
-  promoted,
-  readdressed,
-  redirected,
-  steppedDown,
-  superseding,
-} from './transitions.ts';
-import type { Membership, Moment } from './transitions.ts';
+import { founded, promoted, readdressed } from './transitions.ts';
+import type { Membership } from './transitions.ts';
 
-/** How long a primary that was down counts as returning, and may hold back its background work for a secondary. */
-export const PAUSE_MS = 15 * 60_000;
-/** How long a secondary's confirmation lasts, in milliseconds: longer than an election there. */
-const CONFIRMED_MS = 10_000;
 const NAME_LENGTH = 32;
-const UNCONFIRMED = 'the role of this DR primary is unconfirmed: secondaries are silent';
 
 /** Where a secondary is to find its primary: see `Site.updatePrimary`. */
 export type PrimaryUpdate =
@@ -75,57 +60,27 @@ export class Site {
   readonly context: SiteContext;
   readonly #stopping = new AbortController();
   readonly #operations = new SerialQueue();
-  /** Sites that have answered since this node leads, and know of no later primary, with the monotonic time. */
-  readonly #agreed = new Map<string, number>();
-  readonly #announcing = new Set<string>();
+  readonly #role: RoleKeeper;
   #stopWatching: (() => void) | undefined;
   #stopAnnouncing: CancelTimer | undefined;
   #announcingAs: SiteRecord['mode'] | undefined;
-  /** When this primary came back from an outage, by the monotonic clock. */
-  #returnedMs = Number.NEGATIVE_INFINITY;
   shipper: Shipper;
   replica: Replica | undefined;
 
   constructor(deps: SiteDeps) {
-    const isReturning = (): boolean =>
-      deps.clock.monotonicMs() - this.#returnedMs < PAUSE_MS || this.#record()?.pausedUntilMs !== undefined;
-    this.context = siteContext(deps, this.#stopping.signal, isReturning);
+    this.context = siteContext(deps, this.#stopping.signal, () => this.#role.isReturning());
     this.shipper = new Shipper(this.context);
+    this.#role = new RoleKeeper(this.context, {
+      shipper: () => this.shipper,
+      replica: () => this.replica,
+      stopReplica: () => this.#stopReplica(),
+      operation: (work) => this.#operation(work),
+    });
   }
 
   /** @param wasDown the cluster has had no leader for a while, so another site may have been promoted */
   start(wasDown: boolean): Promise<void> {
-    return this.#operation(async () => {
-      const { store, update, clock } = this.context;
-      if (this.#record()?.mode !== 'primary') return;
-      if (wasDown) this.#returnedMs = clock.monotonicMs();
-      const answers = wasDown ? await Promise.all(otherSites(this.context).map((peer) => this.#ask(peer))) : [];
-      // Also before it is fenced: its log may have gone back, and its position must not pass for an earlier one.
-      await update((records) => {
-        const { site, set } = asPrimary(records);
-        if (site.epoch === store.epoch) return undefined;
-        const pauses = wasDown && answers.includes(undefined) && !this.#isAgreed(site);
-        const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
-        // Entries of later leaders may stand where a log that went back once had writes.
-        const index = store.log.endOfTerm(site.epoch ?? store.epoch);
-        const unconfirmed = wasDown ? this.#unconfirmedAtStartup(answers) : this.#unconfirmed();
-        return elected({ ...site, pausedUntilMs, unconfirmed }, set, { ...this.#moment(site.advertised), index });
-      });
-      // What a primary says of itself counts before what others report of it.
-      const order = (claim: Claim | undefined): number => Number(claim?.state === 'reported');
-      for (const claim of answers.toSorted((one, other) => order(one) - order(other))) await this.#heed(claim, true);
-      store.allowWrites(this.#record()?.mode === 'primary');
-      this.#logStart();
-    });
-  }
-
-  #logStart(): void {
-    const { store, log } = this.context;
-    const sites = unconfirmedOf(store.records())?.siteIds.join();
-    if (sites) log.warn(UNCONFIRMED, { sites });
-    // A primary that awaits confirmation has no time limit.
-    if (this.#record()?.pausedUntilMs !== undefined && !awaitsConfirmation(store.records()))
-      log.warn('a DR secondary does not respond: clients are served, but background work waits for up to 15 minutes');
+    return this.#operation(() => this.#role.start(wasDown));
   }
 
   /** Takes effect at once: what is under way fails. */
@@ -148,13 +103,13 @@ export class Site {
           const former = this.context.store.records().set?.sites.find((one) => one.clusterId === request.clusterId);
           const primary = await admit(this.context, this.shipper.acknowledgements, certificate, request);
           const admitted = otherSites(this.context).find((one) => one.certificate === request.certificate);
-          if (admitted) this.#agreed.set(admitted.id, this.context.clock.monotonicMs());
-          if (former) await this.#settle(former.id);
+          if (admitted) this.#role.noteAgreement(admitted.id);
+          if (former) await this.#role.settle(former.id);
           return primary;
         }),
       pull: async (request, signal) => {
-        if (request.timelineId !== NO_TIMELINE && this.#conflictWith(id()))
-          await this.#operation(() => this.#settle(id()));
+        if (request.timelineId !== NO_TIMELINE && this.#role.conflictWith(id()))
+          await this.#operation(() => this.#role.settle(id()));
         return this.shipper.pull(id(), request, signal);
       },
       snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
@@ -173,7 +128,7 @@ export class Site {
           await this.#change((records) => withMemberState(records, id(), 'drill'));
           return { ...replyTo(this.context, request), hasLeft: this.#record()?.mode === 'primary' };
         }
-        await this.#consider(await claimOfCaller(this.context, id(), request));
+        await this.#role.consider(await claimOfCaller(this.context, id(), request));
         return replyTo(this.context, request);
       },
     };
@@ -203,7 +158,7 @@ export class Site {
         advertised,
       };
       store.allowWrites(true);
-      await update(() => founded(site, disabled?.ownerId ?? store.clusterId, this.#moment(advertised)));
+      await update(() => founded(site, disabled?.ownerId ?? store.clusterId, momentOf(this.context, advertised)));
     });
   }
 
@@ -232,7 +187,7 @@ export class Site {
     return this.#operation(async () => {
       const isFound = isRevocable(asPrimary(this.context.store.records()).set, id);
       if (isFound) await this.context.update((records) => dismissed(records, id, this.context.clock.nowMs()));
-      return (await this.#settle(id)) || isFound;
+      return (await this.#role.settle(id)) || isFound;
     });
   }
 
@@ -269,7 +224,7 @@ export class Site {
   /** Stops all writes, and waits for the secondaries. @returns those that have the last write */
   async demote(withinMs: number): Promise<readonly string[]> {
     await this.#operation(async () => {
-      if (this.#record()?.formerPrimary !== 'demoted') await this.#stepDown(undefined);
+      if (this.#record()?.formerPrimary !== 'demoted') await this.#role.stepDown(undefined);
     });
     const { acknowledgements } = this.shipper;
     return acknowledgements.handedOver(this.#record()?.followers.length ? withinMs : 0);
@@ -291,14 +246,7 @@ export class Site {
       const before = unconfirmedOf(records);
       return before && { site: { ...asPrimary(records).site, unconfirmed: { ...before, cause: 'overridden' } } };
     });
-    await this.#endPause();
-  }
-
-  #endPause(): Promise<void> {
-    return this.context.update(({ site }) => {
-      if (site?.mode === 'disabled') return site.isDrill ? { site: { ...site, isDrill: undefined } } : undefined;
-      return site?.pausedUntilMs === undefined ? undefined : { site: { ...site, pausedUntilMs: undefined } };
-    });
+    await this.#role.endPause();
   }
 
   // ---- on a secondary
@@ -367,10 +315,10 @@ export class Site {
         const site = { ...asSecondary(records), advertised: advertised ?? before.advertised };
         assert(records.set !== undefined, 'a copy holds the replication set');
         const takeover = { position, isLossless, overridden, silentIds };
-        return promoted(site, records.set, takeover, this.#moment(site.advertised));
+        return promoted(site, records.set, takeover, momentOf(this.context, site.advertised));
       });
       this.shipper = new Shipper(this.context);
-      this.#returnedMs = Number.NEGATIVE_INFINITY;
+      this.#role.forgetOutage();
       store.allowWrites(true);
       const { generation } = currentTimeline(asPrimary(store.records()).set.history);
       const { wal } = position;
@@ -409,176 +357,7 @@ export class Site {
     });
   }
 
-  // ---- fencing
-
-  async #ask(peer: Peer): Promise<Claim | undefined> {
-    const claim = await claimOf(this.context, peer.id, await announceTo(this.context, peer, ANNOUNCE_MS));
-    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id))
-      this.#agreed.set(peer.id, this.context.clock.monotonicMs());
-    return claim;
-  }
-
-  #isAgreed({ followers }: SiteRecord): boolean {
-    return followers.every(({ id }) => this.#agreed.has(id) || this.shipper.acknowledgements.isConnected(id));
-  }
-
-  #unconfirmedAtStartup(claims: readonly (Claim | undefined)[]): Unconfirmed | undefined {
-    const { store } = this.context;
-    const isReplaced = claims.some((claim) => claim && ['fence', 'yield'].includes(this.#verdict(claim, true)));
-    const siteIds = possibleSuccessors(store.records()).filter((id) => !this.#agreed.has(id));
-    if (!isReplaced && siteIds.length === 0) return undefined;
-    return { siteIds, cause: isReplaced ? 'replaced' : 'startup', epoch: store.epoch };
-  }
-
-  /** A new leader gives the secondaries that had confirmed its predecessor time to find it. */
-  #unconfirmed(): Unconfirmed | undefined {
-    const { store, clock } = this.context;
-    const { acknowledgements } = this.shipper;
-    const before = unconfirmedOf(store.records());
-    const isSilent = (id: string): boolean => {
-      const assumedMs = before?.siteIds.includes(id) ? undefined : acknowledgements.sinceMs;
-      const times = [assumedMs, this.#agreed.get(id), acknowledgements.of(id)?.heardMs];
-      return times.every((ms) => ms === undefined || clock.monotonicMs() - ms >= CONFIRMED_MS);
-    };
-    return withSilentSites(store.records(), possibleSuccessors(store.records()).filter(isSilent), store.epoch);
-  }
-
-  /** Stored, so that standbys and the next leader know it. */
-  #updateConfirmation(): Promise<void> {
-    return this.context.update((records) => {
-      const site = enabledSite(records);
-      if (site?.mode !== 'primary') return undefined;
-      const unconfirmed = this.#unconfirmed();
-      const sites = unconfirmed?.siteIds.join();
-      if (sites === unconfirmedOf(records)?.siteIds.join()) return undefined;
-      if (sites) this.context.log.warn(UNCONFIRMED, { sites });
-      return { site: { ...site, unconfirmed } };
-    });
-  }
-
-  #verdict(claim: Claim, isStarting = false): Verdict {
-    const records = this.context.store.records();
-    const state = this.context.isReturning() ? 'returning' : 'serving';
-    if (records.site?.mode === 'primary') return primaryVerdict(records, claim, isStarting ? 'starting' : state);
-    const isServing = this.replica?.phase === 'streaming' && !records.position?.isFinal;
-    return isNewPrimary(records, claim, isServing) ? 'follow' : 'ignore';
-  }
-
-  /** Most claims change nothing, and do not wait for the operation under way. */
-  async #consider(claim: Claim | undefined): Promise<void> {
-    if (claim && this.#verdict(claim) !== 'ignore') await this.#operation(() => this.#heed(claim));
-  }
-
-  async #heed(claim: Claim | undefined, isStarting = false): Promise<void> {
-    if (!claim) return;
-    const { update, log } = this.context;
-    const { primary } = claim;
-    const verdict = this.#verdict(claim, isStarting);
-    if (verdict === 'conflict' || verdict === 'yield')
-      log.error('conflicting DR primaries: choose one, and call demote and update-primary on the other', {
-        site: primary.id,
-      });
-    switch (verdict) {
-      case 'ignore':
-        return;
-      case 'fence':
-      case 'yield':
-        return this.#stepDown(primary, verdict === 'yield');
-      case 'conflict':
-        return update((records) => ({ site: inConflict(asPrimary(records).site, primary) }));
-      case 'supersede':
-        return this.#supersede(primary);
-      case 'follow':
-        await this.#stopReplica();
-        await update((records) => redirected(asSecondary(records), records, primary));
-        log.info('another site has become the DR primary', { site: primary.id });
-    }
-  }
-
-  #conflictWith(id: string): KnownPrimary | undefined {
-    const site = this.#record();
-    return site?.mode === 'primary' ? site.conflicts?.find((other) => other.id === id) : undefined;
-  }
-
-  /** A site follows this one, or has left the set. @returns whether that has ended a conflict */
-  async #settle(id: string): Promise<boolean> {
-    const other = this.#conflictWith(id);
-    if (other) await this.#supersede(other);
-    return other !== undefined;
-  }
-
-  async #supersede(other: KnownPrimary): Promise<void> {
-    await this.context.update((records) => {
-      const { site, set } = asPrimary(records);
-      return superseding(site, set, other);
-    });
-    this.context.log.info('this cluster stays the DR primary in place of another site', { site: other.id });
-  }
-
-  async #stepDown(successor: KnownPrimary | undefined, isConflict = false): Promise<void> {
-    const { store, update, clock, log } = this.context;
-    asPrimary(store.records());
-    store.allowWrites(false);
-    try {
-      await update(async (records) => {
-        const { site, set } = asPrimary(records);
-        // Batches take effect in order: all that were under way lie before this empty one.
-        const index = await store.commit({});
-        const own = successor && isConflict ? inConflict(site, successor) : site;
-        return steppedDown(own, set, { index, nowMs: clock.nowMs() }, successor);
-      });
-    } catch (error) {
-      // A leader that knows of a successor writes no more, even if it could not store that.
-      if (!successor && !this.context.signal.aborted) store.allowWrites(true);
-      throw error;
-    }
-    if (successor) log.error('another site was promoted: this cluster is fenced', { site: successor.id });
-    else log.warn('this cluster was demoted to DR secondary');
-  }
-
-  #announce(): void {
-    const { clock, store } = this.context;
-    const site = this.#record();
-    if (!site) return;
-    const { pausedUntilMs } = site;
-    // More than the whole pause: the clock was ahead when it began.
-    const leftMs = (pausedUntilMs ?? NaN) - clock.nowMs();
-    const isOver = pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site));
-    if (isOver && !awaitsConfirmation(store.records())) this.#inBackground(this.#endPause());
-    // Behind an activation that is under way, whose site has had no chance to respond.
-    if (site.mode === 'primary') this.#inBackground(this.#operation(() => this.#updateConfirmation()));
-    for (const peer of this.#silentSites(site)) {
-      if (this.#announcing.has(peer.id)) continue;
-      this.#announcing.add(peer.id);
-      this.#inBackground(this.#poll(peer).finally(() => this.#announcing.delete(peer.id)));
-    }
-  }
-
-  async #poll(peer: Peer): Promise<void> {
-    const claim = await this.#ask(peer);
-    await this.#consider(claim);
-    if (claim?.state !== 'reported' && claim?.state !== 'demoted') return;
-    await this.#change((records) => {
-      const wasUnfenced = records.site?.mode === 'primary' && memberState(records, peer.id) === 'unfenced';
-      return wasUnfenced ? withMemberState(records, peer.id, 'fenced') : undefined;
-    });
-  }
-
-  /** A secondary asks its former primary for the next one: without a copy, it knows no other site. */
-  #silentSites({ mode, primary }: SiteRecord): readonly Peer[] {
-    const isInterrupted = Boolean(this.replica?.error) || this.context.store.records().position?.isFinal === true;
-    if (mode === 'secondary') return primary && this.replica && isInterrupted ? [primary] : [];
-    return otherSites(this.context).filter(({ id }) => !this.shipper.acknowledgements.isConnected(id));
-  }
-
   // ---- running
-
-  #inBackground(work: Promise<void>): void {
-    void work.catch((error: unknown) => {
-      if (error instanceof AssertionFailure) throw error;
-      if (!this.context.signal.aborted) this.context.log.warn('a replication task failed; retrying', { error });
-    });
-  }
 
   /** Runs one operation at a time. After each, what runs in the background fits the records again. */
   #operation<T>(work: () => Promise<T>): Promise<T> {
@@ -599,8 +378,8 @@ export class Site {
     if (site?.mode !== this.#announcingAs) {
       this.#announcingAs = site?.mode;
       this.#stopAnnouncing?.();
-      this.#stopAnnouncing = site && clock.every(ANNOUNCE_MS, () => this.#announce());
-      this.#announce();
+      this.#stopAnnouncing = site && clock.every(ANNOUNCE_MS, () => this.#role.announce());
+      this.#role.announce();
     }
     const waitsForOperator = site?.isDetached === true || (site?.formerPrimary === 'fenced' && !site.resync);
     if (site?.mode === 'secondary' && site.primary && !waitsForOperator)
@@ -614,17 +393,5 @@ export class Site {
 
   #record(): SiteRecord | undefined {
     return enabledSite(this.context.store.records());
-  }
-
-  #moment(advertised: string | undefined): Moment {
-    const { store, random, clock } = this.context;
-    const addresses = ownAddresses(this.context, advertised);
-    return {
-      timelineId: random.uuid(),
-      index: store.appliedIndex(),
-      epoch: store.epoch,
-      nowMs: clock.nowMs(),
-      addresses,
-    };
   }
 }
