@@ -5,6 +5,7 @@ import type { Clock } from '@coffer/kernel';
 import { KeyRefusal, RequestError } from '@coffer/sdk';
 import { CloudFailure } from './cloud-failure.ts';
 import { listOf, objectOf, textOf } from './json-members.ts';
+import { quotable } from './quotable.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -244,12 +245,11 @@ export class CloudClient {
   #refusal(status: number, answer: JsonObject | undefined, what: string, { secrets } = this.#access): KeyRefusal {
     const { word, text } = errorOf(answer);
     const said = [word, text].filter((part) => part !== '').join(': ');
-    const isSecret = [...secrets, this.#token?.text ?? ''].some((one) => one !== '' && said.includes(one));
-    const reason = isSecret || said === '' ? '' : `: ${said.replaceAll(/\s+/g, ' ').slice(0, REASON_CHARS_MAX)}`;
+    const reason = quotable(said, [...secrets, this.#token?.text], REASON_CHARS_MAX);
     // The text may name accounts and keys; the word is one of a list.
     const rejection = new Rejection(
-      `${what}: the server returned status ${String(status)}${reason}`,
-      !isSecret && /^\w+$/.test(word) ? word : undefined,
+      `${what}: the server returned status ${String(status)}${reason && `: ${reason}`}`,
+      reason !== '' && /^\w+$/.test(word) ? word : undefined,
     );
     rejection.httpStatus = exceedsRateQuota(answer) ? TOO_MANY_REQUESTS : status;
     return rejection;

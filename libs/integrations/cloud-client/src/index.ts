@@ -3,3 +3,4 @@ export type { AccessToken, CloudAccess, CloudCall, Connect, JsonObject } from '.
 export { CloudFailure, readPublic } from './cloud-failure.ts';
 export { ClientCache } from './client-cache.ts';
 export { listOf, objectOf, textOf } from './json-members.ts';
+export { quotable } from './quotable.ts';

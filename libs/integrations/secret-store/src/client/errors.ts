@@ -1,3 +1,4 @@
+import { quotable } from '@coffer/cloud-client';
 import { messageOf, retryWhile, systemClock } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { WrittenSecret } from '@coffer/sdk';
@@ -29,9 +30,8 @@ export function statusError(status: number, text: string, retryAfterSeconds?: nu
 
 /** A store's own message in parentheses, unless it quotes one of `secrets`. */
 export function quoted(message: string, secrets: readonly (string | undefined)[]): string {
-  const forms = secrets.flatMap((secret) => (secret ? [secret, JSON.stringify(secret).slice(1, -1)] : []));
-  if (message === '' || forms.some((form) => message.includes(form))) return '';
-  return ` (${message.replaceAll(/\s+/g, ' ').slice(0, REASON_CHARS_MAX)})`;
+  const reason = quotable(message, secrets, REASON_CHARS_MAX);
+  return reason && ` (${reason})`;
 }
 
 /** For the steps that follow the write of a value: their failure must not look like a rejected write. */
