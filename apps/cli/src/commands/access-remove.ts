@@ -4,8 +4,8 @@ import type { Data } from '@coffer/api-types';
 import { csvCell, visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
-import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
+import { wantsCsv } from './access-review.ts';
 import { timeOf } from './audit-search.ts';
 import { TIMEOUT_MS_MIN } from './incident.ts';
 
@@ -94,9 +94,9 @@ export const accessRemove: Command = {
   arguments: { min: 1, max: 1 },
   async run(context) {
     const { flags, print } = context;
-    if (flags.bool('csv') && flags.text('format')) throw new UsageError('Use either -csv or -format');
+    const isCsv = wantsCsv(flags);
     const report = await send(context);
-    if (flags.bool('csv')) print.text(csvOf(report));
+    if (isCsv) print.text(csvOf(report));
     else if (!print.value(report)) print.line(textOf(report));
     return report.dry_run || report.removed ? 0 : 2;
   },

@@ -16,6 +16,12 @@ const FLAGS: readonly FlagSpec[] = [
   { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' },
 ];
 
+/** @throws UsageError if `-format` is given too */
+export function wantsCsv(flags: CommandContext['flags']): boolean {
+  if (flags.bool('csv') && flags.text('format')) throw new UsageError('Use either -csv or -format');
+  return flags.bool('csv');
+}
+
 function explained(error: unknown, path: string): unknown {
   const status = error instanceof ApiError ? error.status : undefined;
   if (error instanceof ApiError && status === 404 && error.errors.some((text) => text.includes('unsupported path')))
@@ -33,8 +39,7 @@ async function review<Report>(
   const capability = flags.text('capability');
   if (capability !== undefined && !CAPABILITIES.includes(capability))
     throw new UsageError(`-capability must be one of ${CAPABILITIES.join(', ')}`);
-  const isCsv = flags.bool('csv');
-  if (isCsv && flags.text('format')) throw new UsageError('Use either -csv or -format');
+  const isCsv = wantsCsv(flags);
   const query = { ...subject, ...(capability !== undefined && { capability }), ...(isCsv && { format: 'csv' }) };
   const request: ApiRequest = { method: 'GET', path, query, timeoutMsMin: TIMEOUT_MS_MIN };
   const wrapped = new CommandError(`${FAILURE}: the response is wrapped or needs approval`);

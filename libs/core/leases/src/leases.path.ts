@@ -1,6 +1,6 @@
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError, accessMayRemain, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
-import type { DataOf, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, RequestContext, ResponseWith, Warn } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
 import { countResponse, irrevocableResponse, leaseResponse } from './responses.ts';
@@ -55,7 +55,7 @@ const renew = async (
   };
 };
 
-function revoked(isDone: boolean, warnings: readonly string[], warn: RequestContext['warn']): ResponseWith | undefined {
+function revoked(isDone: boolean, warnings: readonly string[], warn: Warn): ResponseWith | undefined {
   for (const warning of warnings) warn(warning);
   const response = isDone ? undefined : QUEUED;
   return warnings.length === 0 ? response : { ...response, details: accessMayRemain(warnings) };

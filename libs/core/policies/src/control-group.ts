@@ -2,8 +2,7 @@ import { ConfigError, itemsOnce } from '@coffer/config';
 import type { HclItem, HclObject, HclValue } from '@coffer/config';
 import type { ApprovalFactor, Capability, ControlGroup } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
-
-type Warn = (warning: string) => void;
+import type { Warn } from '@coffer/sdk';
 
 /** `write` stands for both, as Vault has it. */
 const capabilitiesOf = (word: string): readonly string[] => (word === 'write' ? ['create', 'update'] : [word]);

@@ -1,4 +1,5 @@
-import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
+import { checkPathField } from '@coffer/core-router';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
 import { MountView } from '@coffer/core-records';
 import type { CoreRequestContext } from '@coffer/core-api';
@@ -16,18 +17,6 @@ export interface SecretPlace extends Reach {
   readonly transaction: Pick<Transaction, 'rehearse'>;
 }
 
-/** No key of the store is longer, and each path is compared with all rules of the caller. */
-const CHARACTERS_MAX = 8192;
-
-/** As the gateway refuses them in the path of a request. @throws RequestError `bad-request` */
-function refuseStrange(field: string, path: string): void {
-  if (path === '') throw badRequest(`${field} is required: a path that begins with a mount, such as secret/app`);
-  if (path.length > CHARACTERS_MAX) throw badRequest(`${field} has more than ${String(CHARACTERS_MAX)} characters`);
-  if (/^\/|\/\//.test(path) || NOT_IN_PATHS.test(path))
-    throw badRequest(`${field} cannot have empty segments or non-printable characters`);
-  if (/(^|\/)\.{1,2}(\/|$)/.test(path)) throw badRequest(`${field} cannot have the segments '.' or '..'`);
-}
-
 /**
  * The mount of a path within the request's namespace, and the name there.
  *
@@ -40,7 +29,7 @@ export async function placeOf(
   field: string,
   path: string,
 ): Promise<SecretPlace> {
-  refuseStrange(field, path);
+  checkPathField(field, path);
   const { router, mounts } = service;
   const {
     request: { namespace },

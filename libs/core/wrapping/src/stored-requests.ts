@@ -1,8 +1,7 @@
 import type { HeldRequest, NamespaceTree, TokenStore } from '@coffer/core-api';
 import { namespaceIdOfKey } from '@coffer/core-records';
-import { isWithin } from '@coffer/core-router';
+import { isNamespaceOpen, isWithin } from '@coffer/core-router';
 import { loopShare } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { OUTCOMES, parseRecord } from './request-history.ts';
@@ -80,22 +79,12 @@ export class StoredRequests {
   async *#within(ancestor: NamespaceRef, keys: ReadonlySet<string>): AsyncGenerator<string> {
     for (const [id, ofNamespace] of Map.groupBy(keys, namespaceIdOfKey)) {
       const namespace = await this.#deps.namespaces().byId(id);
-      if (!namespace || !isWithin(namespace, ancestor) || !(await this.#isOpen(namespace))) continue;
+      if (!namespace || !isWithin(namespace, ancestor) || !(await isNamespaceOpen(this.#deps.namespaces(), namespace)))
+        continue;
       for (const key of ofNamespace) {
         await loopShare();
         yield key;
       }
-    }
-  }
-
-  /** False for a namespace that is locked or being deleted. */
-  async #isOpen(namespace: NamespaceRef): Promise<boolean> {
-    try {
-      await this.#deps.namespaces().refuseClosed({ namespace, path: '' });
-      return true;
-    } catch (error) {
-      if (error instanceof RequestError && ['locked', 'no-route'].includes(error.code)) return false;
-      throw error;
     }
   }
 }

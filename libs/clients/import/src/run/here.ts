@@ -31,6 +31,9 @@ interface Cluster {
   readonly cutOvers: Readonly<Record<string, string>>;
 }
 
+/** Whether an external plugin serves a mount of this server. */
+export const runsPlugin = (mount: MountHere): boolean => !mount.running_plugin_version.includes('+builtin');
+
 const read = async (client: ApiClient, path: string): Promise<Data> =>
   (await client.send({ method: 'GET', path }))?.data ?? {};
 
@@ -50,7 +53,7 @@ export class Here {
     for (const [path, mount] of Object.entries(mounts.mounts)) {
       const key = keyOf({ namespace: this.#namespace, id: mountIdOf({ table: 'mounts', path }) });
       const empty = [...cluster.journal.emptyParts.values()].find((record) => keyOf(record) === key);
-      if (empty && !mount.running_plugin_version.includes('+builtin')) cluster.journal.keepEmptyMount(empty);
+      if (empty && runsPlugin(mount)) cluster.journal.keepEmptyMount(empty);
     }
   }
 

@@ -13,6 +13,7 @@ import { externalVersionOf, makePluginMount, pluginTranslate } from '../translat
 import { stepUpMethods } from '../translate/step-up.ts';
 import type { SourceStepUp } from '../translate/step-up.ts';
 import { FIRST, LAST, MOUNT_TRANSLATORS, POLICIES, RESTRICTIONS } from '../translate/translators.ts';
+import { runsPlugin } from './here.ts';
 import type { Here } from './here.ts';
 import { inPlace } from './in-place.ts';
 import type { Space } from './space.ts';
@@ -157,7 +158,7 @@ const translatorOf = (mount: OldMount): MountTranslator | undefined =>
 /** Whether an external plugin serves it here. Built-in engines store data differently, so a mount never switches. */
 function isPluginMount(mount: OldMount, here: Here): boolean {
   const present = here.counterpartOf(mount);
-  if (present) return !present.running_plugin_version.includes('+builtin');
+  if (present) return runsPlugin(present);
   const prefersPlugin = Boolean(mount.running_sha256) || (!isLogin(mount) && wasExternalType('secret', mount.type));
   return (prefersPlugin || !translatorOf(mount)) && here.hasPlugin(mount.table, mount.type);
 }

@@ -9,9 +9,10 @@ import type {
 } from '@coffer/core-api';
 import type { PartDeps } from '@coffer/core-define-part';
 import { ReadOnlyMountView, grantAt } from '@coffer/core-records';
+import { isNamespaceOpen } from '@coffer/core-router';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, coerceFields, foldName } from '@coffer/sdk';
-import type { NamespaceRef, Removal, Request } from '@coffer/sdk';
+import type { Removal, Request } from '@coffer/sdk';
 import { DependentGroup } from './dependent-group.ts';
 
 /** Of each part. A mount can have millions of leases. */
@@ -47,7 +48,8 @@ export class DependentsService implements Dependents {
               unknown ||= `${MAY_BE_MORE}: the search ends after ${String(FOUND_MAX)} of one type.`;
               break;
             }
-            isOpen ??= await this.#isOpen(target.namespace);
+            // A locked namespace lists nothing to anybody, but can be deleted.
+            isOpen ??= await isNamespaceOpen(this.deps.namespaces, target.namespace);
             const group = groups.get(dependent.consequence) ?? new DependentGroup(dependent.consequence);
             groups.set(dependent.consequence, group);
             group.add({ ...dependent, isVisible: isOpen && dependent.isVisible });
@@ -103,17 +105,6 @@ export class DependentsService implements Dependents {
     const removal = await removes(mount.engine, values, { namespace, view, nowMs: clock.nowMs(), isPreview });
     if (!removal) return [];
     return mount.builtIn && isCoreRemoval(removal) ? removal.targets : [{ ...removal, ...own }];
-  }
-
-  /** A locked namespace lists nothing to anybody, but can be deleted. */
-  async #isOpen(namespace: NamespaceRef): Promise<boolean> {
-    try {
-      await this.deps.namespaces.refuseClosed({ namespace, path: '' });
-      return true;
-    } catch (error) {
-      if (error instanceof RequestError) return false;
-      throw error;
-    }
   }
 
   #explain(error: unknown): string {

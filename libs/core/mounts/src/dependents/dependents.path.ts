@@ -1,12 +1,11 @@
 import { DEPENDENTS_REPORT } from '@coffer/core-api';
 import type { CoreRequestContext, DependentsReport } from '@coffer/core-api';
 import { coreContext, mayRequest, requireAccess } from '@coffer/core-authorizer';
-import { NOT_IN_PATHS, RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { checkPathField } from '@coffer/core-router';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { FieldValues, JsonObject, PathDeclaration } from '@coffer/sdk';
 import type { DependentsService } from './dependents-service.ts';
 
-/** Each path is compared with all rules of the caller. */
-const PATH_LENGTH_MAX = 8192;
 const OPERATIONS = ['delete', 'update', 'patch'] as const;
 const NOT_TRACKED = 'Coffer does not track what depends on the target of this request.';
 
@@ -15,14 +14,6 @@ const fields = {
   operation: field.string('Its operation: delete, update or patch.', { default: 'delete' }),
   data: field.map('Its parameters.', { secret: true }),
 };
-
-function checkPath(path: string): string {
-  if (path === '') throw badRequest('path is required');
-  if (path.length > PATH_LENGTH_MAX) throw badRequest(`path has more than ${String(PATH_LENGTH_MAX)} characters`);
-  if (/^\/|\/\/|(^|\/)\.{1,2}(\/|$)/.test(path) || NOT_IN_PATHS.test(path))
-    throw badRequest("path cannot have empty segments, the segments '.' or '..', or non-printable characters");
-  return path;
-}
 
 async function preview(
   service: DependentsService,
@@ -33,7 +24,8 @@ async function preview(
   if (!principal) throw new RequestError('permission-denied');
   const operation = OPERATIONS.find((name) => name === sent.operation);
   if (!operation) throw badRequest(`operation: expected one of ${OPERATIONS.join(', ')}`);
-  const { namespace, path } = await namespaces.resolve(request.namespace.path, checkPath(sent.path));
+  checkPathField('path', sent.path);
+  const { namespace, path } = await namespaces.resolve(request.namespace.path, sent.path);
   for (const each of [principal.token.namespace, request.namespace, namespace])
     requireAccess(context, { ...request, namespace: each, only: 'restrictions' }, 'permission denied');
   await mounts.awaken(namespace);

@@ -53,8 +53,8 @@ export class MountTasks implements Tasks {
   constructor(deps: DutyDeps, intents: MountIntents) {
     this.#deps = deps;
     this.#intents = intents;
-    this.#records = `${dutiesPrefixOf(deps.uuid)}task/`;
-    this.index = new DueIndex(`${dutiesPrefixOf(deps.uuid)}due/`);
+    this.#records = recordsOf(deps.uuid);
+    this.index = dueIndexOf(deps.uuid);
     this.#planned = new DueIndex(`${dutiesPrefixOf(deps.uuid)}planned/`);
   }
 
@@ -267,6 +267,8 @@ export class MountTasks implements Tasks {
   }
 }
 
+const recordsOf = (uuid: string): string => `${dutiesPrefixOf(uuid)}task/`;
+const dueIndexOf = (uuid: string): DueIndex => new DueIndex(`${dutiesPrefixOf(uuid)}due/`);
 const parseTask = (bytes: Uint8Array): StoredTask => parseFrozen(bytes) as StoredTask;
 
 /** The times, in order, for which a mount's imminent rotations were scheduled. A retry is always imminent. */
@@ -278,9 +280,9 @@ export async function pendingRotations(
 ): Promise<readonly number[]> {
   const kinds = taskTypes.filter(isRotation).map(({ kind }) => kind);
   if (kinds.length === 0) return [];
-  const index = new DueIndex(`${dutiesPrefixOf(uuid)}due/`);
+  const index = dueIndexOf(uuid);
   const keys = await barrier.keys({ from: index.prefix, to: index.prefix + dueTime(nowMs + 2 * PAUSE_MS_MAX) });
   const ids = keys.map((key) => index.nameOf(key)).filter((id) => kinds.includes(MountTasks.kindOf(id)));
-  const tasks = await mapInSlices(ids, (id) => barrier.getParsed(`${dutiesPrefixOf(uuid)}task/${id}`, parseTask));
+  const tasks = await mapInSlices(ids, (id) => barrier.getParsed(recordsOf(uuid) + id, parseTask));
   return tasks.flatMap((task) => task?.wantedMs ?? []).sort((a, b) => a - b);
 }

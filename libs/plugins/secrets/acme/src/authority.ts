@@ -41,7 +41,7 @@ export function problemText(problem: unknown): string {
   return shortLine(lines.join('; '));
 }
 
-/** How long `Retry-After` says to wait; 0 where it says nothing. */
+/** How long `Retry-After` says to wait; 0 where it says nothing. Unlike `retryAfterMs`, it accepts any date format. */
 export function waitMsOf({ headers }: HttpAnswer, nowMs: number): number {
   const text = headers['retry-after'] ?? '';
   const waitMs = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text) - nowMs;

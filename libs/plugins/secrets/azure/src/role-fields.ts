@@ -1,5 +1,5 @@
 import { badRequest, field, refuseLargeJson } from '@coffer/sdk';
-import type { FieldValues, RequestContext } from '@coffer/sdk';
+import type { FieldValues, Warn } from '@coffer/sdk';
 import type { Role } from './role.ts';
 
 const AUDIENCES = [
@@ -24,7 +24,6 @@ export const roleFields = {
 };
 
 type Sent = FieldValues<typeof roleFields>;
-type Warn = RequestContext['warn'];
 
 const NEW_ROLE: Role = {
   azureRoles: null,

@@ -1,11 +1,10 @@
 /* Access of a `persist_app` principal that its role has no record of, as after a snapshot restore. */
 import { CloudFailure, objectOf, textOf } from '@coffer/cloud-client';
 import type { JsonObject } from '@coffer/cloud-client';
+import type { Warn } from '@coffer/sdk';
 import { ASSIGNMENTS, pathOf } from './api.ts';
 import type { Tenant } from './azure.ts';
 import type { AzureRole, Principal } from './role.ts';
-
-type Warn = (text: string) => void;
 
 const REMEDY = 'which the role does not manage: its credentials have that access until you remove it in Azure';
 

@@ -1,8 +1,8 @@
 import { badRequest, legacy200, refuseLargeJson } from '@coffer/sdk';
+import type { Warn } from '@coffer/sdk';
 import type { Permission, Role } from './role.ts';
 
 type Json = Readonly<Record<string, unknown>>;
-type Warn = (text: string) => void;
 
 /** @throws RequestError for a text that is no map of vhosts */
 export function vhostsIn(text: string, warn: Warn): Role['vhosts'] {

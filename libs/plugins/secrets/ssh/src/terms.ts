@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { DomainSet } from '@coffer/glob';
 import { IdentityTexts, badRequest, field, requestBudget } from '@coffer/sdk';
-import type { FieldValues, MountContext, RequestContext } from '@coffer/sdk';
+import type { FieldValues, MountContext, RequestContext, Warn } from '@coffer/sdk';
 import type { CertificateTerms } from './certificate.ts';
 import type { PublicKey } from './public-key.ts';
 import { namesIn } from './role.ts';
@@ -162,7 +162,7 @@ function optionsFor(role: CaRole, sent: Options): Options {
   return sent;
 }
 
-function extensionsFor(role: CaRole, sent: Options, identity: IdentityTexts, warn: RequestContext['warn']): Options {
+function extensionsFor(role: CaRole, sent: Options, identity: IdentityTexts, warn: Warn): Options {
   const names = Object.keys(sent);
   if (names.length === 0)
     return role.default_extensions_template ? filledExtensions(role, identity, warn) : role.default_extensions;
@@ -172,7 +172,7 @@ function extensionsFor(role: CaRole, sent: Options, identity: IdentityTexts, war
   return sent;
 }
 
-function filledExtensions(role: CaRole, identity: IdentityTexts, warn: RequestContext['warn']): Options {
+function filledExtensions(role: CaRole, identity: IdentityTexts, warn: Warn): Options {
   const filled = Object.entries(role.default_extensions).flatMap(([name, value]) => {
     const text = value.includes('{{') ? identity.fill(value, true) : value;
     return text === undefined ? [] : [[name, text] as const];

@@ -1,5 +1,5 @@
 import { RequestError, badRequest, field, managedKeyFields, rejectManagedKey } from '@coffer/sdk';
-import type { FieldValues, ManagedKeySelector, ReadableView, RequestContext } from '@coffer/sdk';
+import type { FieldValues, ManagedKeySelector, ReadableView, RequestContext, Warn } from '@coffer/sdk';
 import { extensions, writeOtherNames } from '@coffer/x509';
 import type { SubjectParts } from '@coffer/x509';
 import type { FoundIssuer } from './issuers.ts';
@@ -128,7 +128,7 @@ export function authorityNames(
 /** What makes a certificate that of an authority. @throws RequestError */
 export function authorityExtensions(
   sent: FieldValues<typeof usageFields & typeof nameLimitFields> & { readonly max_path_length: number },
-  warn: RequestContext['warn'],
+  warn: Warn,
 ): readonly Uint8Array[] {
   checkUsageIds(sent.ext_key_usage_oids);
   unknownUsages(sent.key_usage).forEach(warn);

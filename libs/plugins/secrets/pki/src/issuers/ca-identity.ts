@@ -3,7 +3,7 @@
  * identifier, which OpenSSL and Java compare. Neither can be rebuilt from the fields of a request.
  */
 import { loopShare } from '@coffer/kernel';
-import type { ReadableView, RequestContext } from '@coffer/sdk';
+import type { ReadableView, Warn } from '@coffer/sdk';
 import {
   SUBJECT_ATTRIBUTES,
   extensions,
@@ -29,7 +29,7 @@ export interface CaIdentity {
 
 interface Context {
   readonly view: ReadableView;
-  readonly warn: RequestContext['warn'];
+  readonly warn: Warn;
 }
 
 /** For the root certificate or the CSR of a key in this mount. @param publicKey SubjectPublicKeyInfo */
@@ -107,11 +107,7 @@ const unordered = (attributes: readonly NameAttribute[], valueOf = (text: string
   JSON.stringify(attributes.map(({ oid, text }) => `${oid}=${valueOf(text)}`).sort());
 
 /** The first certificate with the requested name. It may have attributes for which there is no field, such as DC. */
-function findRenewed(
-  known: readonly Certificate[],
-  parts: SubjectParts,
-  warn: Context['warn'],
-): Certificate | undefined {
+function findRenewed(known: readonly Certificate[], parts: SubjectParts, warn: Warn): Certificate | undefined {
   const wanted = attributesOf(parts);
   const renewed = known.find(({ subjectName }) => {
     const attributes = attributesIn(subjectName).filter(isWritableAttribute);
