@@ -1,4 +1,5 @@
 import type { Rendered } from '@coffer/core-pipeline';
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import type { HandlerDeps } from '@coffer/gateway';
 import type { Secret } from '@coffer/kernel';
 import type { CofferNode } from '@coffer/node';
@@ -6,8 +7,6 @@ import { NEVER_ABORTED } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 
 type Deps = Pick<HandlerDeps, 'pipeline' | 'random' | 'log'>;
-
-const SESSION_FORMAT = 5;
 
 /** Keeps the cluster's record of a login's session, through requests that are audited and forwarded like others. */
 export class SessionTracker {
@@ -34,7 +33,7 @@ export class SessionTracker {
     this.#extending.add(saltedId);
     try {
       // The request would raise the format, which a login must not do.
-      if ((await this.#node.formats.current()) < SESSION_FORMAT) return;
+      if ((await this.#node.formats.current()) < FEATURE_FORMATS.uiSessions) return;
       const { status } = await this.#send(request, token, 'update');
       // 403: the token has expired or was revoked.
       if (status >= 300 && status !== 403) this.#deps.log.warn('failed to extend a web UI session', { status });

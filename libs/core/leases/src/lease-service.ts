@@ -3,7 +3,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import { idIn, keyPages, mayWriteRows, pauseOf, readDataFormat, rejectIfPaused } from '@coffer/core-records';
+import { formatAllows, idIn, keyPages, pauseOf, rejectIfPaused } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
@@ -53,9 +53,8 @@ const ID_CHARACTERS = 24;
 /** Leases that one transaction makes due: some milliseconds of the loop, in which requests wait. */
 const REVOKED_AT_ONCE = 32;
 
-/** Undefined before data format 5: an older node would leave the index entries behind. */
 async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<LeaseEntry['batchToken']> {
-  if ((await readDataFormat(tx)) < 5) return undefined;
+  if (!(await formatAllows(tx, 'batchTokenLeases'))) return undefined;
   const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId } = token;
   return { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId };
 }
@@ -213,7 +212,7 @@ export class LeaseService implements LeaseManager {
   }
 
   registerToken: LeaseManager['registerToken'] = async (tx, lease, counted) => {
-    const asRow = await mayWriteRows(tx);
+    const asRow = await formatAllows(tx, 'rows');
     const { namespace, path, mountAccessor } = lease;
     const id = putToken(tx, lease, { asRow });
     if (lease.isWrapping) return undefined;

@@ -1,7 +1,7 @@
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { readDataFormat } from '@coffer/core-records';
+import { formatAllows } from '@coffer/core-records';
 import {
   TOKEN_LEASE_ROWS,
   batchTokenKeys,
@@ -37,7 +37,7 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
 /**
  * Writes the lease of a token, and when it is due.
  *
- * @param how a row is of a lease that was never renewed; see `mayWriteRows`
+ * @param how a row is of a lease that was never renewed; see `FEATURE_FORMATS.rows`
  * @returns its id
  */
 export function putToken(tx: Transaction, lease: TokenLease, how: { asRow: boolean } | { renewedMs: number }): string {
@@ -51,7 +51,7 @@ export function putToken(tx: Transaction, lease: TokenLease, how: { asRow: boole
 
 /** Lists a lease that is being written with a `revokeError`. */
 export async function indexFailure(tx: Transaction, { secret, namespace, id }: StoredLease): Promise<void> {
-  if (secret && (await readDataFormat(tx)) >= 7) tx.put(failingOf(namespace.id) + id, EMPTY);
+  if (secret && (await formatAllows(tx, 'failedRevocationIndex'))) tx.put(failingOf(namespace.id) + id, EMPTY);
 }
 
 /** Deletes a lease and its indexes. Quotas that count it are told by the caller. */

@@ -86,7 +86,7 @@ export function leaseOfToken(lease: TokenLease, lastRenewedMs: number): StoredLe
   };
 }
 
-/** The lease of a new token is written so where `mayWriteRows`. All else of it follows from this. */
+/** The lease of a new token is written so where the format allows rows. All else of it follows from this. */
 export const TOKEN_LEASE_ROWS = new RowForm<TokenLease>([
   'namespace',
   'mountAccessor',

@@ -1,6 +1,7 @@
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import { RequestError, coerce, isLeftOut, policyText } from '@coffer/sdk';
 import type { Field, FormatRule, IsLegacy, JsonObject, PathDeclaration, Request, SinceFormat } from '@coffer/sdk';
-import { IF_MATCH_FORMAT, IF_MATCH_HEADER } from './serve/conditional-write.ts';
+import { IF_MATCH_HEADER } from './serve/conditional-write.ts';
 
 /** A feature that a request uses. */
 export interface RequiredFormat {
@@ -19,7 +20,7 @@ export function requiredFormat(
   isLegacy: IsLegacy,
 ): RequiredFormat | undefined {
   const used: RequiredFormat[] =
-    IF_MATCH_HEADER in request.headers ? [{ format: IF_MATCH_FORMAT, name: 'X-Coffer-If-Match' }] : [];
+    IF_MATCH_HEADER in request.headers ? [{ format: FEATURE_FORMATS.ifMatch, name: 'X-Coffer-If-Match' }] : [];
   if (request.operation === 'delete' && (operations.update ?? operations.patch)) return used[0];
   const applying = (since: SinceFormat | undefined): readonly FormatRule[] =>
     formatRulesOf(since).filter(({ when }) => when?.(request, isLegacy) ?? true);

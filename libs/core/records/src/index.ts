@@ -3,6 +3,7 @@ export * from './cluster-record.ts';
 export * from './credential-moves.ts';
 export * from './data-format.ts';
 export * from './exposure-mark.ts';
+export * from './feature-formats.ts';
 export * from './grant-at.ts';
 export * from './import-hold.ts';
 export * from './json-record.ts';

@@ -1,6 +1,7 @@
 import { encodeDataFormat } from './data-format.ts';
+import { formatAllows } from './feature-formats.ts';
 import { encodeJson } from './json-record.ts';
-import { RowForm, mayWriteRows } from './row-form.ts';
+import { RowForm } from './row-form.ts';
 
 interface Pet {
   readonly name: string;
@@ -33,6 +34,6 @@ describe('a row', () => {
   ])('is written in a state of format %s: %s', async (format, may) => {
     const getParsed = <T>(_: string, parse: (bytes: Uint8Array) => T): T | undefined =>
       format === undefined ? undefined : parse(encodeDataFormat(format));
-    expect(await mayWriteRows({ getParsed })).toBe(may);
+    expect(await formatAllows({ getParsed }, 'rows')).toBe(may);
   });
 });

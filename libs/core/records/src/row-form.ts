@@ -1,17 +1,7 @@
-import { readDataFormat } from './data-format.ts';
 import { encodeText, parseFrozen } from './json-record.ts';
-import type { ParsingReader } from './mount-view.ts';
 
-/** The first data format that has rows. */
-const ROWS_FROM_FORMAT = 3;
 /** Begins a row. No JSON does: a program that does not know rows fails with one, and takes it for nothing else. */
 const MARK = 'r';
-
-/** Whether all nodes read rows. Ask in the transaction that would write one. */
-export const mayWriteRows = async (reader: Pick<ParsingReader, 'getParsed'>): Promise<boolean> => {
-  const format = await readDataFormat(reader);
-  return format >= ROWS_FROM_FORMAT;
-};
 
 /** Whether a stored record is a row, and no JSON. */
 export const isRow = (bytes: Uint8Array): boolean => bytes[0] === MARK.charCodeAt(0);

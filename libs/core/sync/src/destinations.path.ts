@@ -1,7 +1,7 @@
 import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
-import { countKeys, readDataFormat } from '@coffer/core-records';
+import { countKeys, formatAllows } from '@coffer/core-records';
 import { forEachSharing, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
@@ -211,7 +211,7 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
       handler: async (_: SyncService, { name }, context) => {
         const found = await destinations.get(viewOf(context), `${type}/${name}`);
         // An older leader computes the ETag without the revision.
-        const isCovered = (await readDataFormat(coreContext(context).transaction)) >= 7;
+        const isCovered = await formatAllows(coreContext(context).transaction, 'destinationRevisions');
         return found && { data: shownDestination(found), revision: isCovered ? found.revision : undefined };
       },
     },

@@ -1,7 +1,7 @@
 /* An association follows its secret to a new path, and its copies keep their names. */
 import type { CoreRequestContext, SecretsMove } from '@coffer/core-api';
 import { MustWait, requireAccess } from '@coffer/core-authorizer';
-import { readDataFormat } from '@coffer/core-records';
+import { FEATURE_FORMATS, formatAllows } from '@coffer/core-records';
 import { loopShare, trustedMs } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -12,8 +12,6 @@ import { destinations, names, parseSourceId, sourceId, sources, viewIn } from '.
 import type { Association, Copy, Target } from './records.ts';
 import { NAME_BYTES_MAX, requireRead } from './source.ts';
 
-/** Earlier releases ignore `namedAfter`, so they would rename the copies. */
-const MOVE_FORMAT = 7;
 const REMOVE_FIRST = 'first remove the association, with keep_remote=true to keep its copies';
 
 interface Moving {
@@ -74,9 +72,9 @@ function requireWrite(context: CoreRequestContext, { type, prefix }: SecretsMove
 }
 
 async function raiseFormat({ requireFormat, barrier }: SyncDeps): Promise<void> {
-  await requireFormat('moving a synced secret', MOVE_FORMAT);
+  await requireFormat('moving a synced secret', FEATURE_FORMATS.syncMoves);
   // Only the active node raises it.
-  if ((await readDataFormat(barrier)) < MOVE_FORMAT) throw new RequestError('standby');
+  if (!(await formatAllows(barrier, 'syncMoves'))) throw new RequestError('standby');
 }
 
 /** See `SecretsSync.followMove`. */
@@ -99,7 +97,7 @@ export async function followMove(deps: SyncDeps, context: CoreRequestContext, mo
       `"${move.to.prefix}${secretName}", the new path of a synced secret`,
     );
   });
-  if ((await readDataFormat(tx)) < MOVE_FORMAT) {
+  if (!(await formatAllows(tx, 'syncMoves'))) {
     if (!move.isPreview) throw new MustWait(() => raiseFormat(deps));
     context.warn('Moving a synced secret fails until all nodes are upgraded, and while hold_data_format is set.');
   }

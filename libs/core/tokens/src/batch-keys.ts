@@ -1,9 +1,8 @@
-import { encodeJson, parseFrozen, warningOf } from '@coffer/core-records';
+import { encodeJson, formatAllows, parseFrozen, warningOf } from '@coffer/core-records';
 import type { BatchTokenFacts, ClusterPauses } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
-import { hasFormat5 } from './records.ts';
 
 export const BATCH_KEYS_RECORD = 'core/batch-token-keys';
 export const KEY_ID_BYTES = 8;
@@ -90,7 +89,7 @@ export class BatchKeys {
     if (tx.epoch === undefined) return keys[0];
     const isOwn = (keys[0].clusterId ?? this.#deps.clusterId()) === this.#ownId;
     // Older keys get no `rotatedMs`: the clock of the cluster that issued with them may be ahead.
-    return isOwn || !(await hasFormat5(tx)) ? keys[0] : this.#add(tx, keys[0].version + 1, keys);
+    return isOwn || !(await formatAllows(tx, 'batchKeyVersions')) ? keys[0] : this.#add(tx, keys[0].version + 1, keys);
   }
 
   /** Adds a key. Older ones stay valid for the tokens that were issued until now. */

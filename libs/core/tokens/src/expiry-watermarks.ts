@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, readDataFormat } from '@coffer/core-records';
+import { encodeJson, formatAllows, parseFrozen } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -40,7 +40,7 @@ export const isBelowWatermark = (
  * @returns false before data format 6, since older nodes would ignore it: the revocation must be kept
  */
 export async function raiseWatermark(tx: Transaction, timeMs: number): Promise<boolean> {
-  if ((await readDataFormat(tx)) < 6) return false;
+  if (!(await formatAllows(tx, 'expiryWatermarks'))) return false;
   const marks = (await tx.getParsed(RECORD, parse)) ?? [];
   // Not a plain counter, which a restore would take back behind that of existing tokens.
   const generation = Math.max(timeMs, (marks.at(-1)?.generation ?? 0) + 1);

@@ -1,10 +1,10 @@
-import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
+import { encodeJson, formatAllows, keyPages, parseFrozen } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry, TokenSummary } from '@coffer/core-api';
 import { clientName, loopShare, trustedMs } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Reader, Transaction } from '@coffer/storage';
-import { childrenOf, hasFormat5, parseToken, tokenKey } from './records.ts';
+import { childrenOf, parseToken, tokenKey } from './records.ts';
 import type { TokenTaskDeps, TokenTasks } from './token-tasks.ts';
 
 /** `<creator>/<token>`, by salted IDs: the links that the parent index lacks. For all namespaces. */
@@ -53,7 +53,7 @@ export class Lineage {
 
   /** @returns the entry to store for a child whose parent is revoked without it */
   async orphan(tx: Transaction, child: TokenEntry): Promise<TokenEntry> {
-    if (child.parent === '' || !(await hasFormat5(tx))) return { ...child, parent: '' };
+    if (child.parent === '' || !(await formatAllows(tx, 'tokenLineage'))) return { ...child, parent: '' };
     this.add(tx, child, child.parent);
     return { ...child, parent: '', creator: child.parent };
   }

@@ -1,4 +1,4 @@
-import { RowForm, TOKEN_KEYS, encodeJson, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-records';
+import { RowForm, TOKEN_KEYS, encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
@@ -30,9 +30,6 @@ export const accessorKey = (saltedAccessor: string): string =>
   placeOfId(saltedAccessor) + ACCESSOR_KEYS + saltedAccessor;
 export const childKey = (parent: string, child: string): string => childrenOf(parent) + child;
 export const revokingKey = (saltedId: string): string => REVOKING_KEYS + saltedId;
-
-/** Whether all nodes and sites know the creator index and versions of the batch token key. */
-export const hasFormat5 = async (tx: Transaction): Promise<boolean> => (await readDataFormat(tx)) >= 5;
 
 /** What an accessor leads to. */
 export interface AccessorRecord {
@@ -74,7 +71,7 @@ const TOKEN_ROWS = new RowForm<TokenEntry>([
 ]);
 const ACCESSOR_ROWS = new RowForm<AccessorRecord>(['accessor', 'saltedId']);
 
-/** Writes a token and its indexes. @param asRows see `mayWriteRows` */
+/** Writes a token and its indexes. @param asRows see `FEATURE_FORMATS.rows` */
 export function putNewToken(tx: Transaction, entry: TokenEntry, saltedAccessor: string, asRows: boolean): void {
   const { saltedId, accessor, parent } = entry;
   const index = { accessor, saltedId };

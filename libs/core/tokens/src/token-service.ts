@@ -1,6 +1,6 @@
-import { Secret, assert, confirmedMs, trustedMs, whenReady, wipe } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { changedBelow, idIn, mayWriteRows, ReadOnlyMountView } from '@coffer/core-records';
+import { confirmedMs, trustedMs, whenReady, wipe } from '@coffer/kernel';
+import type { Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
+import { ReadOnlyMountView, changedBelow } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import { timed } from '@coffer/metrics';
 import type {
@@ -22,24 +22,22 @@ import type {
   ShownBy,
   TenantQuotas,
   TokenEntry,
-  TokenLease,
   TokenLineage,
   TokenRenewer,
   TokenRoleGrant,
   TokenStore,
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
-import type { LoginAuth, NamespaceRef, RequestError } from '@coffer/sdk';
+import type { LoginAuth, NamespaceRef } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
-import { currentGeneration, isBelowWatermark } from './expiry-watermarks.ts';
+import { isBelowWatermark } from './expiry-watermarks.ts';
 import { accessorRecords, countTokens } from './accessors.ts';
 import { BatchKeys } from './batch-keys.ts';
 import type { BatchKeyDeps } from './batch-keys.ts';
 import { BatchRevocations } from './batch-revocations.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
-import type { BatchRecord } from './batch-tokens.ts';
-import { countBatchEncryption, countCreation } from './count-creation.ts';
+import { countCreation } from './count-creation.ts';
 import { roleGrants } from './engine/role-grants.ts';
 import { findCreators } from './creators.ts';
 import { periodicTtlOf } from './engine/renewal-terms.ts';
@@ -51,10 +49,8 @@ import {
   childKey,
   elsewhereOf,
   encode,
-  hasFormat5,
   parseAccessor,
   parseToken,
-  putNewToken,
   revokingKey,
   tokenKey,
 } from './records.ts';
@@ -66,6 +62,8 @@ import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
 import { TokenTasks } from './token-tasks.ts';
+import { TokenWriter } from './token-writer.ts';
+import type { TokenKeys } from './token-writer.ts';
 import { UiSessions } from './ui-sessions.ts';
 
 export interface TokenServiceDeps extends BatchKeyDeps {
@@ -101,21 +99,11 @@ export interface TokenServiceDeps extends BatchKeyDeps {
 
 /** `{"` in base64: a token of our own may not begin so, whoever chose it. */
 const JWT_PREFIX = 'eyJ';
-const SERVICE_PREFIX = 'hvs.';
-/** 62^24 > 2^142. */
-const TOKEN_CHARACTERS = 24;
-const ACCESSOR_CHARACTERS = 24;
 const DERIVED_KEY_BYTES = 32;
 
 function stopped(): never {
   throw new StorageError('epoch-lost', 'the request was not applied: a snapshot was restored or the node was sealed');
 }
-
-const batchTokenTooLong = (length: number): RequestError =>
-  badRequest(
-    `the batch token would have ${String(length)} characters: expected at most ${String(TOKEN_LENGTH_MAX)}. ` +
-      'It carries its policies and metadata: use fewer, grant policies through groups, or use a service token',
-  );
 
 /**
  * Service tokens in the store, batch tokens in themselves. Entries are read through the barrier's cache of parsed
@@ -129,10 +117,9 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   readonly uiSessions: UiSessions;
   readonly #tasks: TokenTasks;
   readonly #deps: TokenServiceDeps;
-  /** Stands for the creation of the initial batch token key, which is not recorded. */
-  #firstBatchMs: number | undefined;
   /** Undefined once stopped. */
-  #keyed: { readonly salts: Salts; readonly batch: BatchTokens } | undefined;
+  #keyed: TokenKeys | undefined;
+  readonly #writer: TokenWriter;
   readonly #revocations: Revocations;
   readonly #revoked: RevokedTokens | undefined;
   #unsubscribe: (() => void) | undefined;
@@ -156,6 +143,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     });
     this.batchKeys = new BatchKeys(deps);
     this.batchRevocations = new BatchRevocations(deps.clock, this.batchKeys, this.#tasks);
+    this.#writer = new TokenWriter(deps, this.batchKeys, () => this.#keyed ?? stopped());
     this.lineage = new Lineage(deps, this.#tasks);
     this.uiSessions = new UiSessions(deps, this.#tasks, this);
     this.#revocations = new Revocations({
@@ -358,7 +346,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const { clock, meter, router } = this.#deps;
     const begunMs = clock.monotonicMs();
     if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
-    const created = await this.#create(tx, token, loginRole);
+    const created = await this.#writer.create(tx, token, loginRole);
     if (created.entry.creator) this.lineage.add(tx, created.entry, created.entry.creator);
     if (token.type === 'batch') await this.uiSessions.retainParent(tx, created.entry);
     meter?.took('token.create', clock.monotonicMs() - begunMs);
@@ -366,54 +354,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     return created;
   }
 
-  async #create(tx: Transaction, token: NewToken, role: string | undefined): Promise<CreatedToken> {
-    const createdMs = this.#deps.clock.nowMs();
-    const expiresMs = token.ttlSeconds > 0 ? createdMs + token.ttlSeconds * 1000 : 0;
-    const { parent, id, creator, ...plain } = token;
-    const { namespace } = token;
-    const record = {
-      ...plain,
-      ...(creator !== undefined && (await hasFormat5(tx)) && { creator }),
-      parent: parent?.saltedId ?? '',
-      accessor: token.type === 'batch' ? '' : idIn(namespace.id, this.#deps.random.base62(ACCESSOR_CHARACTERS)),
-      createdMs,
-      lastRenewedMs: 0,
-      expiresMs,
-      noIdentityPolicies: token.noIdentityPolicies ?? false,
-    };
-    if (token.type === 'batch') return this.#createBatch(tx, record, role);
-    const text = idIn(namespace.id, id ?? SERVICE_PREFIX + this.#deps.random.base62(TOKEN_CHARACTERS));
-    const entry: TokenEntry = Object.freeze({ ...record, saltedId: this.#salts.ofToken(text) });
-    await this.#write(tx, entry, role);
-    return { token: new Secret(text), entry };
-  }
-
-  async #createBatch(tx: Transaction, record: BatchRecord, role: string | undefined): Promise<CreatedToken> {
-    const { namespace, path, expiresMs, policies } = record;
-    assert(expiresMs > 0 && !policies.includes('root'), 'a batch token ends and is not root');
-    const key = await this.batchKeys.current(tx);
-    const issuer = this.batchKeys.issuerIn(tx, key);
-    const sealed = { ...record, renewable: false, issuer, ...(this.batchKeys.isTemporary && { isDrill: true }) };
-    // Outside of the transaction, so that pruning makes no login conflict.
-    const generation = await currentGeneration(this.#deps.backend);
-    const text = this.#batch.seal({ ...sealed, generation }, key);
-    countBatchEncryption(this.#deps.meter, key.createdMs ?? (this.#firstBatchMs ??= this.#deps.clock.nowMs()));
-    if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
-    const entry = Object.freeze({
-      ...sealed,
-      generation,
-      keyVersion: key.version,
-      saltedId: this.#salts.ofToken(text),
-    });
-    await this.#deps.quotas().refuseFull(tx, { namespace, path, mountAccessor: this.#mountOf(entry), role });
-    return { token: new Secret(text), entry };
-  }
-
   /** Writes a token that another server made, with all that is known of it. `parent` is a token, too. */
   adopt(tx: Transaction, token: string, { parent, ...rest }: Omit<TokenEntry, 'saltedId'>): MaybePromise<void> {
     const saltedIdOf = (text: string): string => (text === '' ? '' : this.#salts.ofToken(text));
     const entry = Object.freeze({ ...rest, parent: saltedIdOf(parent), saltedId: saltedIdOf(token) });
-    return this.#write(tx, entry, undefined);
+    return this.#writer.write(tx, entry, undefined);
   }
 
   /** Removes a token's indexes and lease, so that `adopt` can write it again. Its children and cubbyhole stay. */
@@ -429,46 +374,9 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
   }
 
-  async #write(tx: Transaction, entry: TokenEntry, role: string | undefined): Promise<void> {
-    const asRows = await mayWriteRows(tx);
-    return this.#put(tx, entry, role, asRows);
-  }
-
-  #put(tx: Transaction, entry: TokenEntry, role: string | undefined, asRows: boolean): MaybePromise<void> {
-    const { clock, meter } = this.#deps;
-    const begunMs = clock.monotonicMs();
-    putNewToken(tx, entry, this.#salts.ofAccessor(entry.accessor), asRows);
-    meter?.took('token.store', clock.monotonicMs() - begunMs);
-    if (entry.expiresMs === 0) return undefined;
-    const isRoot = entry.policies.includes('root');
-    return this.#deps.leases().registerToken(tx, this.#leaseOf(entry), { role, isRoot });
-  }
-
-  #mountOf({ namespace, path }: TokenEntry): string {
-    return this.#deps.router().mount(namespace, path)?.entry.accessor ?? '';
-  }
-
-  #leaseOf(entry: TokenEntry): TokenLease {
-    return {
-      namespace: entry.namespace,
-      mountAccessor: this.#mountOf(entry),
-      path: entry.path,
-      saltedTokenId: entry.saltedId,
-      expiresMs: entry.expiresMs,
-      issuedMs: entry.createdMs,
-      renewable: entry.renewable,
-      ttlSeconds: entry.ttlSeconds,
-      ...(entry.wrapping ? { isWrapping: true } : {}),
-    };
-  }
-
   /** Writes a renewal: entry and lease end together. */
   extend(tx: Transaction, entry: TokenEntry, ttlSeconds: number): TokenEntry {
-    const nowMs = this.#deps.clock.nowMs();
-    const renewed = Object.freeze({ ...entry, lastRenewedMs: nowMs, expiresMs: nowMs + ttlSeconds * 1000 });
-    tx.put(tokenKey(entry.saltedId), encode(renewed));
-    this.#deps.leases().renewToken(tx, this.#leaseOf(renewed), entry.expiresMs);
-    return renewed;
+    return this.#writer.extend(tx, entry, ttlSeconds);
   }
 
   async renewPeriodic(tx: Transaction, saltedId: string): Promise<TokenEntry> {

@@ -1,10 +1,10 @@
 import type { LeasesByToken, TokenEntry, TokenStore, TokenTaker } from '@coffer/core-api';
-import { encodeJson, keyPages, parseFrozen, pauseOf } from '@coffer/core-records';
+import { encodeJson, formatAllows, keyPages, parseFrozen, pauseOf } from '@coffer/core-records';
 import { trustedMs, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { raiseWatermark } from './expiry-watermarks.ts';
-import { childrenOf, encode, hasFormat5, tokenKey } from './records.ts';
+import { childrenOf, encode, tokenKey } from './records.ts';
 import type { TokenTaskDeps, TokenTasks } from './token-tasks.ts';
 
 /** By salted token ID, for all namespaces. Each record has one scheduled task. */
@@ -132,7 +132,7 @@ export class UiSessions {
     const nowMs = this.#deps.clock.nowMs();
     if (stored && stored.expiresMs <= nowMs) return stored;
     const record = { retainUntilMs: token.type === 'batch' ? token.expiresMs : 0, ...stored, expiresMs };
-    if (!(await hasFormat5(tx))) return record;
+    if (!(await formatAllows(tx, 'uiSessions'))) return record;
     tx.put(key, encodeJson(record));
     if (!stored) this.#tasks.schedule(tx, 'expire-session', token.saltedId, nowMs + SESSION_TTL_MS);
     return record;

@@ -1,5 +1,5 @@
 import { writerOf } from '@coffer/core-authorizer';
-import { WRAPPED_BY_OWNER, placeOfId, readDataFormat } from '@coffer/core-records';
+import { WRAPPED_BY_OWNER, formatAllows, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { Transaction } from '@coffer/storage';
 
@@ -29,7 +29,7 @@ export async function chargeWrapped(
   responseBytes: number,
 ): Promise<WrappedCharge | undefined> {
   const writer = writerOf(tx);
-  if (!writer?.token || (await readDataFormat(tx)) < 5) return undefined;
+  if (!writer?.token || !(await formatAllows(tx, 'wrappingCharges'))) return undefined;
   const charge = {
     owner: writer.token.saltedId,
     entityId: writer.token.entityId,

@@ -1,5 +1,6 @@
 import type { RecordDecrypter } from '@coffer/barrier';
 import type { RaftNode } from '@coffer/cluster';
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { DecryptionCheckStatus } from '@coffer/core-system';
 import { AssertionFailure, sleep } from '@coffer/kernel';
@@ -12,8 +13,6 @@ import { decryptState } from './decrypt-state.ts';
 /** An empty marker, from an upgrade or a restore until the check has passed. Older releases ignore it. */
 export const DECRYPTION_DUE_KEY = `${SITE_PREFIX}decryption-due`;
 
-/** Until the cluster has this data format, a release without record checksums may have run on its data. */
-const CHECKSUM_FORMAT = 6;
 /** The check pauses so many times as long as it has worked. */
 const PAUSE_FACTOR = 9;
 const PAUSE_MS_MAX = 1000;
@@ -63,7 +62,7 @@ export class DecryptionCheck {
     const { raft, dataFormat, clock, log } = this.#deps;
     try {
       // A failed write of the marker must not cancel the check, though the format rises meanwhile.
-      const isUpgraded = this.#status !== undefined || (await dataFormat()) < CHECKSUM_FORMAT;
+      const isUpgraded = this.#status !== undefined || (await dataFormat()) < FEATURE_FORMATS.recordChecksums;
       const isMarked = (await raft.get(DECRYPTION_DUE_KEY)) !== undefined;
       if (signal.aborted || !(isMarked || isUpgraded)) return;
       this.#status ??= { status: 'running' };

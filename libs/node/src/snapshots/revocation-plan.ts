@@ -1,5 +1,5 @@
 /* The withdrawals that a restore has to repeat. They are installed with the snapshot, so that no crash loses them. */
-import { encodeJson } from '@coffer/core-records';
+import { FEATURE_FORMATS, encodeJson } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
@@ -13,8 +13,6 @@ export const PLAN_PREFIX = 'core/repeat-revocations/';
 /** It sorts after the other pages, and exists until all are done. */
 export const LAST_PAGE_KEY = `${PLAN_PREFIX}last`;
 const PAGE_SIZE = 100;
-/** Older releases replace the state without writing `REPLACED_KEY`. */
-const FORMAT_MIN = 7;
 
 export const cannotRepeat = (reason: string): Error =>
   badRequest(`repeat_revocations: ${reason}; nothing was changed. Restore without this option, and use the audit log`);
@@ -26,7 +24,8 @@ export const cannotRepeat = (reason: string): Error =>
  */
 export async function requireAncestor({ raft }: ReplicationDeps, { meta, pages }: ReceivedSnapshot): Promise<void> {
   if (meta.ClusterID !== raft.clusterId()) throw cannotRepeat('the snapshot was saved by another cluster');
-  if (knownFormat(meta.Format) < FORMAT_MIN) throw cannotRepeat('the snapshot has a data format below 7');
+  if (knownFormat(meta.Format) < FEATURE_FORMATS.replacedStateMark)
+    throw cannotRepeat('the snapshot has a data format below 7');
   let mark: Uint8Array | undefined;
   for await (const page of pages()) mark ??= page.find(([key]) => key === REPLACED_KEY)?.[1];
   if (meta.Index > raft.appliedIndex() || digestOf(mark) !== digestOf(await raft.get(REPLACED_KEY)))

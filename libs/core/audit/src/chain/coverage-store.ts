@@ -1,7 +1,7 @@
 import { BarrierError } from '@coffer/barrier';
 import { AUDIT_COVERAGE_RECORD } from '@coffer/core-api';
 import { workForCore } from '@coffer/core-engine-host';
-import { encodeJson, parseFrozen, readDataFormat } from '@coffer/core-records';
+import { encodeJson, formatAllows, parseFrozen } from '@coffer/core-records';
 import type { AuditCoverage, AuditDeviceRecord, PartContext, UnrecordedPeriod } from '@coffer/core-api';
 import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
@@ -24,8 +24,6 @@ export interface CoverageStoreDeps extends Pick<PartContext, 'transactor' | 'clo
   readonly othersWrite: boolean;
 }
 
-/** From this data format on, every node registers its chains. */
-const CHAIN_FORMAT = 5;
 const DISCOVERY_MS = 5000;
 /** A secondary pulls at least once a second, and needs some seconds to find a new leader. */
 const PULL_MS_MAX = 5000;
@@ -107,7 +105,7 @@ export class CoverageStore {
     change: (coverage: AuditCoverage) => AuditCoverage,
     callerId?: string,
   ): Promise<AuditCoverage | undefined> {
-    if (tx.epoch === undefined || (await readDataFormat(tx)) < CHAIN_FORMAT) return undefined;
+    if (tx.epoch === undefined || !(await formatAllows(tx, 'auditChains'))) return undefined;
     const before = await readCoverage(tx);
     const devices = (await readCluster(tx))?.auditDevices?.devices ?? [];
     if (!before && devices.length === 0) return undefined;

@@ -1,4 +1,4 @@
-import { readDataFormat } from '@coffer/core-records';
+import { formatAllows } from '@coffer/core-records';
 import type { Transaction } from '@coffer/storage';
 import { entityById } from '../entities.ts';
 import { markGone } from '../gone.ts';
@@ -18,7 +18,9 @@ const PAGE = 128;
  */
 export async function withoutMembers(tx: Transaction, group: StoredGroup): Promise<StoredGroup> {
   markGone(tx, { what: 'group', id: group.id });
-  return (await readDataFormat(tx)) < 7 ? group : { ...group, aliasVersion: (group.aliasVersion ?? 0) + 1 };
+  return (await formatAllows(tx, 'groupAliasVersions'))
+    ? { ...group, aliasVersion: (group.aliasVersion ?? 0) + 1 }
+    : group;
 }
 
 export async function removeAlias(tx: Transaction, group: StoredGroup): Promise<void> {

@@ -1,6 +1,6 @@
 import { mapInSlices } from '@coffer/kernel';
 import type { NamespaceTree } from '@coffer/core-api';
-import { namespaceIdOf, readDataFormat } from '@coffer/core-records';
+import { formatAllows, namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -45,8 +45,7 @@ export class AncestorMembers {
     const namespaces = this.#deps.namespaces();
     const home = await namespaces.byId(member.namespaceId);
     if (!home || !isWithin(namespace, home)) return false;
-    // An older node would look up the group's policy names in the member's namespace.
-    if ((await readDataFormat(tx)) < 5)
+    if (!(await formatAllows(tx, 'ancestorMembers')))
       throw badRequest(`the member "${member.id}" of an ancestor namespace requires data format 5: upgrade all nodes`);
     await namespaces.refuseEnding(tx, namespace);
     if (groupIds.length < GROUPS_PER_CHILD_MAX) return true;

@@ -1,5 +1,6 @@
 /* Check-and-set for any object: a read returns an ETag, and a write with it fails if that read would now differ. */
 import { createHmac } from 'node:crypto';
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import { equalInConstantTime, forEachSharing, jsonChunks, usingThenWipe } from '@coffer/kernel';
 import { DETAILS_HEADER, RequestError, badRequest, coerceFields, wantsDetails } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
@@ -12,8 +13,6 @@ import { plainReader, rehearseRead } from './rehearsed-read.ts';
 
 /** Not `If-Match`: proxies rewrite standard ETags, and Vault's clients retry its status 412. */
 export const IF_MATCH_HEADER = 'x-coffer-if-match';
-/** An older leader would ignore the header. */
-export const IF_MATCH_FORMAT = 6;
 
 const ETAG = /^[\w-]{43}$/;
 const KEY_BYTES = 32;
@@ -46,7 +45,8 @@ const isComparable = (response: Response | undefined): boolean =>
 
 /** For a read that `wantsEtag`. */
 export async function withEtag(run: ServingRun, outcome: Answered, { formats }: NodeStatus): Promise<Answered> {
-  if (!isComparable(outcome.response) || (formats && (await formats.current()) < IF_MATCH_FORMAT)) return outcome;
+  if (!isComparable(outcome.response) || (formats && (await formats.current()) < FEATURE_FORMATS.ifMatch))
+    return outcome;
   return { ...outcome, etag: await etagOf(run, outcome.response) };
 }
 

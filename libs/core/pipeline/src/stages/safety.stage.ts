@@ -1,3 +1,4 @@
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import { RequestError } from '@coffer/sdk';
 import { safetyError } from '../input/safety-options.ts';
 import { preauthorize } from '../preauthorize.ts';
@@ -5,14 +6,11 @@ import type { UnsealedRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
 import { locateOnNewestState } from './data-format.stage.ts';
 
-/** Members of an older data format ignore a misplaced or misspelt safety option. */
-const SAFETY_OPTIONS_FORMAT = 7;
-
 /** Whether a write may be forwarded to such a member. A performance secondary does not know the primary's version. */
 const needsSafetyCheck = ({ request, performance }: UnsealedRun, { node }: StageContext): boolean =>
   (request.operation === 'update' || request.operation === 'delete') &&
   (performance !== undefined ||
-    (node.formats?.isUpgrading === true && !node.formats.isSupported(SAFETY_OPTIONS_FORMAT)));
+    (node.formats?.isUpgrading === true && !node.formats.isSupported(FEATURE_FORMATS.safetyOptions)));
 
 /**
  * Checks the safety options of a request before it is forwarded.

@@ -1,5 +1,12 @@
 import type { MountEntry, Mounts, NamespaceTree, PluginSource } from '@coffer/core-api';
-import { MOUNT_RECORDS, encodeJson, isRecordOf, readDataFormat, storagePrefixOf } from '@coffer/core-records';
+import {
+  FEATURE_FORMATS,
+  MOUNT_RECORDS,
+  encodeJson,
+  isRecordOf,
+  readDataFormat,
+  storagePrefixOf,
+} from '@coffer/core-records';
 import { loopShare, trustedMs } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import { EXPIRY_PREFIX, ROOT_NAMESPACE, expiryChanges } from '@coffer/sdk';
@@ -10,7 +17,6 @@ import type { ExpiryCounts, ExpiryIndexDeps } from './expiry-index.ts';
 
 /** Exists once all mounts are indexed, and only releases that keep the indexes current can become active. */
 export const EXPIRY_INDEXED_RECORD = 'core/secret-expiry-indexed';
-const INDEXED_FROM_FORMAT = 6;
 const ROUND_MS = 10_000;
 const RETRY_MS = 60_000;
 
@@ -92,7 +98,7 @@ export class ExpiryMonitor {
     for (const mount of this.#watched.values()) if (mount.dueMs <= trustedMs(clock)) await this.#visit(mount);
 
     if (found.isIndexed || this.#watched.values().some(({ needsRebuild }) => needsRebuild)) return;
-    if (found.format >= INDEXED_FROM_FORMAT)
+    if (found.format >= FEATURE_FORMATS.expiryIndexes)
       await transactor.run((transaction) => {
         this.#stopped.signal.throwIfAborted();
         transaction.put(EXPIRY_INDEXED_RECORD, encodeJson(true));

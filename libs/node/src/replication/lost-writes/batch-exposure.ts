@@ -2,7 +2,7 @@
 import { termOf } from '@coffer/barrier';
 import { mountRecordKey, storagePrefixOf } from '@coffer/core-mounts';
 import { entitiesByAlias } from '@coffer/core-parts';
-import { parseFrozen, placeOfId } from '@coffer/core-records';
+import { FEATURE_FORMATS, parseFrozen, placeOfId } from '@coffer/core-records';
 import { isoTime } from '@coffer/kernel';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
@@ -11,8 +11,6 @@ import { post } from './finding.ts';
 import type { Finding } from './finding.ts';
 import type { PresentState } from './present-state.ts';
 
-/** From this data format on, orphans name their creator, and orphan batch tokens have a record. */
-const LINEAGE_FORMAT = 5;
 const ANY_BATCH_TOKEN: Finding = {
   text: 'batch tokens, which have no record. Retiring their key revokes those of all clients',
   requests: [post('sys/rotate/batch-token-key'), post('sys/rotate/batch-token-key/retire')],
@@ -67,7 +65,7 @@ export async function batchFindings(
   if (kind === 'issuing' || !state.namespaces.some(({ path }) => reaches(path + TOKEN_MOUNT))) return [];
   const keys = await state.services.tokens.batchKeys.read(deps.barrier);
   if (keys.every(({ createdMs = 0 }) => createdMs >= untilMs)) return [];
-  if (isEscalated || deps.formats().lastRead < LINEAGE_FORMAT) return [ANY_BATCH_TOKEN];
+  if (isEscalated || deps.formats().lastRead < FEATURE_FORMATS.tokenLineage) return [ANY_BATCH_TOKEN];
   if (kind === 'login') return loginFindings(deps, withdrawal);
   // A child ends with its parent, and is rejected with its entity. It keeps policies that its parent has lost.
   return kind === 'token' || object.type === 'entity' ? [] : [ANY_BATCH_TOKEN];

@@ -31,6 +31,9 @@ import { connectionResponse } from './responses.ts';
 import { withValidPassword } from './retired-password.ts';
 import { warnOfUsers } from './user-server.ts';
 
+/** Nodes of an older data format ignore `terminate_sessions`. */
+const TERMINATE_SESSIONS_FORMAT = 7;
+
 export const connectionsPath = listPath('config', connections, 'Lists the connections.', 'The connections');
 
 /** They are stored and shown under these names. */
@@ -298,7 +301,7 @@ export async function writeConnection(
   // A plugin may connect whatever it is told.
   const { details } = isOffline && external ? untried : await database.tryOut(tried, signal);
   const isNewPostgresql = !before && !isOffline && !external && wanted.pluginName === 'postgresql-database-plugin';
-  const isOnByDefault = isNewPostgresql && (await database.mount.system.dataFormat(view)) >= 7;
+  const isOnByDefault = isNewPostgresql && (await database.mount.system.dataFormat(view)) >= TERMINATE_SESSIONS_FORMAT;
   const terminatesSessions = fields.terminate_sessions ?? (isOnByDefault || before?.terminatesSessions);
   const connection = { ...untried, details, terminatesSessions };
   if (terminatesSessions && !canTerminate(connection))

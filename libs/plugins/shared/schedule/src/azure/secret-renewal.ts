@@ -6,6 +6,9 @@ import { configs } from './config.ts';
 import type { AzureMount, Config } from './config.ts';
 import { addSecret } from './rotate-root.path.ts';
 
+/** Nodes of an older data format have no handler for the task. */
+const RENEWAL_FORMAT = 6;
+
 const NAME = 'config';
 /** The secret for which the task was scheduled. */
 const scheduled = singleton<{ readonly keyId: string }>('secret-renewal');
@@ -54,8 +57,7 @@ export async function scheduleRenewal(azure: AzureMount): Promise<void> {
   const { secretKeyId: keyId, rotation } = (await withGeneratedSecret(azure)) ?? {};
   if (!keyId || rotation || (await scheduled.get(mount.view))?.keyId === keyId) return;
   await mount.transact(async (view) => {
-    // An older node has no handler for the task.
-    if ((await mount.system.dataFormat(view)) < 6) return;
+    if ((await mount.system.dataFormat(view)) < RENEWAL_FORMAT) return;
     scheduled.put(view, { keyId });
     await renewingSecret.at(mount, view, NAME, mount.clock.nowMs());
   });
