@@ -59,9 +59,10 @@ it.each([
   ['nothing', undefined, undefined, undefined],
 ])('gives agents a seccomp profile only if they need one, with a profile on %s', (_, ofPod, ofContainers, expected) => {
   const pod = podWith(ASKS);
-  if (ofPod) pod.spec!.securityContext = { seccompProfile: ofPod };
-  if (ofContainers) for (const one of pod.spec!.containers) one.securityContext = { seccompProfile: ofContainers };
-  const agents = patched(pod, injection(pod, 'shop', SETTINGS).patch ?? []).spec!.initContainers!;
+  const containers = pod.spec?.containers ?? [];
+  if (ofPod) pod.spec = { containers, securityContext: { seccompProfile: ofPod } };
+  if (ofContainers) for (const one of containers) one.securityContext = { seccompProfile: ofContainers };
+  const agents = patched(pod, injection(pod, 'shop', SETTINGS).patch ?? []).spec?.initContainers ?? [];
   expect(agents.map(({ securityContext }) => securityContext?.seccompProfile)).toEqual([expected, expected]);
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { sandboxHint } from './sandbox-hint.ts';
 
-const [, directory] = /^RuntimeDirectory=(.*)$/m.exec(readFileSync('deploy/systemd/coffer.service', 'utf8'))!;
+const [, directory = ''] = /^RuntimeDirectory=(.*)$/m.exec(readFileSync('deploy/systemd/coffer.service', 'utf8')) ?? [];
 
 it.each([
   [{ code: 'EROFS', path: '/srv/audit.log' }, /ReadWritePaths=/],
@@ -15,6 +15,6 @@ it.each([
 ])('names the remedy for %j, and only under the systemd unit', (error, expected) => {
   process.env.RUNTIME_DIRECTORY = '/run/other';
   expect(sandboxHint(error)).toBe('');
-  process.env.RUNTIME_DIRECTORY = `/run/other:/run/${directory!}`;
+  process.env.RUNTIME_DIRECTORY = `/run/other:/run/${directory}`;
   expect(sandboxHint(error)).toMatch(expected);
 });

@@ -26,14 +26,14 @@ describe('a Unix socket', () => {
     ['uid', /^socket_user: .*CAP_CHOWN/],
   ])('names the remedy if it may not set the %s', async (member, expected) => {
     const server = createServer();
-    const isRoot = process.geteuid!() === 0;
+    const isRoot = process.geteuid?.() === 0;
     chmodSync(directory, 0o777);
-    if (isRoot) process.seteuid!(65534);
+    if (isRoot) process.seteuid?.(65534);
     try {
       const socket = { path: join(directory, member), [member]: 4321 };
       await expect(listen(server, { host: '', port: 0, socket })).rejects.toThrow(expected);
     } finally {
-      if (isRoot) process.seteuid!(0);
+      if (isRoot) process.seteuid?.(0);
       server.close();
     }
   });
