@@ -16,6 +16,9 @@ const SERVER_DEFAULTS = [
   `-dev-data=${join(root, 'dist/dev-data')}`,
 ];
 
+/** esbuild prints the whole bundle after each change. These packages are much of it, and a start loads none of them. */
+const UNBUNDLED = ['@aws-sdk/*', '@smithy/*', '@azure/*', '@kubernetes/client-node', 'mongodb', 'mysql2', 'tedious'];
+
 const flags = process.argv.slice(2);
 const app = /^\w/.test(flags[0] ?? '') ? flags.shift() : 'server';
 const isServer = SERVER_APPS.includes(app);
@@ -64,7 +67,12 @@ const restart = {
 };
 
 console.log('Building …');
-const bundler = await context({ ...bundleOptions, write: false, plugins: [...bundleOptions.plugins, restart] });
+const bundler = await context({
+  ...bundleOptions,
+  write: false,
+  external: [...bundleOptions.external, ...UNBUNDLED],
+  plugins: [...bundleOptions.plugins, restart],
+});
 await bundler.watch();
 
 if (isServer) {
