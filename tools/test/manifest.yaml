@@ -308,13 +308,7 @@ tasks:
       - libs/integrations
       - libs/plugins/auth/github
       - libs/plugins/auth/kubernetes
-  specs/access-review: { tier: core, seconds: 15, specs: [apps/server/src/access/access-review.spec.ts] }
   specs/corrupt-records: { tier: rotating, seconds: 12, specs: [apps/server/src/corrupt-records.spec.ts] }
-  specs/owners: { tier: core, seconds: 12, specs: [apps/server/src/sync/owners.spec.ts] }
-  specs/logins:
-    tier: core
-    seconds: 15
-    specs: [apps/server/src/find-clients.spec.ts, apps/server/src/login-warnings.spec.ts]
   specs/server: { tier: fast, seconds: 200, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
@@ -451,8 +445,7 @@ tasks:
   in-process/snapshots/fast:
     tier: fast
     seconds: 15
-    tests: [foreign-snapshot, restore-rules]
-  in-process/snapshots/undone-revocations: { tier: core, seconds: 7 }
+    tests: [foreign-snapshot, restore-rules, undone-revocations]
   in-process/storage/fast:
     tier: fast
     seconds: 14
