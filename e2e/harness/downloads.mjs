@@ -13,6 +13,7 @@ import {
 import { oauth2ProxyPrograms } from '../auth/oauth2-proxy.mjs';
 import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildControllerClients } from '../controllers/clients.mjs';
+import { guestImage } from '../guest/guest.mjs';
 import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { programOf, supportedReleases } from '../releases/releases.mjs';
@@ -26,6 +27,7 @@ const DOWNLOADS = {
   'go-plugins': () => buildPlugins(),
   'google-plugin': () => buildPlugins(['gcp']),
   'google-storage': googleStoragePackages,
+  guest: guestImage,
   hvac: hvacPython,
   'hvac-suite': hvacSuite,
   kubernetes: kubernetesPrograms,

@@ -11,6 +11,7 @@ const USERS = {
   azurite: ['runAzurite'],
   consul: ['runConsul'],
   'google-storage': ['googleStoragePackages'],
+  guest: ['Guest'],
   hvac: ['hvacPython'],
   'hvac-suite': ['hvacSuite'],
   kubernetes: ['runKubernetes', 'kubernetesPrograms'],

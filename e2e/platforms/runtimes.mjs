@@ -1,20 +1,6 @@
 /** Node for Windows under Wine, and Node on musl, unpacked once into the cache. Both crash on Debian 12's versions. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../harness/program.mjs';
-
-/** Built in place, because programs get the absolute path of their loader. @returns {string} the directory */
-function cached(name, script) {
-  const folder = join(root, 'node_modules/.cache', name);
-  if (existsSync(join(folder, 'complete'))) return folder;
-  if (process.arch !== 'x64') throw new Error(`${name} needs an x64 machine`);
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  execFileSync('sh', ['-ec', script], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
-  writeFileSync(join(folder, 'complete'), '');
-  return folder;
-}
+import { cached } from '../harness/cached.mjs';
 
 const EXTRACT = 'mmdebstrap --quiet --variant=extract';
 

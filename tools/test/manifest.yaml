@@ -19,7 +19,7 @@
 budgets: { changed: 110, fast: 450, ci: 2300 }
 
 # Into how many parts the rotating tier is divided.
-shares: 30
+shares: 31
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
@@ -58,6 +58,7 @@ subjects:
   damage: [libs/storage/cluster]
   document: [apps/cli, libs/base/config, Dockerfile]
   engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
+  guest: [deploy/debian, deploy/systemd, tools/release]
   harness: [libs/testing]
   interface: [apps/ui, libs/clients/api-types, libs/clients/projects, libs/base/hcl, libs/formats/secret-files]
   kit: [libs/sdk, tools, .github, .ci]
@@ -139,6 +140,12 @@ tasks:
     check: true
     run: e2e/harness/downloads.mjs google-plugin
   setup/google-storage: { tier: setup, seconds: 10, check: true, run: e2e/harness/downloads.mjs google-storage }
+  setup/guest:
+    tier: setup
+    seconds: 70
+    needs: [root, debootstrap, qemu-system]
+    check: true
+    run: e2e/harness/downloads.mjs guest
   setup/hvac: { tier: setup, seconds: 8, needs: [python], check: true, run: e2e/harness/downloads.mjs hvac }
   setup/hvac-suite:
     tier: setup
@@ -603,6 +610,8 @@ tasks:
   engines/secrets: { tier: rotating, seconds: 40 }
   engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }
   engines/standby-encryption: { tier: rotating, seconds: 8, needs: [root] }
+
+  guest/systemd: { tier: rotating, seconds: 520, needs: [guest, netns, openssl] }
 
   interface/access: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }

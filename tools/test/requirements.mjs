@@ -83,6 +83,7 @@ export const REQUIREMENTS = {
     'qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross',
     'qemu-aarch64-static /usr/aarch64-linux-gnu/lib/libstdc++.so.6',
   ),
+  'qemu-system': debian('qemu-system-x86 e2fsprogs', 'qemu-system-x86_64 mke2fs /dev/net/tun'),
   rabbitmq: debian('rabbitmq-server', '/usr/lib/rabbitmq/bin/rabbitmq-server'),
   redis: debian('redis-server'),
   rsyslog: debian('rsyslog', 'rsyslogd'),
