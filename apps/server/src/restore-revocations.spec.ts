@@ -1,5 +1,7 @@
 /* What a restore does about the access that was withdrawn after its snapshot. */
 import { buffer } from 'node:stream/consumers';
+import { jest } from '@jest/globals';
+import { AesGcmBarrier } from '@coffer/barrier';
 import { WARNING_HEADER } from '@coffer/kernel';
 import { TestServer } from './access/test-server.fixture.ts';
 
@@ -76,4 +78,21 @@ it('without the option, warns of the access that it brings back', async () => {
   const { status, headers } = await restore(snapshot, '');
   expect([status, await isValid(token)]).toEqual([204, true]);
   expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toMatch(/1 revoked token.*-repeat-revocations/);
+});
+
+it('after a failed comparison, restores only without the option, and says what is unknown', async () => {
+  const token = await newToken();
+  const snapshot = await save();
+  await server.write('auth/token/revoke', { token });
+  const spy = jest.spyOn(AesGcmBarrier.prototype, 'withOtherKeyring').mockRejectedValue(new TypeError('plaintext'));
+  try {
+    const { status, text } = await restore(snapshot);
+    expect([status, await isValid(token)]).toEqual([400, false]);
+    expect(text).toContain('the comparison failed (TypeError); nothing was changed');
+    const { headers } = await restore(snapshot, '');
+    expect(await isValid(token)).toBe(true);
+    expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toContain('the comparison failed (TypeError)');
+  } finally {
+    spy.mockRestore();
+  }
 });

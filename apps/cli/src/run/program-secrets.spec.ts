@@ -54,6 +54,15 @@ it("takes a static role's rotation for a change, but not its TTL", async () => {
   expect(await next()).toEqual({ password: 'b', last_vault_rotation: 'b' });
 });
 
+it('keeps the current credentials while it watches', async () => {
+  watch('db/creds/app', 'database', () => ({ lease_id: 'db/a', lease_duration: 3600, data: { username: 'a' } }));
+  server.routes['PUT sys/leases/revoke/db/a'] = [204];
+  const waiting = secrets.nextChange(await secrets.read());
+  expect(secrets.leaseIds).toEqual(['db/a']);
+  await secrets.close();
+  expect([await waiting, revoked()]).toEqual([undefined, ['a']]);
+});
+
 it('replaces credentials only once their lease is gone, and revokes the former ones after the restart', async () => {
   const lease = (id: string) => ({ lease_id: `db/${id}`, lease_duration: 3600, data: { username: id } });
   watch('db/creds/app', 'database', inTurn(lease('a'), lease('b')));

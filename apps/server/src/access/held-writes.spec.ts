@@ -153,6 +153,10 @@ describe('a held write', () => {
       ['identity/group/name/e', { policies: 'e' }],
     ],
     [['auth/jobs/role/f/secret-id'], rules('f'), ['auth/jobs/role/f', { token_policies: 'f' }]],
+    [['identity/entity/name/k', { policies: 'K' }], rules('k')],
+    [['auth/userpass/users/l', { ...password(1)[1], token_policies: 'default,l' }], rules('l')],
+    [['auth/jobs/role/m', { policies: 'm' }], rules('m')],
+    [['auth/token/roles/n', { allowed_policies: 'n' }], rules('n')],
     [['sys/secrets/copy', { from: 'kv/open/g', to: 'kv/open/h' }], setting('kv/open/g', 'n')],
     [['sys/secrets/move', { from: 'kv/open/i/', to: 'kv/open/j/' }], (n) => [`kv/open/i/${String(n)}`, { n }]],
   ];
@@ -184,6 +188,27 @@ describe('a held write', () => {
       expect(await unwrap(stale)).toMatchObject(CONFLICT);
     }
     await expectServed(await approved(...alias));
+  });
+
+  it.each(['disallowed_policies', 'allowed_policies_glob'])('does not depend on a policy in %s', async (name) => {
+    const held = await approved(`auth/token/roles/${name}`, { [name]: name });
+    await must(...rules(name)(1));
+    await expectServed(held);
+  });
+
+  it('does not run on another mount than the one that it was sent to', async () => {
+    const wrapping = node.services()?.wrapping;
+    if (!wrapping) throw new Error('sealed');
+    await must('transit/keys/bound');
+    // Disabling a mount also revokes its pending requests, which would hide this check.
+    const hold = wrapping.hold.bind(wrapping);
+    const spy = jest
+      .spyOn(wrapping, 'hold')
+      .mockImplementationOnce((tx, held, ...rest) => hold(tx, { ...held, mountUuid: 'former' }, ...rest));
+    const held = await approved('transit/keys/bound/rotate');
+    spy.mockRestore();
+    expect(await unwrap(held)).toMatchObject({ status: 400, text: expect.stringContaining('the mount was replaced') });
+    expect((await must('transit/keys/bound', {}, 'read')).data.latest_version).toBe(1);
   });
 
   it('does not move a mount that was replaced', async () => {

@@ -59,6 +59,22 @@ it("ends a person's leases and pending requests, and nobody else's", async () =>
   expect((await states()).flat()).toEqual([false, false, true, true]);
 });
 
+it("ends the leases of their batch tokens, and those of a service's token only on request", async () => {
+  const gil = await person('gil');
+  const leaseOf = async ({ auth }: Reply) =>
+    ((await world.must('ssh/creds/otp', { ip: '192.0.2.1' }, 'update', auth.client_token)) as Reply & Data).lease_id;
+  const leases = [
+    await leaseOf(await world.must('auth/token/create/as', { entity_alias: 'gil', policies: ['all'], type: 'batch' })),
+    await leaseOf(await gil.send('auth/token/create/as', { entity_alias: 'service' })),
+  ];
+  const report = await remove(gil.id);
+  expect(rows(report.access)).toContain('lease removed');
+  expect(rows(report.services).sort()).toEqual(['lease remaining', 'token remaining']);
+  expect(await Promise.all(leases.map(hasLease))).toEqual([false, true]);
+  await remove(gil.id, { include_services: true });
+  expect(await Promise.all(leases.map(hasLease))).toEqual([false, false]);
+});
+
 it('deletes their user and their memberships, so that enabling the entity brings nothing back', async () => {
   await world.must('sys/auth/userpass', { type: 'userpass' });
   await world.must('auth/userpass/users/cy', { password: 'p' });
@@ -92,4 +108,16 @@ it('lets only a caller who may read the secret take over from an owner who no lo
   const takeOver = async (token: string) => (await world.call(SET, { take_over: true }, 'update', token)).status;
   expect([await takeOver(await world.tokenWith('')), await isOwnerLost()]).toEqual([403, true]);
   expect([await takeOver((await person('fay')).token), await isOwnerLost()]).toEqual([200, false]);
+});
+
+it.each([
+  ['a reader of the secret', 'path "kv/data/reviewed" { capabilities = ["read"] }', [['reviewed-a']]],
+  ['who may not read the secret', '', [[]]],
+  ['who is denied the destination', 'path "sys/sync/*" { capabilities = ["deny"] }', []],
+])('limits the synced copies in an access review for %s', async (_, rules, names) => {
+  await world.sync('reviewed', { a: '1' });
+  const token = await world.tokenWith(`path "sys/access/who" { capabilities = ["read", "sudo"] }\n${rules}`);
+  const { data } = await world.must('sys/access/who', { path: 'kv/reviewed' }, 'read', token);
+  expect((data.synced_copies as Data[]).map((copy) => copy.external_names)).toEqual(names);
+  expect(String(data.unknown)).toContain('The external stores decide');
 });

@@ -16,6 +16,8 @@ const STORED: Record<string, object | null> = {
   'a/api': { A: '1' },
   'a/web': { B: '2' },
   'b/api': { A: '3' },
+  'twice/api': { A: '1' },
+  'twice/web': { A: '2' },
   'ci/app/prd': { A: '7' },
   'guarded/db': { A: '8' },
   'blog/dev': { A: '4' },
@@ -137,6 +139,25 @@ it.each(['kv/guarded', 'kv/shared'])('exports no part of %s without MFA or a val
 
 it('does not promote a key that another secret of the target would override', async () => {
   await expect(kv('promote -all kv/b/api kv/a', { recursive: true })).rejects.toThrow('"A" from kv/a/api');
+});
+
+it('promotes a key that several secrets of the target have only to the last one', async () => {
+  await expect(kv('promote -all kv/b kv/twice')).rejects.toThrow('"A" from kv/twice/web');
+  expect((await kv('promote -all kv/twice kv/a')).writes).toHaveLength(1);
+});
+
+it.each([
+  ['one one', 'do not pair up'],
+  ['-version=1 pair other', 'need one secret on each side'],
+  ['-cas=1 pair other', 'need one secret on each side'],
+  ['kv/dev pair', 'do not pair up'],
+])('does not promote %s', async (line, message) => {
+  const environments = {
+    one: { paths: ['kv/dev'] },
+    pair: { paths: ['kv/a/api', 'kv/a/web'] },
+    other: { paths: ['kv/dev', 'kv/stg'] },
+  };
+  await expect(kv(`promote -all ${line}`, { environments })).rejects.toThrow(message);
 });
 
 it('warns of hiding a folder from programs without the project file', async () => {
