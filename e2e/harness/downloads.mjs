@@ -14,6 +14,7 @@ import { oauth2ProxyPrograms } from '../auth/oauth2-proxy.mjs';
 import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildControllerClients } from '../controllers/clients.mjs';
 import { guestImage } from '../guest/guest.mjs';
+import { kubeletPrograms } from '../guest/programs.mjs';
 import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { programOf, supportedReleases } from '../releases/releases.mjs';
@@ -30,6 +31,7 @@ const DOWNLOADS = {
   guest: guestImage,
   hvac: hvacPython,
   'hvac-suite': hvacSuite,
+  kubelet: kubeletPrograms,
   kubernetes: kubernetesPrograms,
   mongodb: mongodbPrograms,
   moto: () => pythonPrograms('e2e-moto', motoRequirements),

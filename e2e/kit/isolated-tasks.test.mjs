@@ -14,6 +14,7 @@ const USERS = {
   guest: ['Guest'],
   hvac: ['hvacPython'],
   'hvac-suite': ['hvacSuite'],
+  kubelet: ['kubeletPrograms'],
   kubernetes: ['runKubernetes', 'kubernetesPrograms'],
   mongodb: ['runMongodb'],
   moto: ['runMoto'],
@@ -25,7 +26,12 @@ const USERS = {
   'a set-up task of its own': ['condaPrograms', 'npmPackages', 'pythonPrograms', 'runMysql', 'runNewestPostgresql'],
 };
 /** These define such functions. */
-const DEFINITIONS = ['e2e/vault/programs.mjs', 'e2e/clients/hvac-suite.mjs', 'e2e/auth/oauth2-proxy.mjs'];
+const DEFINITIONS = [
+  'e2e/vault/programs.mjs',
+  'e2e/clients/hvac-suite.mjs',
+  'e2e/auth/oauth2-proxy.mjs',
+  'e2e/guest/programs.mjs',
+];
 
 /** The names that the files import, and the test helpers that they import in turn. */
 function importedBy(files) {

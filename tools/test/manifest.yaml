@@ -3,7 +3,7 @@
 # A task SUBJECT/NAME runs e2e/SUBJECT/NAME.test.mjs against the shipped program, and in-process/SUBJECT/NAME runs the
 # same file with its servers in the test's process.
 #
-#   tier     fast, core or rotating; optional if it needs a file or program that we cannot install; setup
+#   tier     fast, core or rotating; optional if it needs what we cannot install, or runs only on request; setup
 #   seconds  on two 2 GHz cores: npm test -- --record NAME. Outside the fast tier they are estimates, mostly from the
 #            CPU time of a run on a busy machine
 #   cores    how many it keeps busy, in quarters (default 1); all if a pause would fail it, or if it uses all that there are
@@ -159,6 +159,7 @@ tasks:
     needs: [root, ip, curl, openssl, podman, debootstrap]
     check: true
     run: e2e/containers/prebuild.mjs
+  setup/kubelet: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs kubelet }
   setup/kubernetes:
     tier: setup
     seconds: 40
@@ -612,6 +613,7 @@ tasks:
   engines/standby-encryption: { tier: rotating, seconds: 8, needs: [root] }
 
   guest/systemd: { tier: rotating, seconds: 520, needs: [guest, netns, openssl] }
+  guest/kubelet: { tier: optional, seconds: 850, needs: [asked-for-kubelet, guest, image, kubelet, kubernetes, netns] }
 
   interface/access: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }

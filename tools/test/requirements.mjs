@@ -40,6 +40,7 @@ export const REQUIREMENTS = {
   tutorial: pathIn('COFFER_TUTORIAL'),
   limbo: pathIn('COFFER_LIMBO'),
   openbao: pathIn('COFFER_REFERENCE'),
+  'asked-for-kubelet': { isMet: () => process.env.COFFER_KUBELET === '1', remedy: 'set COFFER_KUBELET=1' },
   python: { ...debian('python3-venv python3-pip'), isMet: () => succeeds('python3', '-c', 'import venv, pip') },
   pyyaml: { ...debian('python3-yaml'), isMet: () => succeeds('python3', '-c', 'import yaml') },
   'acme-clients': debian('lego certbot dehydrated uacme'),

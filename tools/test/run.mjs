@@ -31,7 +31,8 @@ Builds, then runs the fast tier, or the tasks, subjects and tiers that are named
 const FLAGS = ['ci', 'all', 'long', 'no-build', 'record', 'list', 'install', 'help', 'quick'];
 const NUMBERS = { share: 1, seed: 0, cores: 1, lanes: 1 };
 /** All variables of the tests, except those that say where something is. */
-const OVERRIDES = /^(COFFER_(?!(TUTORIAL|LIMBO|REFERENCE|WYCHEPROOF|CONSUL|TEST_SEED)$)|SIM_|REPLICATION_SEEDS$)/;
+const OVERRIDES =
+  /^(COFFER_(?!(TUTORIAL|LIMBO|REFERENCE|KUBELET|WYCHEPROOF|CONSUL|TEST_SEED)$)|SIM_|REPLICATION_SEEDS$)/;
 
 function readOptions() {
   const { values, positionals: names } = parseArgs({

@@ -11,6 +11,7 @@ import { ServerProgram, ownFolder } from './server-program.ts';
 
 const PACKAGES = ['kubernetes-server=1.34.3', 'kubernetes-client=1.34.3', 'kubernetes-helm=3.19.0'];
 const STARTS_MAX = 3;
+const DAY_MS = 86_400_000;
 const ADMIN = 'admin-token';
 const RUNS_UNTIL_STOPPED = ['--leader-elect=false', '--secure-port=0'];
 /** Those that need neither clouds nor signers. Machines live as long as the test. */
@@ -54,6 +55,8 @@ export interface KubernetesOptions {
   readonly port?: number;
   /** Whether the controllers and the scheduler run, which make pods of Deployments and give them to machines. */
   readonly controllers?: boolean;
+  /** More flags for the API server. They override the defaults. */
+  readonly flags?: readonly string[];
 }
 
 /** A control plane with role-based access, service accounts and TokenReview. No machine belongs to it. */
@@ -77,7 +80,7 @@ export const kubernetesPrograms = (): string | undefined => condaPrograms('kuber
 
 /** Starts an empty cluster on an etcd of its own. @throws Error where the programs cannot be had */
 export async function runKubernetes(options: KubernetesOptions = {}): Promise<RunningKubernetes> {
-  const { address = '127.0.0.1', controllers = false } = options;
+  const { address = '127.0.0.1', controllers = false, flags = [] } = options;
   const programs = kubernetesPrograms();
   if (programs === undefined) throw new Error('there is no micromamba, which installs the programs of Kubernetes');
   const started: ServerProgram[] = [];
@@ -89,12 +92,14 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
     started.push(etcd.program);
     const port = options.port ?? (await freePort());
     const url = `https://${address}:${String(port)}`;
-    const authority = await certify('CN=cluster', { authority: true });
+    const notAfterMs = Date.now() + DAY_MS;
+    const authority = await certify('CN=cluster', { authority: true, notAfterMs });
     const names: JsonGeneralNames = [
       { type: 'ip', value: address },
+      { type: 'ip', value: '10.0.0.1' },
       { type: 'dns', value: 'kubernetes.default.svc' },
     ];
-    const own = await certify('CN=api', { issuer: authority, names });
+    const own = await certify('CN=api', { issuer: authority, names, notAfterMs });
     const folder = ownFolder('kubernetes', undefined);
     const file = (name: string, text: string): string => {
       writeFileSync(join(folder, name), text);
@@ -120,6 +125,7 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
         ...['--authorization-mode=RBAC', '--service-cluster-ip-range=10.0.0.0/24', '--endpoint-reconciler-type=none'],
         // Webhooks are called at their pods' addresses, because no proxy serves those of Services.
         '--enable-aggregator-routing',
+        ...flags,
       ],
       user: undefined,
       answers: async () => (await ask('GET', '/readyz')).status === 200,
