@@ -12,7 +12,7 @@ import { roles } from './role.ts';
 import type { Role } from './role.ts';
 import { tell } from './tell.ts';
 import { newUserName } from './user-name.ts';
-import { serverOf, userExists } from './user-server.ts';
+import { serverOf } from './user-server.ts';
 import { makingUser, nameKey, namedUsers, sharedUser, userSecret, withGrace } from './user.ts';
 import type { User } from './user.ts';
 import { credsResponse } from './responses.ts';
@@ -91,8 +91,7 @@ async function makeUser(
         database.ask(dbName, connection, signal, (driver, until) => driver.createUser(wanted, until)),
       );
       const instanceId = await database.ask(dbName, connection, signal, (driver, until) => driver.instanceId(until));
-      const wasFound = instanceId ? undefined : await userExists(database, connection, user, signal);
-      return { user: { ...user, instanceId, wasFound }, credential: data };
+      return { user: { ...user, instanceId }, credential: data };
     });
   });
 }

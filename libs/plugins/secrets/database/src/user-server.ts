@@ -31,7 +31,6 @@ const DERIVED_NAME = /([\w.@-]{0,63})\{\{(?:user)?name\}\}([\w.@-]*)/g;
 
 interface LeasedUser extends LeaseServer {
   readonly instanceId?: string | undefined;
-  readonly wasFound?: boolean | undefined;
   readonly username: string;
   readonly dbName: string;
   readonly database?: string | undefined;
@@ -42,12 +41,11 @@ interface LeasedUser extends LeaseServer {
 export async function currentServer(
   database: Database,
   connection: Connection,
-  { dbName, server, instanceId, wasFound = false }: LeasedUser,
+  { dbName, server, instanceId }: LeasedUser,
   signal: AbortSignal,
 ): Promise<{ readonly address: string | undefined; readonly isOtherInstance?: boolean }> {
   const address = serverOf(connection);
-  // Nothing proves that this is the same server, so the user is looked up.
-  if (!instanceId) return { address, isOtherInstance: wasFound };
+  if (!instanceId) return { address };
   const found = await database.askToRemove(dbName, connection, signal, (driver, until) => driver.instanceId(until));
   return found === instanceId ? { address: server } : { address, isOtherInstance: true };
 }
@@ -73,6 +71,27 @@ export async function userExists(
       throw error;
     }
   });
+}
+
+/**
+ * Only PostgreSQL can show that it is the server that created a user. Elsewhere, a missing user is the only sign of another one.
+ * A restore or a restart of Redis gives the same sign, so it is logged, and the revocation counts as confirmed.
+ */
+export async function logIfMissing(
+  database: Database,
+  connection: Connection,
+  user: LeasedUser,
+  signal: AbortSignal,
+): Promise<void> {
+  if (user.instanceId || connection.external) return;
+  if ((await userExists(database, connection, user, signal)) !== false) return;
+  database.mount.log.warn(
+    "a revoked lease's user was not found: if this address led to another server, it may remain there",
+    {
+      connection: user.dbName,
+      username: user.username,
+    },
+  );
 }
 
 /** See `warnOfLeases`. @param after left out if the connection is deleted */

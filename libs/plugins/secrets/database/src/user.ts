@@ -13,7 +13,7 @@ import type { Database } from './database.ts';
 import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import { roles } from './role.ts';
 import { canTerminate, removeWithSessions } from './sessions.ts';
-import { currentServer, userExists } from './user-server.ts';
+import { currentServer, logIfMissing, userExists } from './user-server.ts';
 
 /** A user of a database, as a lease keeps it. */
 export interface User extends LeaseServer {
@@ -26,8 +26,6 @@ export interface User extends LeaseServer {
   readonly database?: string | undefined;
   /** See `DatabaseDriver.instanceId`. */
   readonly instanceId?: string | undefined;
-  /** Without `instanceId`: a lookup found it after its creation, so a later one tells whether it is missing. */
-  readonly wasFound?: boolean | undefined;
   /** Of the role as it was, which may be gone by then. */
   readonly revocationStatements: readonly string[];
   /** An operator's template may make the same name again. */
@@ -151,6 +149,7 @@ export const userSecret = defineSecretType('creds', {
       const { revocationStatements } = isSame ? role : user;
       const revoked = { ...user, revocationStatements };
       const existed = mayHaveMoved ? await userExists(database, connection, revoked, request.signal) : undefined;
+      if (!mayHaveMoved) await logIfMissing(database, connection, revoked, request.signal);
       const drop = (): Promise<void> => remove(database, view, revoked, request.signal);
       const terminates = (terminateSessions || connection.terminatesSessions) && canTerminate(connection);
       await (terminates

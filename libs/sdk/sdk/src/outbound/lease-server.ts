@@ -24,7 +24,7 @@ const removed = collection<true>('removed-credential/');
 interface RevokedCredential extends LeaseServer, OfConnection {
   /** Identifies it, and is no secret. */
   readonly name: string;
-  /** The process that responds may not be the one that created it, even if the address is the same. */
+  /** The process that responds is not the one that created it, even if the address is the same. */
   readonly isOtherInstance?: boolean | undefined;
 }
 

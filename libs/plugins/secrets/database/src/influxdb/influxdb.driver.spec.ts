@@ -44,9 +44,6 @@ describe('the database engine on InfluxDB', () => {
     expect(askAs(answer?.data, 'SHOW USERS')).toContain('requires admin privilege');
     await engine.revoke(answer);
     expect(askAs(answer?.data, 'SHOW DATABASES')).toContain('authorization failed');
-    expect(engine.warnings).toEqual([]);
-    await engine.revoke(answer);
-    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
   });
 
   it('leaves no user behind whose grant fails, and takes none away that was there', async () => {

@@ -54,9 +54,6 @@ describe('the engine with MongoDB', () => {
     await engine.update('roles/a.b', { creation_statements: '{"roles":["read"]}' });
     await engine.revoke(creds);
     expect(await letsIn(server.port, username, password, 'shop')).toBe(false);
-    expect(engine.warnings).toEqual([]);
-    await engine.revoke(creds);
-    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
   });
 
   it.each(['{"db":"admin","dropUser":"{{name}}"}', '{"db":"a.b"}', 'db.dropUser("{{name}}")'])(

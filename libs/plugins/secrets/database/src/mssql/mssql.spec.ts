@@ -78,12 +78,10 @@ describe('the engine with a mock of SQL Server', () => {
   it('returns to the first database after a USE', async () => {
     await connect({ contained_db: true });
     const lease = await creds({ creation_statements: `USE [shop]; ${CREATE}` });
+    sent();
     await engine.revoke(lease);
     const lookup = expect.stringContaining('FROM sys.database_principals');
-    expect(sent().slice(-4)).toEqual(['USE [master]', lookup, lookup, `DROP USER [${String(lease?.data?.username)}]`]);
-    expect(engine.warnings).toEqual([]);
-    await engine.revoke(lease);
-    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
+    expect(sent()).toEqual(['USE [master]', lookup, `DROP USER [${String(lease?.data?.username)}]`]);
   });
 
   it('drops a login whose session has ended meanwhile, and its database user', async () => {

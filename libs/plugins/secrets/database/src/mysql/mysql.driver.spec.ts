@@ -1,5 +1,6 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
+import { jest } from '@jest/globals';
 import { systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { ManualClock, openEngine } from '@coffer/testing';
@@ -48,11 +49,7 @@ describe('the driver for MySQL', () => {
     expect(await driver.hasUser('plain', signal)).toBe(false);
   });
 
-  it.each([
-    [STEWARD.username, CREATE, 1],
-    ['maker', CREATE, 1],
-    ['maker', `SELECT '{{name}}', '{{password}}'`, 0],
-  ])('warns of a missing user if there was one: %s, %s', async (username, creation_statements, count) => {
+  it.each([STEWARD.username, 'maker'])('logs that a revocation by %s finds its user missing', async (username) => {
     const engine = await openEngine(new DatabaseEngine());
     const connection_url = `{{username}}:{{password}}@tcp(127.0.0.1:${String(server.port)})/`;
     const login = { username, password: username === 'maker' ? 'maker-pw' : STEWARD.password };
@@ -62,14 +59,15 @@ describe('the driver for MySQL', () => {
       allowed_roles: '*',
       ...login,
     });
-    await engine.update('roles/app', { db_name: 'db', creation_statements });
+    await engine.update('roles/app', { db_name: 'db', creation_statements: CREATE });
     const [kept, missing] = [await engine.read('creds/app'), await engine.read('creds/app')];
+    const logged = jest.spyOn(engine.mount.log, 'warn').mockClear();
     await engine.revoke(kept);
-    expect(engine.warnings).toEqual([]);
+    expect(logged).not.toHaveBeenCalled();
     server.run(`DROP USER IF EXISTS '${String(missing?.data?.username)}'`);
     await engine.revoke(missing);
     await engine.close();
-    expect(engine.warnings).toEqual(Array(count).fill(expect.stringContaining('was not found')));
+    expect(logged).toHaveBeenCalledWith(expect.stringContaining('was not found'), expect.anything());
   });
 
   it('leaves a user alone who was there before', async () => {

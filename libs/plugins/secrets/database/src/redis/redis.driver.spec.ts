@@ -2,6 +2,7 @@ import { readFileSync, renameSync } from 'node:fs';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { jest } from '@jest/globals';
 import { openEngine, until } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { REDIS_ADMIN, TestAuthority, runRedis } from '@coffer/testing/databases';
@@ -57,13 +58,14 @@ describe('the database engine on Redis', () => {
     expect(engine.warnings).toEqual([]);
   });
 
-  it('warns when a revocation finds its user missing', async () => {
+  it('logs that a revocation finds its user missing', async () => {
     await engine.update('roles/missing', { db_name: 'cache' });
     const creds = await engine.read('creds/missing');
+    const logged = jest.spyOn(engine.mount.log, 'warn').mockClear();
     await engine.revoke(creds);
-    expect(engine.warnings).toEqual([]);
+    expect(logged).not.toHaveBeenCalled();
     await engine.revoke(creds);
-    expect(engine.warnings).toEqual([expect.stringContaining('was not found')]);
+    expect(logged).toHaveBeenCalledWith(expect.stringContaining('was not found'), expect.anything());
   });
 
   it('makes users who may do what the rules of the role say', async () => {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
+import { jest } from '@jest/globals';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { DatabaseEngine } from '../database.engine.ts';
@@ -56,20 +57,19 @@ it.each([{ db_name: 'cache' }, { db_name: 'cache', skip_import_rotation: true },
   },
 );
 
-it('warns when a revocation finds its user missing', async () => {
-  const [first, second] = [await engine.read('creds/reader'), await engine.read('creds/reader')];
-  await engine.revoke(first);
-  expect(engine.warnings).toEqual([]);
-  users.clear();
-  await engine.revoke(second);
-  expect(engine.warnings).toEqual([expect.stringContaining(`"${String(second?.data?.username)}" was not found`)]);
-});
-
-it('issues and revokes without a warning where it may not look users up', async () => {
-  mayLookUp = false;
-  const creds = await engine.read('creds/reader');
-  mayLookUp = true;
-  users.clear();
-  await engine.revoke(creds);
-  expect(engine.warnings).toEqual([]);
-});
+it.each([
+  [true, true, 0],
+  [false, true, 1],
+  [false, false, 0],
+])(
+  'logs a missing user, whose revocation still counts (present: %s, lookup allowed: %s)',
+  async (isPresent, isAllowed, count) => {
+    mayLookUp = isAllowed;
+    const creds = await engine.read('creds/reader');
+    if (!isPresent) users.clear();
+    const logged = jest.spyOn(engine.mount.log, 'warn').mockClear();
+    await engine.revoke(creds);
+    const line = [expect.stringContaining('was not found'), { connection: 'cache', username: creds?.data?.username }];
+    expect([logged.mock.calls, engine.warnings]).toEqual([Array(count).fill(line), []]);
+  },
+);
