@@ -80,7 +80,7 @@ it('three nodes lose no token and revive none, through a failover and a restart'
   await awaitCleanup(cluster);
   assert.equal(await countTokens(cluster), 21);
   await awaitHold(cluster.nodes, true);
-  assert.match(leader.process.log, /clock grace period: /);
+  assert.match(leader.process.log, /clock hold: /);
   const options = { file_path: `${cluster.folder}/audit.log` };
   await must(cluster, 'PUT', 'sys/audit/file', { type: 'file', options });
   const { data: report } = await must(cluster, 'POST', 'sys/incidents/report', { token: tokens[0] });

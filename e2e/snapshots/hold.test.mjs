@@ -129,7 +129,8 @@ it('restores nothing on a server that would not repeat revocations, and releases
   const file = await saveToFile(site);
   assert.match((await cli(site, 'restore', '-repeat-revocations', file)).stderr, /0.6.0 or later/);
   assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
-  await restoreHeld(site, '-hold', file);
+  const restored = await cli(site, 'restore', '-hold', file);
+  assert.deepEqual([restored.code, /The cluster is on hold/.test(restored.stderr)], [0, true], restored.stderr);
   const { code, stdout } = await cli(site, 'release-hold');
   assert.deepEqual([code, stdout], [0, 'Success! Ended the quarantine.\n']);
 });

@@ -183,9 +183,10 @@ export class TrustedTime implements ClockTrust {
 
   #begin(aheadMs: number, holdMs: number): Hold {
     this.#log.warn(
-      'clock grace period: the time moved far ahead, so what appears expired is rejected, but not deleted or ' +
-        'revoked. Correct the clock, or if it is right, wait or run "coffer operator clock confirm" ' +
-        '(condition: clock-hold)',
+      // Log alerts search for the first two words.
+      'clock hold: a grace period begins, because the time moved far ahead. What appears expired is rejected, but not ' +
+        'deleted or revoked. Correct the clock, or if it is right, wait or run ' +
+        '"coffer operator clock confirm" (condition: clock-hold)',
       { aheadSeconds: Math.round(aheadMs / 1000), holdSeconds: Math.ceil(holdMs / 1000) },
     );
     return (this.#hold = { aheadMs, endMs: this.#clock.monotonicMs() + holdMs });
