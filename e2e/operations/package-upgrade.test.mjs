@@ -128,13 +128,36 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
 
         stop $server
         $home/manage-builds prune
-        same "$(find $home/apps $home/node_modules -type f)" ''
+        same "$(find $home/apps $home/node_modules -type f)" $home/node_modules/node/bin/node
         ls -dL $paths
         $home/node_modules/node/bin/node --version
         install ${version}
         same "$(contents $home)" "$before"
         same "$(find $home -maxdepth 1 | sort)" "$(sort <<<"$paths")"
       `));
+
+  it("keeps an administrator's files, and their settings for Node", () =>
+    inSandbox(`
+      node=$home/node_modules/node/bin/node
+      install 0.5.0
+      paths=$(ls $home)
+      dpkg --unpack $packages/this.deb
+      install 0.5.0
+      same "$(ls $home)" "$paths"
+
+      own="$home/apps/cli/bin/wrapper $home/node_modules/own"
+      touch $own
+      dpkg-statoverride --add root adm 0750 $node
+      dpkg-statoverride --add root adm 0750 $home/apps/cli/bin/coffer
+      same "$(dpkg --install $packages/this.deb 2>&1 | grep -o 'statoverride of [^ ]*')" "statoverride of $home/apps/cli/bin/coffer"
+      same "$(stat -c '%G %a' $home/builds/*/node_modules/node/bin/node)" 'adm 750'
+      [ $node -ef $home/builds/*/node_modules/node/bin/node ]
+      dpkg --remove coffer
+      same "$(find $home ! -type d | sort | xargs)" "$own"
+      mkdir $home/program
+      dpkg --purge coffer
+      ls -d $own $home/program
+    `));
 
   it('leaves a server and a proxy their build through any change, and deletes it when both have stopped', () =>
     inSandbox(`

@@ -1,8 +1,8 @@
 /** A Debian package: the program below /usr/lib, a unit for systemd, and a configuration to begin with. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { OWN_PROGRAMS, linkPrograms } from './programs.mjs';
 
 const ARCHITECTURES = { 'linux-x64': 'amd64', 'linux-arm64': 'arm64' };
@@ -21,6 +21,7 @@ Description: secrets service compatible with the HashiCorp Vault API
 `;
 
 const LAUNCHER = 'apps/cli/bin/coffer';
+const NODE = 'node_modules/node/bin/node';
 
 /**
  * Packages up to 0.5.0 had the program directly in `home`, where one of their servers may still be running. So it goes
@@ -35,6 +36,9 @@ function addProgram(staged, home) {
     symlinkSync(`program/${entry.isSymbolicLink() ? LAUNCHER : entry.name}`, join(home, entry.name));
   mkdirSync(join(home, 'apps/cli/bin'), { recursive: true });
   symlinkSync(`../../../program/${LAUNCHER}`, join(home, LAUNCHER));
+  // With a hard link, `setcap` and `dpkg-statoverride` on this path apply to the Node that runs.
+  mkdirSync(dirname(join(home, NODE)), { recursive: true });
+  linkSync(join(home, 'program', NODE), join(home, NODE));
 }
 
 /**
