@@ -23,9 +23,9 @@ export const removingFormerKey = defineTask('former-key', {
   work: 'maintenance',
   run: async (aws: AwsMount, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
+    await aws.mount.system.replicated?.();
     // An operator may have configured it again meanwhile.
     if ((await clientConfig.get(aws.mount.view))?.accessKey === id) return;
-    await aws.mount.system.replicated?.();
     await deleteAccessKey(await aws.ownAccount(aws.mount.view), username, id, signal);
   },
 });
