@@ -27,7 +27,7 @@ const MAKE_LATER = `
 const FUNCTIONS = `
   set -eu -o pipefail
   trap '[ $? = 0 ] || { echo "failed: $BASH_COMMAND"; tail /run/test/coffer.log; }' EXIT
-  export VAULT_ADDR=http://127.0.0.1:8200 PATH=$PATH:/usr/sbin
+  export VAULT_ADDR=http://127.0.0.1:8200
   home=/usr/lib/coffer packages=$PWD
   mkdir /run/test && cd /run/test
   same() { [ "$1" = "$2" ] || { echo "expected: $2"; echo "got: $1"; return 1; }; }
@@ -102,7 +102,8 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
     const { stdout, stderr } = spawnSync(join(root, 'e2e/document/sandbox.sh'), ['bash', file], {
       cwd: folder,
       encoding: 'utf8',
-      env: { PATH: process.env.PATH, HOME: '/root' },
+      // The test's own PATH leads to the checkout's `coffer`.
+      env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root' },
       timeout: 600_000,
       killSignal: 'SIGKILL',
     });
@@ -136,7 +137,7 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
         same "$(find $home -maxdepth 1 | sort)" "$(sort <<<"$paths")"
       `));
 
-  it("keeps an administrator's files, and their settings for Node", () =>
+  it("keeps an administrator's files, and Node's path", () =>
     inSandbox(`
       node=$home/node_modules/node/bin/node
       install 0.5.0
@@ -148,8 +149,8 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       own="$home/apps/cli/bin/wrapper $home/node_modules/own"
       touch $own
       dpkg-statoverride --add root adm 0750 $node
-      dpkg-statoverride --add root adm 0750 $home/apps/cli/bin/coffer
-      same "$(dpkg --install $packages/this.deb 2>&1 | grep -o 'statoverride of [^ ]*')" "statoverride of $home/apps/cli/bin/coffer"
+      dpkg-statoverride --add root adm 0750 $home/program/node_modules/node/bin/node
+      same "$(dpkg --install $packages/this.deb 2>&1 | grep -o 'statoverride of [^ ]*')" "statoverride of $node"
       same "$(stat -c '%G %a' $home/builds/*/node_modules/node/bin/node)" 'adm 750'
       [ $node -ef $home/builds/*/node_modules/node/bin/node ]
       dpkg --remove coffer

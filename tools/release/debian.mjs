@@ -36,7 +36,7 @@ function addProgram(staged, home) {
     symlinkSync(`program/${entry.isSymbolicLink() ? LAUNCHER : entry.name}`, join(home, entry.name));
   mkdirSync(join(home, 'apps/cli/bin'), { recursive: true });
   symlinkSync(`../../../program/${LAUNCHER}`, join(home, LAUNCHER));
-  // With a hard link, `setcap` and `dpkg-statoverride` on this path apply to the Node that runs.
+  // With a hard link, `setcap` on this path applies to the Node that runs.
   mkdirSync(dirname(join(home, NODE)), { recursive: true });
   linkSync(join(home, 'program', NODE), join(home, NODE));
 }
