@@ -14,12 +14,11 @@ it.each([
     mount: { view: engine.mount.view, system: { replicated: () => configure(configured) } },
     ownAccount: () => Promise.reject(new Error('deleting')),
   } as unknown as AwsMount;
-  const outcome = await removingFormerKey
-    .run(aws, 'FORMER/coffer', { signal: new AbortController().signal } as never)
-    .then(
-      () => 'kept',
-      (error: Error) => error.message,
-    );
+  const run = removingFormerKey.run(aws, 'FORMER/coffer', { signal: new AbortController().signal } as never);
+  const outcome = await Promise.resolve(run).then(
+    () => 'kept',
+    (error: Error) => error.message,
+  );
   await engine.close();
   expect(outcome).toBe(expected);
 });
