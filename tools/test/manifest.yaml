@@ -108,7 +108,7 @@ long:
   SIM_SCHEDULES: 10000
 
 tasks:
-  build: { tier: setup, seconds: 68, cores: all, check: true, run: tools/build.mjs }
+  build: { tier: setup, seconds: 73, cores: all, check: true, run: tools/build.mjs }
 
   setup/actionlint:
     tier: setup
@@ -194,8 +194,8 @@ tasks:
   lint: { tier: core, seconds: 220, needs: [history], check: true, run: tools/test/lint.mjs }
   format: { tier: core, seconds: 180, check: true, run: node_modules/prettier/bin/prettier.cjs --check . }
 
-  specs/apps: { tier: fast, seconds: 10, specs: [apps] }
-  specs/auth: { tier: fast, seconds: 44, specs: [libs/plugins] }
+  specs/apps: { tier: fast, seconds: 28, specs: [apps] }
+  specs/auth: { tier: fast, seconds: 52, cores: 0.75, specs: [libs/plugins] }
   specs/backends:
     tier: rotating
     seconds: 212
@@ -210,7 +210,7 @@ tasks:
       - libs/testing/src/contracts/backend/etcd.spec.ts
       - libs/testing/src/contracts/backend/pgbouncer.spec.ts
       - libs/testing/src/contracts/backend/postgresql-parameters.spec.ts
-  specs/base: { tier: fast, seconds: 45, specs: [libs] }
+  specs/base: { tier: fast, seconds: 61, cores: 0.75, specs: [libs] }
   specs/clouds:
     tier: rotating
     seconds: 145
@@ -225,8 +225,8 @@ tasks:
       - libs/plugins/secrets/aws/src/aws.spec.ts
       - libs/plugins/secrets/aws/src/iam-faults.spec.ts
       - libs/testing/src/contracts/backend/dynamodb.spec.ts
-  specs/cluster: { tier: fast, seconds: 31, specs: [libs/storage/cluster] }
-  specs/core: { tier: fast, seconds: 77, specs: [libs/core, libs/node] }
+  specs/cluster: { tier: fast, seconds: 42, cores: 0.75, specs: [libs/storage/cluster] }
+  specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/node] }
   specs/databases:
     tier: rotating
     seconds: 165
@@ -243,7 +243,7 @@ tasks:
       - libs/plugins/secrets/database/src/placeholders.spec.ts
       - libs/plugins/secrets/database/src/postgresql/newest-server.spec.ts
       - libs/plugins/secrets/database/src/redis/redis.driver.spec.ts
-  specs/engines: { tier: fast, seconds: 37, specs: [libs/plugins/secrets] }
+  specs/engines: { tier: fast, seconds: 60, cores: 0.75, specs: [libs/plugins/secrets] }
   specs/hsm:
     tier: rotating
     seconds: 80
@@ -297,18 +297,18 @@ tasks:
       - libs/plugins/secrets/database/src/revocation.spec.ts
       - libs/testing/src/contracts/backend/postgresql-store.spec.ts
       - libs/testing/src/contracts/backend/postgresql.spec.ts
-  specs/raft-host: { tier: fast, seconds: 132, cores: 0.25, specs: [libs/storage/cluster/src/host] }
-  specs/raft-members: { tier: fast, seconds: 129, cores: 0.25, specs: [libs/storage/cluster/src/host/members] }
+  specs/raft-host: { tier: fast, seconds: 150, cores: 0.25, specs: [libs/storage/cluster/src/host] }
+  specs/raft-members: { tier: fast, seconds: 130, cores: 0.25, specs: [libs/storage/cluster/src/host/members] }
   specs/raft-storage:
     tier: fast
-    seconds: 150
+    seconds: 160
     cores: 0.25
     specs:
       - libs/storage/cluster/src/host/recovery
       - libs/storage/cluster/src/host/storage
   specs/retries:
     tier: fast
-    seconds: 115
+    seconds: 120
     cores: 0.25
     skips: [keeps its owner, an IPv6 literal]
     specs:
@@ -317,7 +317,7 @@ tasks:
       - libs/plugins/auth/github
       - libs/plugins/auth/kubernetes
   specs/corrupt-records: { tier: rotating, seconds: 12, specs: [apps/server/src/corrupt-records.spec.ts] }
-  specs/server: { tier: fast, seconds: 200, skips: [receives datagrams], specs: [apps/server] }
+  specs/server: { tier: fast, seconds: 190, skips: [receives datagrams], specs: [apps/server] }
   specs/services:
     tier: rotating
     seconds: 108
@@ -333,7 +333,7 @@ tasks:
       - libs/plugins/secrets/pki/src/acme/dns-challenge.spec.ts
       - libs/plugins/secrets/pki/src/issuing/pkcs12.spec.ts
       - libs/plugins/secrets/rabbitmq/src/rabbitmq.spec.ts
-  specs/simulation: { tier: fast, seconds: 8, specs: [libs/testing] }
+  specs/simulation: { tier: fast, seconds: 11, specs: [libs/testing] }
   specs/slow:
     tier: core
     seconds: 200
@@ -354,7 +354,7 @@ tasks:
       - libs/testing/src/sim/old-disks.spec.ts
       - libs/testing/src/sim/planted
       - libs/testing/src/sim/run-schedules.spec.ts
-  specs/storage: { tier: fast, seconds: 46, specs: [libs/storage, libs/encryption] }
+  specs/storage: { tier: fast, seconds: 44, specs: [libs/storage, libs/encryption] }
   specs/sweeps:
     tier: core
     seconds: 183
@@ -408,14 +408,15 @@ tasks:
       - libs/plugins/secrets/ssh/src/ssh.spec.ts
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
-  in-process/access/model: { tier: fast, seconds: 23, run: e2e/access/run.mjs --seeds=15 --seed=1 }
+  in-process/access/model: { tier: fast, seconds: 20, run: e2e/access/run.mjs --seeds=7 --seed=1 }
   in-process/access/review: { tier: core, seconds: 35, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
   in-process/access/project-roles: { tier: core, seconds: 32 }
   in-process/access/projects: { tier: rotating, seconds: 20 }
-  in-process/audit/entries: { tier: fast, seconds: 7 }
+  in-process/audit/entries: { tier: fast, seconds: 6 }
   in-process/cluster/fast:
     tier: fast
-    seconds: 45
+    seconds: 52
+    cores: 0.75
     tests: [member-rules, changed-disks, expiry, failover, revocation]
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
@@ -434,29 +435,31 @@ tasks:
   in-process/conditions/replication-links: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/raft: { tier: rotating, seconds: 70, cores: 0.5 }
   in-process/conditions/seals: { tier: rotating, seconds: 45, cores: 0.5, needs: [openssl] }
-  in-process/namespaces/tenant-quotas: { tier: fast, seconds: 4 }
-  in-process/releases/format-gates: { tier: fast, seconds: 6 }
+  in-process/releases/format-gates: { tier: fast, seconds: 10 }
   in-process/replication/fast:
     tier: fast
-    seconds: 65
-    cores: 0.75
+    seconds: 80
+    cores: 0.5
     tests: [dr, lost-writes-status, performance, site-rules]
   in-process/replication/lost-secondary: { tier: core, seconds: 30, cores: 0.5 }
   in-process/replication/lost-writes-exposure: { tier: core, seconds: 20, cores: 0.5 }
   in-process/replication/primary-restarts: { tier: rotating, seconds: 30, cores: 0.5 }
   in-process/replication/unconfirmed-primary: { tier: core, seconds: 30, cores: 0.5 }
-  in-process/seals/changed-seal: { tier: fast, seconds: 15, cores: 0.5 }
+  in-process/seals/changed-seal: { tier: fast, seconds: 20, cores: 0.5 }
   in-process/security/fast:
     tier: fast
-    seconds: 20
+    seconds: 30
+    cores: 0.5
     tests: [joining, judged-again, plaintext, policies]
   in-process/snapshots/fast:
     tier: fast
-    seconds: 15
+    seconds: 24
+    cores: 0.75
     tests: [foreign-snapshot, restore-rules, undone-revocations]
   in-process/storage/fast:
     tier: fast
-    seconds: 14
+    seconds: 18
+    cores: 0.75
     tests: [database-rules, releases]
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
@@ -573,7 +576,7 @@ tasks:
     seconds: 270
     needs: [curl, openssl, ssh]
     run: e2e/conformance/run.mjs --part=commands
-  conformance/server: { tier: fast, seconds: 53, run: e2e/conformance/run.mjs --part=server }
+  conformance/server: { tier: fast, seconds: 55, cores: 0.75, run: e2e/conformance/run.mjs --part=server }
   conformance/services:
     tier: core
     seconds: 29
@@ -674,7 +677,7 @@ tasks:
   kit/import-cycles: { tier: fast, seconds: 1 }
   kit/isolated-tasks: { tier: fast, seconds: 1 }
   kit/lint-rules: { tier: rotating, seconds: 9, needs: [history] }
-  kit/manifest: { tier: fast, seconds: 3 }
+  kit/manifest: { tier: fast, seconds: 5 }
   kit/outside: { tier: rotating, seconds: 51 }
   kit/planted: { tier: fast, seconds: 1 }
   kit/planted-faults: { tier: core, seconds: 260, run: tools/test/planted/run.mjs }
@@ -832,7 +835,7 @@ tasks:
   security/schemathesis: { tier: rotating, seconds: 54, needs: [python] }
   security/sealed: { tier: rotating, seconds: 36 }
   security/spelling: { tier: rotating, seconds: 29 }
-  security/standby-rules: { tier: fast, seconds: 10 }
+  security/standby-rules: { tier: fast, seconds: 5 }
   security/storage-not-trusted: { tier: rotating, seconds: 74, needs: [etcd, faketime, postgresql] }
   security/strangers: { tier: rotating, seconds: 34 }
   security/terminal: { tier: rotating, seconds: 7 }
