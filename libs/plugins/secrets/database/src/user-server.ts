@@ -74,8 +74,8 @@ export async function userExists(
 }
 
 /**
- * Only PostgreSQL can show that it is the server that created a user. Elsewhere, a missing user is the only sign of another one.
- * A restore or a restart of Redis gives the same sign, so it is logged, and the revocation counts as confirmed.
+ * Only PostgreSQL can show that it is the server that created a user. Elsewhere, a missing user is the only sign of
+ * another one. A restore or a restart of Redis gives the same sign, so it is logged, and the revocation still counts.
  */
 export async function logIfMissing(
   database: Database,
@@ -85,13 +85,10 @@ export async function logIfMissing(
 ): Promise<void> {
   if (user.instanceId || connection.external) return;
   if ((await userExists(database, connection, user, signal)) !== false) return;
-  database.mount.log.warn(
-    "a revoked lease's user was not found: if this address led to another server, it may remain there",
-    {
-      connection: user.dbName,
-      username: user.username,
-    },
-  );
+  database.mount.log.warn("a revoked lease's user was not found, and may remain if the server was replaced", {
+    connection: user.dbName,
+    username: user.username,
+  });
 }
 
 /** See `warnOfLeases`. @param after left out if the connection is deleted */
