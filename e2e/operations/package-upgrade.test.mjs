@@ -146,18 +146,46 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       install 0.5.0
       same "$(ls $home)" "$paths"
 
-      own="$home/apps/cli/bin/wrapper $home/node_modules/own"
+      diverted=$home/apps/cli/bin/heap-options.sh
+      dpkg-divert --local --rename --add $diverted
+      own="$diverted $home/apps/cli/bin/wrapper $home/builds/own/file $home/node_modules/own $home/program/own"
+      mkdir -p $home/builds/own $home/program
       touch $own
       dpkg-statoverride --add root adm 0750 $node
       dpkg-statoverride --add root adm 0750 $home/program/node_modules/node/bin/node
-      same "$(dpkg --install $packages/this.deb 2>&1 | grep -o 'statoverride of [^ ]*')" "statoverride of $node"
+      dpkg --install $packages/this.deb 2>warnings
+      same "$(grep -Eo '(statoverride|diversion) of [^ ]*' warnings | xargs)" "statoverride of $node diversion of $diverted"
       same "$(stat -c '%G %a' $home/builds/*/node_modules/node/bin/node)" 'adm 750'
       [ $node -ef $home/builds/*/node_modules/node/bin/node ]
       dpkg --remove coffer
       same "$(find $home ! -type d | sort | xargs)" "$own"
-      mkdir $home/program
+      mkdir $home/program/later
       dpkg --purge coffer
-      ls -d $own $home/program
+      ls -d $own $home/program/later
+    `));
+
+  it('leaves a server of 0.5.0 its files behind a diverted launcher and a linked directory', () =>
+    inSandbox(`
+      install 0.5.0
+      launcher=$home/apps/cli/bin/coffer
+      dpkg-divert --local --rename --add $launcher
+      printf '#!/bin/sh\\nexec %s.distrib "$@"\\n' $launcher >$launcher
+      chmod +x $launcher
+      mv $home/node_modules /usr/lib/moved
+      ln -s /usr/lib/moved $home/node_modules
+      files() { find $home/apps/cli/dist $home/node_modules/ -type f ! -path '*/.cache/*' | sort | cksum; }
+      before=$(files)
+      start $home/node_modules/node/bin/node -e 'setTimeout(() => {}, 600000)'
+      await sh -c "[ /proc/$!/exe -ef /usr/lib/moved/node/bin/node ]"
+      if dpkg --install $packages/truncated.deb; then false; fi
+      same "$(files)" "$before"
+      QUOTING_STYLE=shell-escape dpkg --install $packages/this.deb
+      dpkg --install $packages/99.deb
+      same "$(files)" "$before"
+      same "$(builds)" 99-later
+      stop $!
+      $home/manage-builds prune
+      same "$(find $home/node_modules/ -type f)" $home/node_modules/node/bin/node
     `));
 
   it('leaves a server and a proxy their build through any change, and deletes it when both have stopped', () =>
@@ -178,13 +206,17 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       same "$(builds)" "$first"
       install 98
       dpkg --unpack $packages/99.deb
+      start $home/program/node_modules/node/bin/node -e 'setTimeout(() => {}, 600000)'
+      early=$!
       same "$(contents $home/builds/$first)" "$before"
       coffer version
       unseal
       use_features
       curl -sf $VAULT_ADDR/ui/docs/ >manual
       cmp manual $packages/staged/apps/cli/dist/docs/index.html
-      dpkg --configure coffer
+      dpkg --configure coffer 2>warnings
+      grep 'Restart it before the next upgrade' warnings
+      stop $early
       same "$(builds)" "$first 99-later"
       same "$(condition)" "The node runs build $first, but /usr/bin/coffer starts 99-later."
 
