@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClientOptions } from '@coffer/http-client';
 import { openEngine } from '@coffer/testing';
@@ -9,7 +10,8 @@ class Mocked extends AzureMethod {
   protected override readonly environment = {};
   protected override readonly connect = (given: HttpClientOptions) => cloud.redirect(httpClient(given));
 }
-const engine = await openEngine(new Mocked(), { kind: 'auth' });
+const replicated = jest.fn(() => Promise.resolve());
+const engine = await openEngine(new Mocked(), { kind: 'auth', system: { replicated } });
 cloud.nowMs = () => engine.clock.nowMs();
 afterAll(async () => {
   await engine.close();
@@ -29,4 +31,13 @@ it('keeps rotating when the first secret is written again', async () => {
     expect(cloud.secrets.size).toBe(1);
     expect([...cloud.secrets.keys()]).not.toEqual(former);
   }
+});
+
+it('keeps the former secret if credentials are written while replication is awaited', async () => {
+  const [former] = cloud.secrets.keys();
+  await engine.update('rotate-root');
+  replicated.mockImplementationOnce(async () => void (await engine.update('config', { client_secret: 'other' })));
+  await engine.clock.advance(60_000);
+  await engine.idle();
+  expect([...cloud.secrets.keys()]).toEqual([former, expect.any(String)]);
 });

@@ -43,6 +43,8 @@ export const switchingSecret = defineTask('switch-secret', {
     const rotation = { nextKeyId, nextEndMs, formerKeyId };
     if (!(await store({ clientSecret, secretKeyId: nextKeyId, secretEndMs: nextEndMs, rotation }))) return;
     await mount.system.replicated?.();
+    // An operator may have configured the former secret again meanwhile.
+    if ((await configs.get(mount.view))?.rotation?.nextKeyId !== nextKeyId) return;
     await application.removeSecrets(({ keyId }) => keyId === formerKeyId);
     await store({ rotation: undefined });
   },
