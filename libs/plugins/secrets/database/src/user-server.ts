@@ -84,11 +84,16 @@ export async function logIfMissing(
   signal: AbortSignal,
 ): Promise<void> {
   if (user.instanceId || connection.external) return;
-  if ((await userExists(database, connection, user, signal)) !== false) return;
-  database.mount.log.warn("a revoked lease's user was not found, and may remain if the server was replaced", {
-    connection: user.dbName,
-    username: user.username,
-  });
+  const { log } = database.mount;
+  const fields = { connection: user.dbName, username: user.username };
+  try {
+    if ((await userExists(database, connection, user, signal)) === false)
+      log.warn("a revoked lease's user was not found, and may remain if the server was replaced", fields);
+  } catch (error) {
+    // The removal needs no lookup, and reports its own failure.
+    if (!(error instanceof RequestError)) throw error;
+    log.debug("cannot look up a revoked lease's user", { ...fields, reason: error.message });
+  }
 }
 
 /** See `warnOfLeases`. @param after left out if the connection is deleted */

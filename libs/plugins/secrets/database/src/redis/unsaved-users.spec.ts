@@ -8,13 +8,13 @@ import { DatabaseEngine } from '../database.engine.ts';
 
 const users = new Set<string>();
 let hasAclFile: boolean;
-let mayLookUp: boolean;
+let lookupError: string;
 let engine: OpenEngine;
 
 function replyTo([, command, name = '']: readonly string[]): string {
   if (command === 'SETUSER') users.add(name);
   if (command === 'DELUSER') users.delete(name);
-  if (command === 'GETUSER') return mayLookUp ? (users.has(name) ? '*0' : '$-1') : '-NOPERM no permission';
+  if (command === 'GETUSER') return lookupError || (users.has(name) ? '*0' : '$-1');
   return command === 'SAVE' && !hasAclFile ? '-ERR This Redis instance is not configured to use an ACL file' : '+OK';
 }
 
@@ -32,7 +32,7 @@ const connect = (name: string, login: object) => {
 };
 
 beforeEach(async () => {
-  [hasAclFile, mayLookUp] = [false, true];
+  [hasAclFile, lookupError] = [false, ''];
   users.add('app');
   engine = await openEngine(new DatabaseEngine());
   await connect('cache', { username: 'admin', password: 'pw' });
@@ -58,17 +58,19 @@ it.each([{ db_name: 'cache' }, { db_name: 'cache', skip_import_rotation: true },
 );
 
 it.each([
-  [true, true, 0],
-  [false, true, 1],
-  [false, false, 0],
+  [true, '', 0],
+  [false, '', 1],
+  [false, '-NOPERM no permission', 0],
+  [true, '-BUSY running a script', 0],
 ])(
-  'logs a missing user, whose revocation still counts (present: %s, lookup allowed: %s)',
-  async (isPresent, isAllowed, count) => {
-    mayLookUp = isAllowed;
+  'logs a missing user, whose revocation still counts (present: %s, lookup error: "%s")',
+  async (isPresent, error, count) => {
     const creds = await engine.read('creds/reader');
+    lookupError = error;
     if (!isPresent) users.clear();
     const logged = jest.spyOn(engine.mount.log, 'warn').mockClear();
     await engine.revoke(creds);
+    expect(users).not.toContain(creds?.data?.username);
     const line = [expect.stringContaining('was not found'), { connection: 'cache', username: creds?.data?.username }];
     expect([logged.mock.calls, engine.warnings]).toEqual([Array(count).fill(line), []]);
   },
