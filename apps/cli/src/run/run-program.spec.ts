@@ -140,3 +140,29 @@ describe('dynamic credentials', () => {
     expect((await run('-path=db/creds/app')).err).toContain('The lease db/creds/app/1 may still be valid');
   });
 });
+
+describe('a signal', () => {
+  /** The program prints each signal that it gets, and exits with 0 on SIGTERM. */
+  async function signalled(flags: string, ...signals: NodeJS.Signals[]) {
+    const script = `trap 'echo HUP' HUP; trap 'echo TERM; exit 0' TERM; echo started
+      i=0; while [ $((i += 1)) -le 400 ]; do sleep 0.05; done; echo 'no signal'`;
+    const others = new Set(signals.flatMap((signal) => process.listeners(signal)));
+    const result = run(flags, script);
+    for (const [lines, signal] of signals.entries()) {
+      while (!existsSync(OUTPUT) || readFileSync(OUTPUT, 'utf8').split('\n').length < lines + 2) await setTimeout(10);
+      // A real signal would also reach the test runner's listeners.
+      for (const listener of process.listeners(signal)) if (!others.has(listener)) listener(signal);
+    }
+    return result;
+  }
+
+  it('is forwarded once, and the program decides whether to exit', async () => {
+    const result = await signalled('-path=kv/app', 'SIGHUP', 'SIGTERM');
+    expect(result).toMatchObject({ code: 0, printed: 'started\nHUP\nTERM' });
+  });
+
+  it('revokes the credentials despite -keep-leases and the exit code 0', async () => {
+    expect((await signalled('-keep-leases -path=db/creds/app', 'SIGTERM')).code).toBe(0);
+    expect(routes()).toContain(REVOKE);
+  });
+});
