@@ -29,19 +29,19 @@ const TASK = {
   env: {},
 };
 
-test('tasks use all cores and no more, and wait for their set-up', async () => {
+test('tasks claim a quarter more than the cores, or run alone, and wait for their set-up', async () => {
   const claims = [1, Infinity, 0.5, 2, 1, 0.5, 1, 1];
   const tasks = claims.map((cores, at) => ({ ...TASK, name: `t${at}`, cores, after: at % 2 ? [] : ['image'] }));
   const done = [];
   let [used, most] = [0, 0];
-  await schedule([...tasks, { ...TASK, name: 'image', tier: 'setup' }], 3, async ({ name, cores, after }) => {
+  await schedule([...tasks, { ...TASK, name: 'image', tier: 'setup' }], 4, async ({ name, cores, after }) => {
     assert.ok(after.every((setup) => done.includes(setup)));
-    most = Math.max(most, (used += Math.min(cores, 3)));
+    most = Math.max(most, (used += Math.min(cores, 5)));
     await pause(name === 'image' ? 20 : 2);
-    used -= Math.min(cores, 3);
+    used -= Math.min(cores, 5);
     done.push(name);
   });
-  assert.deepEqual([most, done.length, new Set(done).size], [3, 9, 9]);
+  assert.deepEqual([most, done.length, new Set(done).size], [5, 9, 9]);
 });
 
 for (const [what, output, exit, passed, failed, fields] of [

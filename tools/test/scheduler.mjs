@@ -1,6 +1,9 @@
+/** Tasks also wait for disks and timers: with claims of exactly the cores, these were idle for a fifth of the time. */
+const CLAIMS_PER_CORE = 1.25;
+
 /**
- * Runs tasks so that together they never claim more cores than there are. Set-up comes first, then the tasks that need all
- * cores, then the longest, so that no core is left idle at the end.
+ * Runs as many tasks at once as keep the cores busy. Set-up comes first, then the tasks that need all cores, then the
+ * longest, so that no core is left idle at the end.
  *
  * @template {Pick<import('./manifest.mjs').Task, 'name' | 'tier' | 'cores' | 'seconds' | 'after'>} T
  * @param {T[]} tasks
@@ -8,12 +11,13 @@
  * @param {(task: T) => Promise<void>} run
  */
 export async function schedule(tasks, cores, run) {
-  const claimOf = (task) => Math.min(task.cores, cores);
-  const rankOf = (task) => (task.tier === 'setup' ? 2 : 0) + (claimOf(task) === cores ? 1 : 0);
+  const capacity = cores * CLAIMS_PER_CORE;
+  const claimOf = (task) => Math.min(task.cores, capacity);
+  const rankOf = (task) => (task.tier === 'setup' ? 2 : 0) + (claimOf(task) === capacity ? 1 : 0);
   const waiting = tasks.toSorted((a, b) => rankOf(b) - rankOf(a) || b.seconds - a.seconds);
   const unfinished = new Set(tasks.map(({ name }) => name));
   const running = new Set();
-  let free = cores;
+  let free = capacity;
   const canStart = (task) => claimOf(task) <= free && !task.after.some((name) => unfinished.has(name));
   while (unfinished.size > 0) {
     for (let at; (at = waiting.findIndex(canStart)) !== -1;) {
