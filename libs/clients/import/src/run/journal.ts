@@ -49,7 +49,7 @@ export type JournalEvent =
       readonly parts: readonly string[];
       readonly index: number | undefined;
       readonly refused?: readonly string[];
-      /** Its CLI records `refused` at the start of each run, which that of 0.5 does not. */
+      /** Set by `append`. Its CLI records `refused` at the start of each run, which that of 0.5 does not. */
       readonly recordsRefused?: true;
     }
   | { readonly finished: true };
@@ -133,7 +133,8 @@ export class Journal {
   }
 
   /** @throws ConnectionError; ApiError, also if another import has written to the journal since it was loaded */
-  async append(events: readonly JournalEvent[]): Promise<void> {
+  async append(given: readonly JournalEvent[]): Promise<void> {
+    const events = given.map((event): JournalEvent => ('parts' in event ? { ...event, recordsRefused: true } : event));
     const parts = [...this.parts, ...events.flatMap((event) => ('parts' in event ? event.parts : []))];
     const version = parts.some(isCloudPart) && { log_version: CLOUD_LOG_VERSION };
     let texts: string[] = [];

@@ -152,7 +152,7 @@ export class TakeOver {
 
   /** Precedes every change: a running source may have changed since the last, or have been replaced. */
   async #sourceEvent(parts: readonly string[] = []): Promise<JournalEvent> {
-    return { parts, index: await this.#settings.confirmSource(), recordsRefused: true };
+    return { parts, index: await this.#settings.confirmSource() };
   }
 
   /** Records objects whose requests are about to be sent, so that the next run checks them if this one is stopped. */
