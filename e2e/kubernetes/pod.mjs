@@ -57,7 +57,6 @@ export class Pod {
   async #try() {
     while (!this.#isEnding) {
       try {
-        this.trouble = undefined;
         await this.#runOnce();
         return;
       } catch (error) {
@@ -94,6 +93,7 @@ export class Pod {
     this.#containers = await Promise.all(spec.containers.map((container) => this.#containerOf(container)));
     if (this.#isEnding) return;
     this.phase = 'Running';
+    this.trouble = undefined;
     changed();
     const { restartPolicy = 'Always' } = spec;
     await Promise.all(this.#containers.map((container) => container.keepRunning(restartPolicy, changed)));
