@@ -29,8 +29,7 @@ const COPIED = [
   'tsconfig.json',
   'tsconfig.base.json',
   'jest.config.mjs',
-  'tools/test/jest',
-  'tools/test/planted',
+  'tools/test',
   '.prettierrc.json',
 ];
 const NOT_COPIED = new Set(['node_modules', 'coverage']);

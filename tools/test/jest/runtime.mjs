@@ -8,7 +8,7 @@
 import { createRequire, enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { readSource } from '../planted/plant.mjs';
-import { cachedResolve } from '../resolve-cache.mjs';
+import { cachedResolve } from './resolve-cache.mjs';
 import { renewGlobals } from './globals.mjs';
 import { sourceMaps } from './stacks.mjs';
 
