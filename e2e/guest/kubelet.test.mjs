@@ -66,7 +66,8 @@ const application = (image) => ({
   },
 });
 
-describe('one replica in a restricted namespace', { timeout: Infinity }, () => {
+// No `timeout: Infinity` here: Node would then apply the limit of one test to the whole suite.
+describe('one replica in a restricted namespace', () => {
   const cluster = new GuestCluster();
   const server = {};
 

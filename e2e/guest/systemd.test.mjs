@@ -58,7 +58,8 @@ const DROP_IN = `[Service]
 SupplementaryGroups=app
 ReadWritePaths=${BACKUPS}`;
 
-describe('the Debian package under systemd', { timeout: Infinity }, () => {
+// No `timeout: Infinity` here: Node would then apply the limit of one test to the whole suite.
+describe('the Debian package under systemd', () => {
   const guest = new Guest();
   const files = mkdtempSync(join(tmpdir(), 'coffer-packages-'));
   let key;
