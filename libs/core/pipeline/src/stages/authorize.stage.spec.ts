@@ -1,4 +1,5 @@
 import type { Access } from '@coffer/core-api';
+import { badRequest } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
@@ -8,10 +9,11 @@ import { authorize } from './authorize.stage.ts';
 const NOBODY = { subscribe: () => () => undefined } as unknown as ConstructorParameters<typeof OptimisticTransactor>[0];
 
 /** A write of something that is not there, by a caller whose rules grant some kinds of writes. */
-function writeBy(granted: readonly Operation[], isAudited: boolean) {
+function writeBy(granted: readonly Operation[], isAudited: boolean, failure?: Error) {
   const asked = { times: 0 };
   const exists = (): boolean => {
     asked.times++;
+    if (failure) throw failure;
     return false;
   };
   const decide = ({ operation }: Access) => ({
@@ -54,4 +56,19 @@ describe('authorize', () => {
     else await expect(authorize(run)).rejects.toMatchObject({ code: 'permission-denied' });
     expect([asked.times, run.decision?.effect === 'permit']).toEqual([1, isAllowed]);
   });
+
+  describe.each([badRequest('not for this token'), new Error('the plugin has exited')])(
+    'if the existence check throws %s',
+    (error) => {
+      it.each([false, true])('denies a caller who may not write, with audit %s', async (isAudited) => {
+        const { run } = writeBy(['read'], isAudited, error);
+        await expect(authorize(run)).rejects.toMatchObject({ code: 'permission-denied' });
+        expect(run.decision).toMatchObject({ effect: 'deny' });
+      });
+
+      it.each(['create', 'update'] as const)('returns the error to a caller who may %s', async (granted) => {
+        await expect(authorize(writeBy([granted], false, error).run)).rejects.toThrow(error.message);
+      });
+    },
+  );
 });

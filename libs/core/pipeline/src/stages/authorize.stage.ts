@@ -45,11 +45,14 @@ export function authorize(run: CallerRun): MaybePromise<void> {
 function authorizeAs(run: CallerRun, operation: Operation): void {
   run.operation = operation;
   if (operation === 'help' && !mayBeHelped(run)) throw denied(run);
-  let decision = judge(run, operation);
-  // Without its fields nobody can tell whether the thing exists: either right is enough to hear what is wrong.
-  if (!isGrant(decision) && run.fieldError && operation === 'update' && run.path?.exists)
-    decision = judge(run, 'create');
-  settle(run, decision);
+  const isUnknownWrite = run.fieldError && operation === 'update' && run.path?.exists;
+  settle(run, isUnknownWrite ? judgeUnknownWrite(run) : judge(run, operation));
+}
+
+/** Where nobody can tell whether the thing exists, either right is enough to hear what is wrong. */
+function judgeUnknownWrite(run: CallerRun): Decision {
+  const decision = judge(run, 'update');
+  return isGrant(decision) ? decision : judge(run, 'create');
 }
 
 function judge(run: CallerRun, operation: Operation): Decision {
@@ -94,5 +97,12 @@ function mayBeHelped({ route, request, principal }: CallerRun): boolean {
 function operationOf(run: CallerRun): MaybePromise<Operation> {
   const { operation } = run.request;
   if (operation !== 'update' || !isRouted(run) || !run.path.exists) return operation;
-  return run.services.transactor.run((transaction) => whichWrite(run, contextFor(run, transaction, [])));
+  return run.services.transactor
+    .run((transaction) => whichWrite(run, contextFor(run, transaction, [])))
+    .catch((error: unknown) => {
+      // An engine's error is only for a caller who may write.
+      const decision = judgeUnknownWrite(run);
+      if (!isGrant(decision)) settle(run, decision);
+      throw error;
+    });
 }
