@@ -1,4 +1,6 @@
+import { jest } from '@jest/globals';
 import type { Access } from '@coffer/core-api';
+import { AssertionFailure } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { OptimisticTransactor } from '@coffer/storage';
@@ -71,4 +73,11 @@ describe('authorize', () => {
       });
     },
   );
+
+  it('does not turn a broken invariant into a denial', async () => {
+    const { run } = writeBy(['read'], false);
+    const failure = new AssertionFailure('broken');
+    jest.spyOn(run.services.transactor, 'run').mockRejectedValue(failure);
+    await expect(authorize(run)).rejects.toBe(failure);
+  });
 });

@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { decide, isGrant, isVisible } from '@coffer/core-authorizer';
 import type { Decision } from '@coffer/core-api';
-import { whenReady } from '@coffer/kernel';
+import { AssertionFailure, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
@@ -100,6 +100,7 @@ function operationOf(run: CallerRun): MaybePromise<Operation> {
   return run.services.transactor
     .run((transaction) => whichWrite(run, contextFor(run, transaction, [])))
     .catch((error: unknown) => {
+      if (error instanceof AssertionFailure) throw error;
       // An engine's error is only for a caller who may write.
       const decision = judgeUnknownWrite(run);
       if (!isGrant(decision)) settle(run, decision);
