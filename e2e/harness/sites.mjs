@@ -18,6 +18,8 @@ export class Balancer {
   #isCut = false;
   /** In each direction. */
   delayMs = 0;
+  /** Toward the site, on top of `delayMs`. For connections that are opened from now on. */
+  inboundDelayMs = 0;
 
   static async start(cluster) {
     const balancer = new Balancer();
@@ -30,13 +32,14 @@ export class Balancer {
   #pass(client, nodes) {
     if (this.#isCut) return void client.destroy();
     const node = connect({ host: '127.0.0.1', port: nodes[this.#next++ % nodes.length].clusterPort, noDelay: true });
-    for (const [from, to] of [
-      [client, node],
-      [node, client],
+    for (const [from, to, extraMs] of [
+      [client, node, this.inboundDelayMs],
+      [node, client, 0],
     ]) {
-      const later = (step) => (this.delayMs === 0 ? step() : setTimeout(step, this.delayMs));
+      const delayMs = () => this.delayMs + extraMs;
+      const later = (step) => (delayMs() === 0 ? step() : setTimeout(step, delayMs()));
       this.#sockets.add(from);
-      if (this.delayMs === 0) from.pipe(to);
+      if (delayMs() === 0) from.pipe(to);
       else from.on('data', (chunk) => later(() => to.write(chunk)));
       from
         .on('error', () => to.destroy())

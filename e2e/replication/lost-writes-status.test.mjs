@@ -50,7 +50,7 @@ describe('the status of lost writes', () => {
       await post(a, `sys/mounts/${mount}`, { type: 'kv' });
       await post(a, `${mount}/note`, { value: 'one' });
     }
-    for (const mount of ['early', 'late']) await post(a, `sys/auth/${mount}`, { type: 'userpass' });
+    for (const mount of ['early', 'late', 'slow']) await post(a, `sys/auth/${mount}`, { type: 'userpass' });
     await post(a, 'sys/mounts/secret', { type: 'kv-v2' });
     await post(a, 'secret/data/note', { data: { value: 'one' } });
     await post(a, 'identity/entity', { name: 'eve', policies: ['admin'] });
@@ -71,6 +71,7 @@ describe('the status of lost writes', () => {
     await cut();
     for (const path of ['early/note', 'late/note', 'sys/auth/early', 'sys/auth/late', 'team/auth/people/users/ann'])
       await a.must('DELETE', path);
+    await a.must('DELETE', 'sys/auth/slow');
     await post(a, 'auth/approle/role/app/secret-id/destroy', { secret_id });
     await post(a, 'auth/token/revoke', { token });
     await post(a, 'identity/entity/name/eve', { disabled: true, policies: [] });
@@ -85,6 +86,7 @@ describe('the status of lost writes', () => {
     };
     await post(b, 'team/auth/others/login/ann', LOGIN);
     await move(b, 'early');
+    await post(b, 'sys/auth/slow/tune', { description: 'changed after the failover' });
     setLink('heal');
     await a.until('it is fenced', ({ fenced }) => fenced);
     await post(a, `${DR}/secondary/update-primary`);
@@ -117,6 +119,20 @@ describe('the status of lost writes', () => {
         }
         assert.deepEqual(await statuses(fields), ['resolved']);
       });
+
+  it('counts a key rotation right after the report on a link that is slow in one direction', async (t) => {
+    const reconnect = (inboundDelayMs) => {
+      Object.assign(b.balancer, { inboundDelayMs }).cut();
+      b.balancer.heal();
+    };
+    reconnect(400);
+    t.after(() => reconnect(0));
+    const fields = { type: 'mount', name: 'auth/slow/' };
+    await b.must('DELETE', 'sys/auth/slow');
+    assert.match(String((await objects(fields))[0].details.unknown), /^batch tokens/);
+    for (const step of ['', '/retire']) await post(b, `sys/rotate/batch-token-key${step}`);
+    assert.deepEqual(await statuses(fields), ['resolved']);
+  });
 
   it('does not take a lost KV upgrade for the deletion of its secrets', async () => {
     const found = await objects({ type: 'secret', mount: 'upgraded/' });

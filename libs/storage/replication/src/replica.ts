@@ -69,6 +69,11 @@ export class Replica {
   /** Since when attempts have not reached the primary, by the monotonic clock. */
   unreachableSinceMs: number | undefined;
   contact: Contact | undefined;
+  /**
+   * How far the primary's clock is ahead at least, in milliseconds. Unlike `Contact.skewMs`, it gives a time between
+   * the last write that was copied and the primary's present, however the round trip is divided.
+   */
+  minSkewMs = 0;
   verification: Verification | undefined;
 
   constructor(context: SiteContext, primary: KnownPrimary) {
@@ -183,7 +188,8 @@ export class Replica {
     if (reply.kind === 'gap' || resync === 'now') return this.#bootstrap();
     const heardMs = clock.monotonicMs();
     const roundTripMs = Math.max(0, heardMs - sentMs - reply.heldMs);
-    const skewMs = reply.nowMs + roundTripMs / 2 - clock.nowMs();
+    this.minSkewMs = reply.nowMs - clock.nowMs();
+    const skewMs = this.minSkewMs + roundTripMs / 2;
     await this.#storeSkew(Math.abs(skewMs) > CLOCK_SKEW_MS_MAX);
     if (!(await this.#apply(reply, position, sentMs))) return this.#bootstrap();
     const currentMs = reply.isCurrent ? reply.nowMs : (this.contact?.currentMs ?? position.timeMs);

@@ -60,11 +60,7 @@ async function storeProgress(replication: NodeReplication, progress: Assessment[
 
 async function showReport(replication: NodeReplication): Promise<ResponseOf<typeof reportResponse>> {
   const report = await reportOf(replication);
-  const { objects, progress } = await assess(
-    replication.deps,
-    report.objects,
-    replication.leader?.replica?.contact?.skewMs,
-  );
+  const { objects, progress } = await assess(replication.deps, report.objects, replication.leader?.replica);
   await storeProgress(replication, progress);
   const unhandled = objects.filter(({ status }) => !isHandled(status));
   const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons];
@@ -125,10 +121,13 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
       sinceFormat: 5,
       read: {
         summary: 'Read a lost object',
+        // Only the leader knows the primary's clock.
+        runs: 'active',
         response: returns.data(objectShape),
         handler: async (_: unknown, { id = '' }) => {
           const replication = supported(available);
-          const [data] = (await assess(replication.deps, [await objectOf(replication, id)])).objects;
+          const object = await objectOf(replication, id);
+          const [data] = (await assess(replication.deps, [object], replication.leader?.replica)).objects;
           assert(data !== undefined, 'each object is assessed');
           return { data };
         },
