@@ -5,6 +5,7 @@ import { after, before, beforeEach } from 'node:test';
 import { DATA_FORMAT } from '../../libs/node/dist/version.js';
 import { Cluster } from '../harness/cluster.mjs';
 import { allVote } from '../harness/members.mjs';
+import { eventually } from '../harness/program.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 import { conditionTest, restartAll } from './condition-test.mjs';
 
@@ -92,7 +93,12 @@ conditionTest('node-removed', 'remove-peer', async () => {
     await relaunch(node, { isEmptied: true });
     await cluster.unseal(node);
   };
-  return { cluster, through: [node], restart: () => relaunch(node), repair, verify };
+  const restart = async () => {
+    // One peer's report raises the condition. The node stores its removal, and seals, once most voters agree.
+    await eventually('it seals itself', async () => (await cluster.request(node, 'GET', 'sys/health')).body.sealed);
+    await relaunch(node);
+  };
+  return { cluster, through: [node], restart, repair, verify };
 });
 
 conditionTest('node-uninitialized', 'a replaced node has no retry_join', async () => {
