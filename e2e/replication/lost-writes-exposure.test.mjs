@@ -1,6 +1,8 @@
 /** What withdrawn access obtained on the new primary keeps the report of lost writes unresolved. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { systemClock } from '../../libs/base/kernel/dist/index.js';
+import { eventually } from '../harness/program.mjs';
 import { DR, Site, caughtUp, link } from '../harness/sites.mjs';
 
 const LOGIN = { password: 'a-user-password' };
@@ -134,4 +136,33 @@ describe('credentials from access whose withdrawal was lost', () => {
     const { code, stdout } = await repeat();
     assert.equal(code, 0, stdout);
   });
+});
+
+it("judges a single object by the primary's clock, through every node", async (t) => {
+  const clock = { ...systemClock, nowMs: () => Date.now() - 30_000 };
+  const a = await Site.start({ balanced: true, nodes: 3, runtime: () => ({ clock }) });
+  const b = await Site.start({ balanced: true });
+  t.after(() => Promise.all([a.stop(), b.stop()]));
+  await a.must('POST', 'sys/auth/people', { type: 'userpass' });
+  await link(a, b, 'b');
+  for (const { balancer } of [a, b]) balancer.cut();
+  await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
+  await a.must('DELETE', 'sys/auth/people');
+  await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
+  for (const { balancer } of [a, b]) balancer.heal();
+  await a.until('it is fenced', ({ fenced }) => fenced);
+  await a.must('POST', `${DR}/secondary/update-primary`);
+  await caughtUp(b, a);
+  const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
+  const { id } = objects.find(({ name }) => name === 'auth/people/');
+
+  // The mount can still issue batch tokens with the new key.
+  for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
+  await b.must('DELETE', 'sys/auth/people');
+  await caughtUp(b, a);
+  for (const node of a.nodes) {
+    const { data } = await a.must('GET', `${DR}/secondary/lost-writes/${id}`, undefined, { node });
+    assert.equal(data.status, 'changed', node.id);
+    assert.match(String(data.details.unknown), /^batch tokens/);
+  }
 });
