@@ -6,7 +6,7 @@ import { jest } from '@jest/globals';
 import { Pipeline } from '@coffer/core-pipeline';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import { systemClock } from '@coffer/kernel';
-import { until } from '@coffer/testing';
+import { nextMillisecond, until } from '@coffer/testing';
 import type { Envelope } from './access/test-server.fixture.ts';
 import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
@@ -49,8 +49,7 @@ async function leak(path: string, data: object = { password: 'leaked-1' }): Prom
   const token = await admin();
   await server.write(path, { data });
   await server.must({ path, token });
-  const readMs = Date.now();
-  await until(() => Date.now() > readMs);
+  await nextMillisecond();
   return token;
 }
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from '@coffer/testing';
+import { nextMillisecond, until } from '@coffer/testing';
 import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
 // One node. e2e/audit/incident.test.mjs has three, with leases and static roles.
@@ -238,8 +238,7 @@ describe('the report', () => {
     for (const [name, data] of Object.entries(next)) {
       await server.write(`kv/data/next/${name}`, { data: { password: VALUE, more: { pin: 1 }, enabled: true } });
       await read(`kv/data/next/${name}`, leaked);
-      const readMs = Date.now();
-      await until(() => Promise.resolve(Date.now() > readMs));
+      await nextMillisecond();
       await server.write(`kv/data/next/${name}`, { data });
     }
     await server.write('kv/destroy/next/destroyed', { versions: [1] });

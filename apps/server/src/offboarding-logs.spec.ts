@@ -1,4 +1,4 @@
-import { until } from '@coffer/testing';
+import { nextMillisecond } from '@coffer/testing';
 import { TestServer } from './access/test-server.fixture.ts';
 
 // What only the audit logs show. offboarding.spec.ts has no audit device.
@@ -25,8 +25,7 @@ beforeAll(async () => {
   const token = (await server.write('auth/userpass/login/ann', { password: 'pw' })).auth.client_token;
   for (const name of ['read', 'replaced']) await server.must({ path: `kv/data/${name}`, token });
   // A version from the millisecond of the read counts as read.
-  const readMs = Date.now();
-  await until(() => Date.now() > readMs);
+  await nextMillisecond();
   await server.write('kv/data/replaced', { data: { key: 'new' } });
   secretId = String((await server.write('auth/approle/role/ci/secret-id', {}, token)).data.secret_id);
   await server.write('auth/userpass/users/bot', { password: 'pw' }, token);

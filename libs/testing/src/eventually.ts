@@ -49,3 +49,9 @@ export async function until(condition: () => unknown): Promise<void> {
   };
   await eventually(String(condition), attempt, undefined, 2);
 }
+
+/** Waits until what happens next has a later timestamp than all that has happened. */
+export async function nextMillisecond(): Promise<void> {
+  const nowMs = Date.now();
+  await until(() => Date.now() > nowMs);
+}

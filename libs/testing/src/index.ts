@@ -10,7 +10,7 @@ export { SeededRandom } from './sim/seeded-random.ts';
 export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';
 export { withSwitchingServer } from './switching-server.ts';
 export { loopIterationsDuring } from './loop-iterations.ts';
-export { Hopeless, eventually, until } from './eventually.ts';
+export { Hopeless, eventually, nextMillisecond, until } from './eventually.ts';
 export { isLong, testSeed } from './test-run.ts';
 export { Faults } from './clouds/faults.ts';
 export type { Fault } from './clouds/faults.ts';
