@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { systemClock } from '../../libs/base/kernel/dist/index.js';
 import { eventually } from '../harness/program.mjs';
-import { DR, Site, caughtUp, link } from '../harness/sites.mjs';
+import { DR, Site, caughtUp, link, switchOver } from '../harness/sites.mjs';
 
 const LOGIN = { password: 'a-user-password' };
 /** Policies that lead to a secret ID. The new primary deletes the second. */
@@ -138,31 +138,64 @@ describe('credentials from access whose withdrawal was lost', () => {
   });
 });
 
-it("judges a single object by the primary's clock, through every node", async (t) => {
-  const clock = { ...systemClock, nowMs: () => Date.now() - 30_000 };
-  const a = await Site.start({ balanced: true, nodes: 3, runtime: () => ({ clock }) });
-  const b = await Site.start({ balanced: true });
-  t.after(() => Promise.all([a.stop(), b.stop()]));
-  await a.must('POST', 'sys/auth/people', { type: 'userpass' });
-  await link(a, b, 'b');
-  for (const { balancer } of [a, b]) balancer.cut();
-  await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
-  await a.must('DELETE', 'sys/auth/people');
-  await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
-  for (const { balancer } of [a, b]) balancer.heal();
-  await a.until('it is fenced', ({ fenced }) => fenced);
-  await a.must('POST', `${DR}/secondary/update-primary`);
-  await caughtUp(b, a);
-  const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
-  const { id } = objects.find(({ name }) => name === 'auth/people/');
-
-  // The mount can still issue batch tokens with the new key.
-  for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
-  await b.must('DELETE', 'sys/auth/people');
-  await caughtUp(b, a);
-  for (const node of a.nodes) {
-    const { data } = await a.must('GET', `${DR}/secondary/lost-writes/${id}`, undefined, { node });
-    assert.equal(data.status, 'changed', node.id);
-    assert.match(String(data.details.unknown), /^batch tokens/);
+describe('a former primary whose clock is behind', () => {
+  async function loseDeletion(t, nodes, { path, body, name }) {
+    const clock = { ...systemClock, nowMs: () => Date.now() - 30_000 };
+    const a = await Site.start({ balanced: true, nodes, runtime: () => ({ clock }) });
+    const b = await Site.start({ balanced: true });
+    t.after(() => Promise.all([a.stop(), b.stop()]));
+    await a.must('POST', path, body);
+    await link(a, b, 'b');
+    for (const { balancer } of [a, b]) balancer.cut();
+    await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
+    await a.must('DELETE', path);
+    await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
+    for (const { balancer } of [a, b]) balancer.heal();
+    await a.until('it is fenced', ({ fenced }) => fenced);
+    await a.must('POST', `${DR}/secondary/update-primary`);
+    await caughtUp(b, a);
+    const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
+    const { id } = objects.find((object) => object.name === name);
+    const list = async () => (await a.must('GET', `${DR}/secondary/lost-writes`)).data.objects.find((o) => o.id === id);
+    return { a, b, id, list };
   }
+
+  function assertExposed({ status, details }, when) {
+    assert.equal(status, 'changed', when);
+    assert.match(String(details.unknown), /^batch tokens/);
+  }
+
+  it("judges an object by the primary's clock, through every node and after a restart", async (t) => {
+    const method = { path: 'sys/auth/people', body: { type: 'userpass' }, name: 'auth/people/' };
+    const { a, b, id, list } = await loseDeletion(t, 3, method);
+    // The mount can still issue batch tokens with the new key.
+    for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
+    await b.must('DELETE', method.path);
+    await caughtUp(b, a);
+    for (const node of a.nodes)
+      assertExposed((await a.must('GET', `${DR}/secondary/lost-writes/${id}`, undefined, { node })).data, node.id);
+
+    for (const { balancer } of [a, b]) balancer.cut();
+    await a.kill();
+    await a.restart();
+    assertExposed(await list(), 'before the first response of the primary');
+    for (const { balancer } of [a, b]) balancer.heal();
+    await caughtUp(b, a);
+    assertExposed(await list(), 'after it');
+
+    for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
+    await caughtUp(b, a);
+    assert.equal((await list()).status, 'resolved');
+  });
+
+  it('lists what was obtained just before it became the primary again', async (t) => {
+    const policy = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
+    const { a, b, list } = await loseDeletion(t, 1, policy);
+    const { client_token: token } = (await b.must('POST', 'auth/token/create', { policies: ['orphans'] })).auth;
+    const { accessor } = (await b.must('POST', 'auth/token/create-orphan', {}, { token })).auth;
+    await b.must('DELETE', policy.path);
+    await switchOver(b, a);
+    for (const when of ['first read', 'second read'])
+      assert.ok(String((await list()).details?.commands).includes(accessor), when);
+  });
 });

@@ -204,6 +204,8 @@ export interface SiteRecord {
   readonly epoch?: number | undefined;
   /** Of a primary that may have been replaced while it was down: background work waits until then. */
   readonly pausedUntilMs?: number | undefined;
+  /** Of a promoted site: `Position.timeMs` of its copy. Its own clock may be behind that. */
+  readonly copyTimeMs?: number | undefined;
   /** Read it with `unconfirmedOf`. */
   readonly unconfirmed?: Unconfirmed | undefined;
   readonly primary?: KnownPrimary | undefined;

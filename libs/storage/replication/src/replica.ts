@@ -71,9 +71,10 @@ export class Replica {
   contact: Contact | undefined;
   /**
    * How far the primary's clock is ahead at least, in milliseconds. Unlike `Contact.skewMs`, it gives a time between
-   * the last write that was copied and the primary's present, however the round trip is divided.
+   * the last write that was copied and the primary's present, however the round trip is divided. Undefined until the
+   * primary has responded.
    */
-  minSkewMs = 0;
+  minSkewMs: number | undefined;
   verification: Verification | undefined;
 
   constructor(context: SiteContext, primary: KnownPrimary) {
@@ -244,6 +245,7 @@ export class Replica {
   async #bootstrap(divergedFrom?: readonly Timeline[]): Promise<void> {
     this.phase = 'snapshot';
     this.contact = undefined;
+    this.minSkewMs = undefined;
     await bootstrap(this.#context, this.#link, { info: this.#info(), divergedFrom }, this.#signal);
   }
 

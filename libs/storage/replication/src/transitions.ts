@@ -145,7 +145,15 @@ export function promoted(site: SiteRecord, set: ReplicationSet, takeover: Takeov
   const siteIds = takeover.silentIds.filter((silent) => sites.some((one) => one.id === silent && !one.state));
   const unconfirmed = siteIds.length > 0 ? { siteIds, cause: 'overridden' as const, epoch } : undefined;
   return {
-    site: { ...membershipOf(site), mode: 'primary', followers, epoch, conflicts, unconfirmed },
+    site: {
+      ...membershipOf(site),
+      mode: 'primary',
+      followers,
+      epoch,
+      conflicts,
+      unconfirmed,
+      copyTimeMs: position.timeMs,
+    },
     set: withSelf({ ...set, sites, config, lineage, history: withTimeline(set.history, timeline) }, site, addresses),
     position: null,
     rotatesKey: true,

@@ -51,17 +51,17 @@ export interface Assessment {
 /**
  * A withdrawal is not resolved while a credential may work that it would have prevented.
  *
- * @param replica dates a withdrawal by the primary's clock. Left out: this site has written the state itself.
+ * @param primaryNowMs dates a withdrawal. It returns undefined if the primary's time is unknown.
  */
 export async function assess(
   deps: ReplicationDeps,
   stored: readonly StoredObject[],
-  replica?: { readonly minSkewMs: number },
+  primaryNowMs?: () => number | undefined,
 ): Promise<Assessment> {
   const state = await PresentState.of(deps);
   // All of them first: what is read afterwards then has all that they obtained.
   const pairs = await Array.fromAsync(inTurns(stored), async (object) => [object, await state.show(object)] as const);
-  const nowMs = Math.floor(deps.clock.nowMs() + (replica?.minSkewMs ?? 0));
+  const nowMs = primaryNowMs?.();
   const exposure = new Exposure(deps, state);
   const objects: ShownObject[] = [];
   const progress: [string, Progress | undefined][] = [];

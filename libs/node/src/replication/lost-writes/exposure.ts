@@ -44,11 +44,11 @@ export class Exposure {
     this.#endMs = deps.clock.monotonicMs() + CHECK_MS_MAX;
   }
 
-  /** @param nowMs by the primary's clock, after the object was found to be withdrawn */
+  /** @param nowMs by the primary's clock, after the object was found to be withdrawn. Undefined if unknown. */
   async of(
     object: StoredObject,
     before: Progress | undefined,
-    nowMs: number,
+    nowMs: number | undefined,
   ): Promise<{ readonly findings: readonly Finding[]; readonly progress: Progress | undefined }> {
     const kind = accessKindOf(object);
     if (!kind || before?.isResolved || (await this.#isUnusedCertificate(object)))
@@ -60,9 +60,9 @@ export class Exposure {
       before?.isEscalated === true ||
       logins.length > 0 ||
       (kind !== 'issuing' && (await this.#escalation.isPossible(object)));
-    const untilMs = before?.withdrawnMs ?? nowMs;
+    const withdrawnMs = before?.withdrawnMs ?? nowMs;
     const [mount, entityIds] = [this.#state.mountOf(object.key), await this.#entityIds(object)];
-    const withdrawal = { object, kind, mount, untilMs, isEscalated, reaches, entityIds };
+    const withdrawal = { object, kind, mount, untilMs: withdrawnMs ?? Infinity, isEscalated, reaches, entityIds };
     const findings = [
       ...(await batchFindings(this.#deps, this.#state, withdrawal)),
       ...logins,
@@ -76,7 +76,7 @@ export class Exposure {
       progress: {
         isEscalated,
         isResolved: findings.length === 0,
-        ...(logins.length === 0 && { withdrawnMs: untilMs }),
+        ...(logins.length === 0 && withdrawnMs !== undefined && { withdrawnMs }),
       },
     };
   }

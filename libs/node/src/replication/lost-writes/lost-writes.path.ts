@@ -48,6 +48,13 @@ async function objectOf(replication: NodeReplication, id: string): Promise<Store
   return object;
 }
 
+function primaryNowMs({ records, leader, deps }: NodeReplication): number | undefined {
+  const site = enabledSite(records);
+  if (site?.mode !== 'secondary') return Math.max(deps.clock.nowMs(), site?.copyTimeMs ?? 0);
+  const skewMs = leader?.replica?.minSkewMs;
+  return skewMs === undefined ? undefined : Math.floor(deps.clock.nowMs() + skewMs);
+}
+
 async function storeProgress(replication: NodeReplication, progress: Assessment['progress']): Promise<void> {
   const { barrier } = replication.deps;
   for (let at = 0; at < progress.length; at += OPS_PER_BATCH) {
@@ -60,7 +67,7 @@ async function storeProgress(replication: NodeReplication, progress: Assessment[
 
 async function showReport(replication: NodeReplication): Promise<ResponseOf<typeof reportResponse>> {
   const report = await reportOf(replication);
-  const { objects, progress } = await assess(replication.deps, report.objects, replication.leader?.replica);
+  const { objects, progress } = await assess(replication.deps, report.objects, () => primaryNowMs(replication));
   await storeProgress(replication, progress);
   const unhandled = objects.filter(({ status }) => !isHandled(status));
   const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons];
@@ -127,7 +134,7 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
         handler: async (_: unknown, { id = '' }) => {
           const replication = supported(available);
           const object = await objectOf(replication, id);
-          const [data] = (await assess(replication.deps, [object], replication.leader?.replica)).objects;
+          const [data] = (await assess(replication.deps, [object], () => primaryNowMs(replication))).objects;
           assert(data !== undefined, 'each object is assessed');
           return { data };
         },
