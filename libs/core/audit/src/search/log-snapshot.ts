@@ -1,9 +1,11 @@
 import { closeSync, fstatSync } from 'node:fs';
+import { basename } from 'node:path';
 import { codeOf, endOfLine, endOfTime, identify, isCompressedCopy, isGzip, openLog } from './log-file.ts';
 
 /** A file as it was when it was listed. Times in milliseconds since 1970. */
 export interface SnapshotFile {
-  readonly path: string;
+  /** Where it was last found. */
+  path: string;
   readonly size: number;
   readonly modifiedMs: number;
   /** As in `LogFile`; undefined for JSONx. */
@@ -46,8 +48,10 @@ export class LogSnapshot {
   /** By inode. */
   readonly #files = new Map<bigint, SnapshotFile>();
   readonly #held: SnapshotFile[] = [];
+  /** The file that was last found at each path. */
+  readonly #byPath = new Map<string, SnapshotFile>();
 
-  /** Adds those that it does not have under another name. */
+  /** One that it has under another name takes the new one. */
   add(paths: readonly string[]): void {
     for (const path of paths) {
       try {
@@ -63,10 +67,17 @@ export class LogSnapshot {
     let descriptor: number | undefined = openLog(path);
     try {
       const stats = fstatSync(descriptor, { bigint: true });
-      if (!stats.isFile() || this.#files.has(stats.ino)) return;
+      if (!stats.isFile()) return;
+      const known = this.#files.get(stats.ino);
+      if (known) {
+        known.path = path;
+        this.#byPath.set(path, known);
+        return;
+      }
       const { id, firstMs } = identify(path, descriptor) ?? {};
       const file = { path, size: Number(stats.size), modifiedMs: Number(stats.mtimeMs), id, firstMs, descriptor };
       this.#files.set(stats.ino, file);
+      this.#byPath.set(path, file);
       this.#held.push(file);
       descriptor = undefined;
     } finally {
@@ -84,6 +95,11 @@ export class LogSnapshot {
     const isLater = ({ firstMs = 0 }: SnapshotFile): boolean => firstMs > untilMs + MARGIN_MS;
     const edges = new Set([...edgeOf(files.filter(isEarlier)), ...edgeOf(files.filter(isLater).reverse())]);
     return files.filter((file) => edges.has(file) || !(isEarlier(file) || isLater(file)));
+  }
+
+  /** Findings tell files apart by name, so one whose successor has taken its path gets another. */
+  nameOf(file: SnapshotFile): string {
+    return basename(file.path) + (this.#byPath.get(file.path) === file ? '' : ' (since rotated)');
   }
 
   /** The time of the first entry of all. */

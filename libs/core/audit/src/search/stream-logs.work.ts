@@ -100,11 +100,12 @@ class LogStream {
       new LineChecker(this.#keys, { file, line: 1, allowsHeaders: false }, this.#evidence);
     for (const [path, code] of this.snapshot.unreadable) checkerOf(basename(path)).fail(code);
     for (const file of this.snapshot.filesOf(sinceMs, untilMs)) {
-      let checker = checkerOf(basename(file.path));
+      const name = this.snapshot.nameOf(file);
+      let checker = checkerOf(name);
       try {
         // A search has a deadline. A verification has none, and owes exact line numbers.
         const [start, end] = filter ? rangeOf(this.snapshot.open(file), file.size, sinceMs, untilMs) : [0, file.size];
-        if (start > 0) checker = checkerOf(`${basename(file.path)} (from byte ${String(start)})`);
+        if (start > 0) checker = checkerOf(`${name} (from byte ${String(start)})`);
         yield* this.#read(file, start, end, checker);
       } catch (error) {
         checker.fail(codeOf(error));
