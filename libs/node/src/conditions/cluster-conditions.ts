@@ -50,13 +50,15 @@ export class ClusterConditions {
   async collect(query: Query): Promise<readonly NodeReport[]> {
     const { ha } = this.#subject.parts;
     const state = ha.state();
+    // Before any report starts: if this threw later, nobody would handle the rejection of that one.
+    const others = query.within.path === '' ? this.#nodes.list() : [];
     const reports = new Map([[ha.self.nodeId, this.#ownReport(query)]]);
     const ask = (nodes: readonly NodeAddress[]): void => {
       for (const node of nodes) if (!reports.has(node.nodeId)) reports.set(node.nodeId, this.#ask(node, query));
     };
     if (state.role !== 'active' && state.leader) ask([state.leader]);
     if (query.within.path === '') {
-      ask(this.#nodes.list());
+      ask(others);
       ask((await Promise.all(reports.values())).find(({ isLeader }) => isLeader)?.peers ?? []);
     }
     return (await Promise.all(reports.values())).sort((a, b) => a.node.nodeId.localeCompare(b.node.nodeId));

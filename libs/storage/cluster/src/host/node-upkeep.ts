@@ -120,8 +120,8 @@ function membersOf(node: KeptNode, mayLead: (peer: PeerId) => boolean, digests: 
       stepDown: node.stepDown,
       handOver: async (to) => session()?.handOver((peer) => peer === to && mayLead(peer)),
       selfPeer: () => selfPeer(keeper),
-      members: () => keeper.disk.members,
-      // While the disk is opened anew, nobody here knows the members.
+      members: () => keeper.members,
+      // While the disk is being reopened, the members may be out of date.
       raftStatus: () => keeper.found && session()?.raft.status(),
       active: () => role.activeTerm !== 0,
       leaderAddress: () => session()?.leaderAddress(),

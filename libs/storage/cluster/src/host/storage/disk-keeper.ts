@@ -45,6 +45,8 @@ export class DiskKeeper {
   readonly #log: Log;
   readonly #host: DiskKeeperHost;
   #disk: LevelDisk | undefined;
+  /** The one that failed, while it is being reopened. */
+  #former: LevelDisk | undefined;
   #failure: StorageError | undefined;
   #opened = false;
   #closed = false;
@@ -103,6 +105,11 @@ export class DiskKeeper {
     if (this.#disk !== undefined) return this.#disk;
     if (this.#failure === undefined) throw new StorageError('closed', 'the storage is not open');
     throw new StorageError('disk', 'the disk of this node failed', { cause: this.#failure });
+  }
+
+  /** Also while the disk is being reopened: the last that were known. @throws StorageError `closed` */
+  get members(): LevelDisk['members'] {
+    return (this.#former ?? this.disk).members;
   }
 
   /** @throws StorageError `disk`, `corrupt` */
@@ -190,6 +197,7 @@ export class DiskKeeper {
 
   #use(disk: LevelDisk): void {
     this.#disk = disk;
+    this.#former = undefined;
     this.#failure = undefined;
     disk.compactWhile(
       () => this.space.needsCompaction,
@@ -209,7 +217,6 @@ export class DiskKeeper {
   }
 
   async #recover(): Promise<void> {
-    let before: LevelDisk | undefined;
     for (let attempt = 0; !this.#closed; attempt++) {
       await this.#rest(backoffMs(attempt, RETRY_MS_MIN, RETRY_MS_MAX));
       if (this.#closed || !(this.#failure instanceof LostFileError || (await this.#hasRoom()))) continue;
@@ -220,12 +227,12 @@ export class DiskKeeper {
       const old = this.#disk;
       this.#disk = undefined;
       if (old !== undefined) {
-        before = old;
+        this.#former = old;
         await this.#drop(old);
       }
       try {
-        const disk = await this.#openNow(before?.identity === undefined);
-        await this.#mustBeTheSame(disk, before);
+        const disk = await this.#openNow(this.#former?.identity === undefined);
+        await this.#mustBeTheSame(disk, this.#former);
         this.#use(disk);
         this.#log.info('the disk has recovered and storage was reopened', { applied: disk.applied });
         this.#host.reopened(disk);
