@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { NO_TOKEN_PARAMETERS } from '@coffer/sdk';
 import { TestStore } from '@coffer/testing';
 import { Authenticator, world } from './mfa-world.fixture.ts';
@@ -54,6 +55,21 @@ describe('a login that needs a second factor', () => {
     await ask('delete', 'mfa/login-enforcement/all');
     expect(await asked('ann', 'userpass_1')).toBe(false);
     expect(await logIn('ann', 'x:123456')).toMatchObject(inVain);
+  });
+
+  it('fails with the first read that fails, and leaves no other unhandled', async () => {
+    const store = new TestStore();
+    const w = world(store);
+    await w.rule('all', [await w.makeMethod()]);
+    const read = store.get.bind(store);
+    const failed: string[] = [];
+    jest.spyOn(store, 'get').mockImplementation((key) => {
+      if (!/\/ann$|\/waiting\//.test(key)) return read(key);
+      failed.push(key);
+      throw new Error('damaged');
+    });
+    await expect(w.logIn('ann')).rejects.toThrow('damaged');
+    expect(failed).toHaveLength(1);
   });
 
   it('is refused where it has no entity whose factor that could be', async () => {

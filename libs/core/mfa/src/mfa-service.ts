@@ -205,12 +205,14 @@ export class MfaService implements SecondFactor, StepUpMfa {
     proven: ProvenLogin,
     ids: EntityIds,
   ): Promise<SecondFactorDemand> {
-    const offered = rules.map(async (rule) => {
-      const mayEnrol = !(await hasKey(tx, rule.methodIds, ids.own));
-      return { name: rule.name, any: methodsOf(config, rule).map((method) => offer(method, mayEnrol)) };
-    });
+    const offered = await Promise.all(
+      rules.map(async (rule) => {
+        const mayEnrol = !(await hasKey(tx, rule.methodIds, ids.own));
+        return { name: rule.name, any: methodsOf(config, rule).map((method) => offer(method, mayEnrol)) };
+      }),
+    );
     const waiting = await addWaiting(tx, proven, this.#deps.random, this.#deps.clock.nowMs());
-    return { rules: await Promise.all(offered), requestId: waiting.id };
+    return { rules: offered, requestId: waiting.id };
   }
 
   /**
