@@ -1,5 +1,4 @@
-import { jest } from '@jest/globals';
-import { openEngine } from '@coffer/testing';
+import { loopIterationsDuring, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { TransitEngine } from '../transit.engine.ts';
 
@@ -74,15 +73,7 @@ describe('a key with thousands of versions', () => {
     async (path) => {
       await engine.update('keys/to', { type: 'rsa-2048' });
       await restore({ type: 2, derived: true, kdf: 1 }, 3000);
-      // Each look at the clock takes a millisecond, however fast the machine is.
-      let nowMs = performance.now();
-      const clock = jest.spyOn(performance, 'now').mockImplementation(() => ++nowMs);
-      let turns = 0;
-      const count = (): NodeJS.Immediate => setImmediate(() => (next = (turns++, count())));
-      let next = count();
-      await engine.ask('read', path, { context: 'YQ==' }).finally(() => clock.mockRestore());
-      clearImmediate(next);
-      expect(turns).toBeGreaterThan(100);
+      expect(await loopIterationsDuring(() => engine.ask('read', path, { context: 'YQ==' }))).toBeGreaterThan(1000);
     },
   );
 });
