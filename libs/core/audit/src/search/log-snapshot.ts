@@ -90,11 +90,18 @@ export class LogSnapshot {
   /** The files that may have entries of a period, and their neighbours, the newest first. */
   filesOf(sinceMs = 0, untilMs = Infinity): readonly SnapshotFile[] {
     const all = [...this.#files.values()].sort((one, other) => other.modifiedMs - one.modifiedMs);
-    const files = all.filter((file) => !isCompressedCopy(file, all));
+    const kept = all.filter((file) => !this.#wasCompressed(file, all));
+    const files = kept.filter((file) => !isCompressedCopy(file, kept));
     const isEarlier = ({ modifiedMs }: SnapshotFile): boolean => modifiedMs < sinceMs - MARGIN_MS;
     const isLater = ({ firstMs = 0 }: SnapshotFile): boolean => firstMs > untilMs + MARGIN_MS;
     const edges = new Set([...edgeOf(files.filter(isEarlier)), ...edgeOf(files.filter(isLater).reverse())]);
     return files.filter((file) => edges.has(file) || !(isEarlier(file) || isLater(file)));
+  }
+
+  /** Whether a compressed copy has replaced the file since it was listed. */
+  #wasCompressed({ id, path, descriptor }: SnapshotFile, all: readonly SnapshotFile[]): boolean {
+    if (id === undefined || descriptor === undefined || path.endsWith('.gz')) return false;
+    return all.some((other) => other.id === id && other.path.endsWith('.gz')) && fstatSync(descriptor).nlink === 0;
   }
 
   /** Findings tell files apart by name, so one whose successor has taken its path gets another. */
