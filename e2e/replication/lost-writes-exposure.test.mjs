@@ -138,18 +138,39 @@ describe('credentials from access whose withdrawal was lost', () => {
   });
 });
 
-describe('a former primary whose clock is behind', () => {
-  async function loseDeletion(t, nodes, { path, body, name }) {
-    const clock = { ...systemClock, nowMs: () => Date.now() - 30_000 };
-    const a = await Site.start({ balanced: true, nodes, runtime: () => ({ clock }) });
-    const b = await Site.start({ balanced: true });
+describe('clocks that differ', () => {
+  const METHOD = { path: 'sys/auth/people', body: { type: 'userpass' }, name: 'auth/people/' };
+  const POLICY = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
+  const USER = { path: 'auth/people/users/ann', body: { ...LOGIN, token_type: 'batch' }, name: 'ann' };
+
+  const rotateBatchKey = async (site) => {
+    for (const step of ['', '/retire']) await site.must('POST', `sys/rotate/batch-token-key${step}`);
+  };
+
+  async function createOrphan(site) {
+    const { client_token: token } = (await site.must('POST', 'auth/token/create', { policies: ['orphans'] })).auth;
+    return (await site.must('POST', 'auth/token/create-orphan', {}, { token })).auth.accessor;
+  }
+
+  /** The clock of `a` is 30 s behind. `whileAhead` stands for a leader of `b` whose clock is ahead of the next one's. */
+  async function loseDeletion(t, nodes, { path, body, name }, afterPromotion) {
+    let aheadMs = 0;
+    const runtimeWith = (offsetMs) => () => ({ clock: { ...systemClock, nowMs: () => Date.now() + offsetMs() } });
+    const a = await Site.start({ balanced: true, nodes, runtime: runtimeWith(() => -30_000) });
+    const b = await Site.start({ balanced: true, runtime: runtimeWith(() => aheadMs) });
     t.after(() => Promise.all([a.stop(), b.stop()]));
+    async function whileAhead(work) {
+      aheadMs = 4000;
+      return work().finally(() => (aheadMs = 0));
+    }
+    if (name === USER.name) await a.must('POST', METHOD.path, METHOD.body);
     await a.must('POST', path, body);
     await link(a, b, 'b');
     for (const { balancer } of [a, b]) balancer.cut();
     await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
     await a.must('DELETE', path);
-    await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
+    const promote = () => eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
+    await (afterPromotion ? whileAhead(promote).then(() => afterPromotion(b)) : promote());
     for (const { balancer } of [a, b]) balancer.heal();
     await a.until('it is fenced', ({ fenced }) => fenced);
     await a.must('POST', `${DR}/secondary/update-primary`);
@@ -157,7 +178,7 @@ describe('a former primary whose clock is behind', () => {
     const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
     const { id } = objects.find((object) => object.name === name);
     const list = async () => (await a.must('GET', `${DR}/secondary/lost-writes`)).data.objects.find((o) => o.id === id);
-    return { a, b, id, list };
+    return { a, b, id, list, whileAhead };
   }
 
   function assertExposed({ status, details }, when) {
@@ -165,12 +186,11 @@ describe('a former primary whose clock is behind', () => {
     assert.match(String(details.unknown), /^batch tokens/);
   }
 
-  it("judges an object by the primary's clock, through every node and after a restart", async (t) => {
-    const method = { path: 'sys/auth/people', body: { type: 'userpass' }, name: 'auth/people/' };
-    const { a, b, id, list } = await loseDeletion(t, 3, method);
+  it("leave the dating to the primary's, through every node and after a restart", async (t) => {
+    const { a, b, id, list } = await loseDeletion(t, 3, METHOD);
     // The mount can still issue batch tokens with the new key.
-    for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
-    await b.must('DELETE', method.path);
+    await rotateBatchKey(b);
+    await b.must('DELETE', METHOD.path);
     await caughtUp(b, a);
     for (const node of a.nodes)
       assertExposed((await a.must('GET', `${DR}/secondary/lost-writes/${id}`, undefined, { node })).data, node.id);
@@ -183,19 +203,64 @@ describe('a former primary whose clock is behind', () => {
     await caughtUp(b, a);
     assertExposed(await list(), 'after it');
 
-    for (const step of ['', '/retire']) await b.must('POST', `sys/rotate/batch-token-key${step}`);
+    await rotateBatchKey(b);
     await caughtUp(b, a);
     assert.equal((await list()).status, 'resolved');
   });
 
-  it('lists what was obtained just before it became the primary again', async (t) => {
-    const policy = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
-    const { a, b, list } = await loseDeletion(t, 1, policy);
-    const { client_token: token } = (await b.must('POST', 'auth/token/create', { policies: ['orphans'] })).auth;
-    const { accessor } = (await b.must('POST', 'auth/token/create-orphan', {}, { token })).auth;
-    await b.must('DELETE', policy.path);
-    await switchOver(b, a);
+  async function assertListed(list, accessor) {
     for (const when of ['first read', 'second read'])
       assert.ok(String((await list()).details?.commands).includes(accessor), when);
+  }
+
+  it('hide no token that was obtained just before a switchover', async (t) => {
+    const { a, b, list } = await loseDeletion(t, 1, POLICY);
+    const accessor = await createOrphan(b);
+    await b.must('DELETE', POLICY.path);
+    await switchOver(b, a);
+    await assertListed(list, accessor);
+  });
+
+  it('hide no token that a leader dated after the first read', async (t) => {
+    const { a, b, list, whileAhead } = await loseDeletion(t, 1, POLICY);
+    const accessor = await whileAhead(() => createOrphan(b));
+    await b.must('DELETE', POLICY.path);
+    await caughtUp(b, a);
+    await assertListed(list, accessor);
+  });
+
+  it('hide no token that the next leader dated before the promotion', async (t) => {
+    let accessor;
+    const { a, b, list } = await loseDeletion(t, 1, POLICY, async (site) => {
+      await site.kill();
+      await site.restart();
+      accessor = await createOrphan(site);
+    });
+    await b.must('DELETE', POLICY.path);
+    await caughtUp(b, a);
+    await assertListed(list, accessor);
+  });
+
+  it('let no earlier key rotation count as later', async (t) => {
+    const { a, b, list, whileAhead } = await loseDeletion(t, 1, METHOD);
+    await whileAhead(() => rotateBatchKey(b));
+    await b.must('DELETE', METHOD.path);
+    await caughtUp(b, a);
+    for (const when of ['first read', 'second read']) assertExposed(await list(), when);
+  });
+
+  it('let no revocation count that is earlier, or ends at a given time', async (t) => {
+    const { a, b, list, whileAhead } = await loseDeletion(t, 1, USER);
+    const logIn = async () => (await b.must('POST', 'auth/people/login/ann', LOGIN)).auth;
+    const { entity_id } = await logIn();
+    const revoke = (more) => b.must('POST', 'auth/token/revoke-batch', { entity_id, ...more });
+    const status = async () => caughtUp(b, a).then(async () => (await list()).status);
+    await whileAhead(() => revoke().then(logIn));
+    await b.must('DELETE', USER.path);
+    assert.deepEqual([await status(), await status()], ['changed', 'changed']);
+    await whileAhead(() => revoke({ issued_before: new Date(Date.now() + 4000).toISOString() }));
+    assert.equal(await status(), 'changed');
+    await whileAhead(revoke);
+    assert.equal(await status(), 'resolved');
   });
 });

@@ -76,6 +76,8 @@ export interface Timeline extends Rank {
   /** The last WAL number of the timeline before it. */
   readonly start: number;
   readonly offset: number;
+  /** By the clock of its leader, which may be behind `promotedMs`. A promotion has none. */
+  readonly electedMs?: number;
 }
 
 /** The settings of a site that serves clients while it is a secondary. */
@@ -204,8 +206,6 @@ export interface SiteRecord {
   readonly epoch?: number | undefined;
   /** Of a primary that may have been replaced while it was down: background work waits until then. */
   readonly pausedUntilMs?: number | undefined;
-  /** Of a promoted site: `Position.timeMs` of its copy. Its own clock may be behind that. */
-  readonly copyTimeMs?: number | undefined;
   /** Read it with `unconfirmedOf`. */
   readonly unconfirmed?: Unconfirmed | undefined;
   readonly primary?: KnownPrimary | undefined;

@@ -62,7 +62,7 @@ export function founded(site: Membership, ownerId: string, moment: Moment): Chan
  */
 export function elected(site: SiteRecord, set: ReplicationSet, moment: Moment): Change {
   const current = currentTimeline(set.history);
-  const timeline = { ...current, id: moment.timelineId, start: moment.index + current.offset };
+  const timeline = { ...current, id: moment.timelineId, start: moment.index + current.offset, electedMs: moment.nowMs };
   return {
     site: { ...site, epoch: moment.epoch },
     set: withSelf(
@@ -145,15 +145,7 @@ export function promoted(site: SiteRecord, set: ReplicationSet, takeover: Takeov
   const siteIds = takeover.silentIds.filter((silent) => sites.some((one) => one.id === silent && !one.state));
   const unconfirmed = siteIds.length > 0 ? { siteIds, cause: 'overridden' as const, epoch } : undefined;
   return {
-    site: {
-      ...membershipOf(site),
-      mode: 'primary',
-      followers,
-      epoch,
-      conflicts,
-      unconfirmed,
-      copyTimeMs: position.timeMs,
-    },
+    site: { ...membershipOf(site), mode: 'primary', followers, epoch, conflicts, unconfirmed },
     set: withSelf({ ...set, sites, config, lineage, history: withTimeline(set.history, timeline) }, site, addresses),
     position: null,
     rotatesKey: true,

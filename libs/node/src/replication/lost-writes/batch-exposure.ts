@@ -16,8 +16,33 @@ const ANY_BATCH_TOKEN: Finding = {
   requests: [post('sys/rotate/batch-token-key'), post('sys/rotate/batch-token-key/retire')],
 };
 
-interface Ranges {
-  readonly ranges: readonly { readonly fromMs: number; readonly toMs: number; readonly ttlSeconds?: number }[];
+interface Range {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly ttlSeconds?: number;
+  readonly generation?: number;
+}
+
+type Login = Pick<Withdrawal, 'object' | 'mount'>;
+
+/** The entity of a login, with its revoked periods. Undefined unless it is the only one that a token can name. */
+async function entityOf(
+  { barrier }: ReplicationDeps,
+  { object: { login }, mount }: Login,
+): Promise<{ readonly id: string; readonly ranges: readonly Range[] } | undefined> {
+  if (!login || !mount) return undefined;
+  const [entity, ...others] = await entitiesByAlias(barrier, mount.namespace.id, mount.accessor, login.alias);
+  if (!entity || others.length > 0 || entity.mergedIds?.length) return undefined;
+  const key = `${placeOfId(entity.id)}sys/token/batch-revoked/entity/${entity.id}`;
+  const revoked = (await barrier.getParsed(key, parseFrozen)) as { readonly ranges: readonly Range[] } | undefined;
+  return { id: entity.id, ranges: revoked?.ranges ?? [] };
+}
+
+/** A time after that of each key and revocation that `batchFindings` would compare with a withdrawal. */
+export async function afterBatchRecordsMs(deps: ReplicationDeps, state: PresentState, login: Login): Promise<number> {
+  const keys = await state.services.tokens.batchKeys.read(deps.barrier);
+  const ranges = (await entityOf(deps, login))?.ranges ?? [];
+  return Math.max(...keys.map(({ createdMs = 0 }) => createdMs), ...ranges.map(({ toMs }) => toMs)) + 1;
 }
 
 async function issuedOnlyServiceTokens({ raft }: ReplicationDeps, { object, mount }: Withdrawal): Promise<boolean> {
@@ -38,13 +63,13 @@ async function loginFindings(deps: ReplicationDeps, withdrawal: Withdrawal): Pro
     mount,
     untilMs,
   } = withdrawal;
-  if (!login || !mount) return [ANY_BATCH_TOKEN];
-  const [entity, ...others] = await entitiesByAlias(deps.barrier, mount.namespace.id, mount.accessor, login.alias);
-  if (!entity || others.length > 0 || entity.mergedIds?.length) return [ANY_BATCH_TOKEN];
-  const key = `${placeOfId(entity.id)}sys/token/batch-revoked/entity/${entity.id}`;
-  const revoked = (await deps.barrier.getParsed(key, parseFrozen)) as Ranges | undefined;
-  if (revoked?.ranges.some(({ fromMs, toMs, ttlSeconds }) => fromMs <= promotedMs && toMs >= untilMs && !ttlSeconds))
-    return [];
+  const entity = await entityOf(deps, withdrawal);
+  if (!login || !mount || !entity) return [ANY_BATCH_TOKEN];
+  // Only a revocation with a generation includes the tokens of a leader whose clock was ahead.
+  const hasGenerations = deps.formats().lastRead >= FEATURE_FORMATS.expiryWatermarks;
+  const isWhole = ({ fromMs, toMs, ttlSeconds, generation }: Range): boolean =>
+    fromMs <= promotedMs && toMs >= untilMs && !ttlSeconds && (generation !== undefined || !hasGenerations);
+  if (entity.ranges.some(isWhole)) return [];
   const body = { entity_id: entity.id, issued_after: isoTime(promotedMs) };
   return [
     {

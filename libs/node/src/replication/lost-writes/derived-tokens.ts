@@ -91,6 +91,12 @@ export class DerivedTokens {
     this.#byCreator.set(token.creator, siblings);
   }
 
+  /** The latest issue time of these tokens and leases, or 0. */
+  get newestMs(): number {
+    const ofTokens = this.tokens.reduce((newest, { createdMs }) => Math.max(newest, createdMs), 0);
+    return this.leases.reduce((newest, { issuedMs }) => Math.max(newest, issuedMs), ofTokens);
+  }
+
   withDescendants(roots: readonly KnownToken[]): ReadonlySet<KnownToken> {
     const found = new Set(roots);
     for (const { saltedId } of found) for (const token of this.#byCreator.get(saltedId) ?? []) found.add(token);

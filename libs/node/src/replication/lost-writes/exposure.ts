@@ -4,7 +4,7 @@ import { prefixOf } from '@coffer/core-router';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { accessKindOf, attribute } from './attribution.ts';
 import type { Obtained, Withdrawal } from './attribution.ts';
-import { batchFindings } from './batch-exposure.ts';
+import { afterBatchRecordsMs, batchFindings } from './batch-exposure.ts';
 import { DerivedTokens } from './derived-tokens.ts';
 import { Escalation } from './escalation.ts';
 import { leaseFinding, tokenFinding } from './finding.ts';
@@ -60,8 +60,8 @@ export class Exposure {
       before?.isEscalated === true ||
       logins.length > 0 ||
       (kind !== 'issuing' && (await this.#escalation.isPossible(object)));
-    const withdrawnMs = before?.withdrawnMs ?? nowMs;
     const [mount, entityIds] = [this.#state.mountOf(object.key), await this.#entityIds(object)];
+    const withdrawnMs = before?.withdrawnMs ?? (await this.#date({ object, mount }, nowMs));
     const withdrawal = { object, kind, mount, untilMs: withdrawnMs ?? Infinity, isEscalated, reaches, entityIds };
     const findings = [
       ...(await batchFindings(this.#deps, this.#state, withdrawal)),
@@ -79,6 +79,19 @@ export class Exposure {
         ...(logins.length === 0 && withdrawnMs !== undefined && { withdrawnMs }),
       },
     };
+  }
+
+  /** The state may hold later times than the present one: an earlier leader's clock may have been ahead. */
+  async #date(withdrawn: Pick<Withdrawal, 'object' | 'mount'>, nowMs: number | undefined): Promise<number | undefined> {
+    if (nowMs === undefined) return undefined;
+    const { newestMs } = await this.#derivedSince(withdrawn.object.promotedMs);
+    return Math.max(nowMs, newestMs, await afterBatchRecordsMs(this.#deps, this.#state, withdrawn));
+  }
+
+  #derivedSince(promotedMs: number): Promise<DerivedTokens> {
+    return cached(this.#derived, promotedMs, () =>
+      DerivedTokens.read(this.#deps.barrier, this.#state.namespaces, promotedMs),
+    );
   }
 
   async #isUnusedCertificate({ type }: StoredObject): Promise<boolean> {
@@ -138,9 +151,7 @@ export class Exposure {
       kind,
       reaches,
     } = withdrawal;
-    const derived = await cached(this.#derived, promotedMs, () =>
-      DerivedTokens.read(this.#deps.barrier, this.#state.namespaces, promotedMs),
-    );
+    const derived = await this.#derivedSince(promotedMs);
     const { certain, possible } = attribute(withdrawal, derived);
     const revoked = await cached(this.#revokedLeases, promotedMs, () => this.#leasesOfRevokedBatchTokens(derived));
     return [

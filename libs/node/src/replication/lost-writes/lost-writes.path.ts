@@ -49,8 +49,7 @@ async function objectOf(replication: NodeReplication, id: string): Promise<Store
 }
 
 function primaryNowMs({ records, leader, deps }: NodeReplication): number | undefined {
-  const site = enabledSite(records);
-  if (site?.mode !== 'secondary') return Math.max(deps.clock.nowMs(), site?.copyTimeMs ?? 0);
+  if (enabledSite(records)?.mode !== 'secondary') return deps.clock.nowMs();
   const skewMs = leader?.replica?.minSkewMs;
   return skewMs === undefined ? undefined : Math.floor(deps.clock.nowMs() + skewMs);
 }
