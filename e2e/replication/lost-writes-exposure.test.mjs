@@ -10,6 +10,13 @@ const LOGIN = { password: 'a-user-password' };
 const BROKERS = { broker: 'auth/approle/role/job/secret-id', deleted: 'auth/approle/*', role: 'auth/token/create/any' };
 const grant = (path) => ({ policy: `path "${path}" { capabilities = ["update"] }` });
 
+async function runCommands(site, { details }) {
+  for (const command of details.commands) {
+    const { code, stderr } = await site.cluster.cli(site.nodes[0], command.split(' ').slice(1));
+    assert.equal(code, 0, stderr);
+  }
+}
+
 describe('credentials from access whose withdrawal was lost', () => {
   let a, b, certificate;
   const [secretIds, tokens] = [{}, {}];
@@ -18,7 +25,8 @@ describe('credentials from access whose withdrawal was lost', () => {
   const isValid = async ({ client_token: token }) =>
     (await b.request('GET', 'auth/token/lookup-self', undefined, { token })).status === 200;
   const destroy = (site, role) => post(site, `auth/approle/role/${role}/secret-id/destroy`, secretIds[role]);
-  const logIn = async (role) => (await post(b, 'auth/approle/login', { role_id: role, ...secretIds[role] })).auth;
+  const logIn = async (role, site = b) =>
+    (await post(site, 'auth/approle/login', { role_id: role, ...secretIds[role] })).auth;
   const repeat = () =>
     a.cluster.cli(a.nodes[0], ['operator', 'replication', 'repeat-revocations', '-yes', b.nodes[0].url]);
 
@@ -26,13 +34,6 @@ describe('credentials from access whose withdrawal was lost', () => {
     await caughtUp(b, a);
     const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
     return objects.find((object) => object.name === (secretIds[name]?.secret_id_accessor ?? name));
-  }
-
-  async function runCommands({ details }) {
-    for (const command of details.commands) {
-      const { code, stderr } = await b.cluster.cli(b.nodes[0], command.split(' ').slice(1));
-      assert.equal(code, 0, stderr);
-    }
   }
 
   before(async () => {
@@ -60,6 +61,8 @@ describe('credentials from access whose withdrawal was lost', () => {
     await post(a, 'sys/policies/acl/harmless', grant('kv/a'));
     for (const name of ['issuer', 'orphans'])
       tokens[name] = (await post(a, 'auth/token/create', { policies: [name] })).auth;
+    tokens.older = await logIn('service', a);
+    tokens.olderOrphan = (await post(a, 'auth/token/create-orphan', {}, tokens.orphans)).auth;
     await link(a, b, 'b');
     await post(a, `${DR}/config`, { wait: 'none' });
     await b.kill();
@@ -74,6 +77,9 @@ describe('credentials from access whose withdrawal was lost', () => {
     await post(b, `${DR}/secondary/promote`, { force: true });
     for (const role of Object.keys(secretIds)) tokens[role] = await logIn(role);
     await destroy(b, 'both');
+    await post(b, 'auth/token/renew-self', {}, tokens.older);
+    tokens.successor = (await post(b, 'auth/token/create-orphan', {}, tokens.olderOrphan)).auth;
+    await post(b, 'auth/token/revoke-self', {}, tokens.olderOrphan);
     tokens.ann = (await post(b, 'team/auth/people/login/ann', LOGIN)).auth;
     tokens.batchOrphan = (await post(b, 'auth/token/create-orphan', { type: 'batch' }, tokens.orphans)).auth;
     tokens.orphan = (await post(b, 'auth/token/create-orphan', {}, tokens.service)).auth;
@@ -96,7 +102,8 @@ describe('credentials from access whose withdrawal was lost', () => {
     assert.equal(code, 2, stderr);
     for (const name of ['service', 'orphan', 'batchOrphan', 'ann'])
       assert.equal(await isValid(tokens[name]), false, name);
-    for (const name of ['batch', 'both', 'untraced', 'issuer']) assert.equal(await isValid(tokens[name]), true, name);
+    for (const name of ['batch', 'both', 'untraced', 'issuer', 'older', 'successor'])
+      assert.equal(await isValid(tokens[name]), true, name);
     assert.equal((await find('ann')).status, 'resolved');
   });
 
@@ -112,7 +119,7 @@ describe('credentials from access whose withdrawal was lost', () => {
     assert.deepEqual([object.status, (await find('harmless')).status], ['changed', 'resolved']);
     for (const id of [certificate.lease_id, certificate.data.serial_number])
       assert.ok(String(object.details.unknown).includes(id), id);
-    await runCommands(object);
+    await runCommands(b, object);
     assert.equal((await find('issuer')).status, 'resolved');
   });
 
@@ -124,13 +131,13 @@ describe('credentials from access whose withdrawal was lost', () => {
     it(`include ${what}, until the listed commands end it`, async () => {
       const object = await find(role);
       assert.deepEqual([object?.status, await isValid(tokens[token])], ['changed', true]);
-      await runCommands(object);
+      await runCommands(b, object);
       assert.deepEqual([(await find(role)).status, await isValid(tokens[token])], ['resolved', false]);
     });
 
   it('exclude what is issued after everything was resolved', async () => {
     const broker = await find(tokens.broker.accessor);
-    if (broker.status !== 'resolved') await runCommands(broker);
+    if (broker.status !== 'resolved') await runCommands(b, broker);
     assert.equal(await isValid(tokens.job), false);
     await post(b, 'auth/approle/role/batch/secret-id');
     const { code, stdout } = await repeat();
@@ -142,7 +149,9 @@ describe('clocks that differ', () => {
   const METHOD = { path: 'sys/auth/people', body: { type: 'userpass' }, name: 'auth/people/' };
   const POLICY = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
   const USER = { path: 'auth/people/users/ann', body: { ...LOGIN, token_type: 'batch' }, name: 'ann' };
+  const BEHIND_MS = -600_000;
 
+  const logIn = async (site) => (await site.must('POST', 'auth/people/login/ann', LOGIN)).auth;
   const rotateBatchKey = async (site) => {
     for (const step of ['', '/retire']) await site.must('POST', `sys/rotate/batch-token-key${step}`);
   };
@@ -152,25 +161,25 @@ describe('clocks that differ', () => {
     return (await site.must('POST', 'auth/token/create-orphan', {}, { token })).auth.accessor;
   }
 
-  /** The clock of `a` is 30 s behind. `whileAhead` stands for a leader of `b` whose clock is ahead of the next one's. */
-  async function loseDeletion(t, nodes, { path, body, name }, afterPromotion) {
-    let aheadMs = 0;
+  /** The clock of `a` is 30 s behind. `withClockAt` sets that of `b`. `whileAhead` stands for a leader of `b` whose clock is ahead of the next one's. */
+  async function loseDeletion(t, nodes, { path, body, name, withdraw }) {
+    let primaryOffsetMs = 0;
     const runtimeWith = (offsetMs) => () => ({ clock: { ...systemClock, nowMs: () => Date.now() + offsetMs() } });
     const a = await Site.start({ balanced: true, nodes, runtime: runtimeWith(() => -30_000) });
-    const b = await Site.start({ balanced: true, runtime: runtimeWith(() => aheadMs) });
+    const b = await Site.start({ balanced: true, runtime: runtimeWith(() => primaryOffsetMs) });
     t.after(() => Promise.all([a.stop(), b.stop()]));
-    async function whileAhead(work) {
-      aheadMs = 4000;
-      return work().finally(() => (aheadMs = 0));
+    async function withClockAt(offsetMs, work) {
+      primaryOffsetMs = offsetMs;
+      return work().finally(() => (primaryOffsetMs = 0));
     }
+    const whileAhead = (work) => withClockAt(4000, work);
     if (name === USER.name) await a.must('POST', METHOD.path, METHOD.body);
-    await a.must('POST', path, body);
+    if (path) await a.must('POST', path, body);
     await link(a, b, 'b');
     for (const { balancer } of [a, b]) balancer.cut();
     await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
-    await a.must('DELETE', path);
-    const promote = () => eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
-    await (afterPromotion ? whileAhead(promote).then(() => afterPromotion(b)) : promote());
+    await (withdraw ? withdraw(a) : a.must('DELETE', path));
+    await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
     for (const { balancer } of [a, b]) balancer.heal();
     await a.until('it is fenced', ({ fenced }) => fenced);
     await a.must('POST', `${DR}/secondary/update-primary`);
@@ -178,7 +187,7 @@ describe('clocks that differ', () => {
     const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
     const { id } = objects.find((object) => object.name === name);
     const list = async () => (await a.must('GET', `${DR}/secondary/lost-writes`)).data.objects.find((o) => o.id === id);
-    return { a, b, id, list, whileAhead };
+    return { a, b, id, list, whileAhead, withClockAt };
   }
 
   function assertExposed({ status, details }, when) {
@@ -229,16 +238,64 @@ describe('clocks that differ', () => {
     await assertListed(list, accessor);
   });
 
-  it('hide no token that the next leader dated before the promotion', async (t) => {
-    let accessor;
-    const { a, b, list } = await loseDeletion(t, 1, POLICY, async (site) => {
-      await site.kill();
-      await site.restart();
-      accessor = await createOrphan(site);
-    });
+  it('hide no token that is dated before the promotion', async (t) => {
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, POLICY);
+    const accessor = await withClockAt(BEHIND_MS, () => createOrphan(b));
     await b.must('DELETE', POLICY.path);
     await caughtUp(b, a);
     await assertListed(list, accessor);
+  });
+
+  it('spare no batch token that is dated before the promotion', async (t) => {
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, USER);
+    const { client_token: token } = await withClockAt(BEHIND_MS, () => logIn(b));
+    await b.must('DELETE', USER.path);
+    await caughtUp(b, a);
+    await runCommands(b, await list());
+    await caughtUp(b, a);
+    const { status } = await b.request('GET', 'auth/token/lookup-self', undefined, { token });
+    assert.deepEqual([(await list()).status, status], ['resolved', 403]);
+  });
+
+  it('hide no change of an entity that is dated before the promotion', async (t) => {
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, USER);
+    const { entity_id: id } = await logIn(b);
+    await b.must('POST', 'sys/policies/acl/admin', grant('sys/auth/*'));
+    for (const policies of [['admin'], []])
+      await withClockAt(BEHIND_MS, () => b.must('POST', `identity/entity/id/${id}`, { policies }));
+    await b.must('DELETE', USER.path);
+    await caughtUp(b, a);
+    assertExposed(await list());
+  });
+
+  it('hide no token that has expired only on the former primary', async (t) => {
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, POLICY);
+    await withClockAt(BEHIND_MS, async () => {
+      const { client_token: token } = (await b.must('POST', 'auth/token/create', { policies: ['orphans'] })).auth;
+      await b.must('POST', 'auth/token/create-orphan', { type: 'batch', ttl: '2m' }, { token });
+      await b.must('DELETE', POLICY.path);
+      await caughtUp(b, a);
+      assert.match(String((await list()).details.commands), /revoke-batch id=/);
+    });
+  });
+
+  it('keep a lost revocation open until its token has expired on both sites', async (t) => {
+    const id = 'a'.repeat(64);
+    const expired = new Date(Date.now() + BEHIND_MS / 2).toISOString();
+    const withdraw = (site) => site.must('POST', 'auth/token/revoke-batch', { id, expire_time: expired });
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, { name: id, withdraw });
+    async function status() {
+      // The response that brings this write tells the primary's time.
+      await b.must('POST', POLICY.path, POLICY.body);
+      await caughtUp(b, a);
+      return (await list()).status;
+    }
+    assert.deepEqual([await withClockAt(BEHIND_MS, status), await status()], ['open', 'changed']);
+
+    for (const { balancer } of [a, b]) balancer.cut();
+    await a.kill();
+    await a.restart();
+    assert.equal((await list()).status, 'changed', "without the primary's time");
   });
 
   it('let no earlier key rotation count as later', async (t) => {
@@ -251,11 +308,10 @@ describe('clocks that differ', () => {
 
   it('let no revocation count that is earlier, or ends at a given time', async (t) => {
     const { a, b, list, whileAhead } = await loseDeletion(t, 1, USER);
-    const logIn = async () => (await b.must('POST', 'auth/people/login/ann', LOGIN)).auth;
-    const { entity_id } = await logIn();
+    const { entity_id } = await logIn(b);
     const revoke = (more) => b.must('POST', 'auth/token/revoke-batch', { entity_id, ...more });
     const status = async () => caughtUp(b, a).then(async () => (await list()).status);
-    await whileAhead(() => revoke().then(logIn));
+    await whileAhead(() => revoke().then(() => logIn(b)));
     await b.must('DELETE', USER.path);
     assert.deepEqual([await status(), await status()], ['changed', 'changed']);
     await whileAhead(() => revoke({ issued_before: new Date(Date.now() + 4000).toISOString() }));

@@ -2,6 +2,6 @@ export * from './core-parts.ts';
 export * from './make-parts.ts';
 export * from './part-sequence.ts';
 export { lostCoreRecords } from './lost-writes/core-records.ts';
-export { entitiesByAlias, entityOfToken, groupKey } from '@coffer/core-identity';
+export { entitiesByAlias, entityKey, entityOfToken, groupKey } from '@coffer/core-identity';
 export { tokenRecords } from '@coffer/core-tokens';
 export { policyDeletionCheck, policyKeys, writablePrefixes } from '@coffer/core-policies';

@@ -87,9 +87,14 @@ export class BatchRevocations {
     );
   }
 
+  /** The revoked periods of an entity. */
+  async rangesOf(reader: Pick<Transaction, 'getParsed'>, entityId: string): Promise<readonly IssueRange[]> {
+    return (await reader.getParsed(entityKey(ROOT_NAMESPACE, entityId), parseRanges)) ?? [];
+  }
+
   /** Whether a period that is revoked for every TTL includes the time. */
   async coversEntity(reader: Pick<Transaction, 'getParsed'>, entityId: string, issuedMs: number): Promise<boolean> {
-    const ranges = (await reader.getParsed(entityKey(ROOT_NAMESPACE, entityId), parseRanges)) ?? [];
+    const ranges = await this.rangesOf(reader, entityId);
     return ranges.some((range) => covers(range, { fromMs: issuedMs, toMs: issuedMs }));
   }
 

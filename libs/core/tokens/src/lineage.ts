@@ -4,16 +4,11 @@ import type { TokenEntry, TokenSummary } from '@coffer/core-api';
 import { clientName, loopShare, trustedMs } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Reader, Transaction } from '@coffer/storage';
-import { childrenOf, parseToken, tokenKey } from './records.ts';
+import { CREATED_KEYS, SUMMARY_KEYS, childrenOf, createdBy, parseToken, tokenKey } from './records.ts';
 import type { TokenTaskDeps, TokenTasks } from './token-tasks.ts';
 
-/** `<creator>/<token>`, by salted IDs: the links that the parent index lacks. For all namespaces. */
-const CREATED_KEYS = 'sys/token/created/';
-/** Tokens without an entry: orphan batch tokens, and ended tokens that still have descendants. */
-const SUMMARY_KEYS = 'sys/token/summary/';
 const PAGE = 128;
 
-const createdBy = (creator: string): string => `${CREATED_KEYS}${creator}/`;
 const parseSummary = (bytes: Uint8Array): TokenSummary => parseFrozen(bytes) as TokenSummary;
 
 function summaryOf(entry: TokenEntry): TokenSummary {

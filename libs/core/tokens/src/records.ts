@@ -11,6 +11,10 @@ import type { Transaction } from '@coffer/storage';
 const ACCESSOR_KEYS = 'sys/token/accessor/';
 const PARENT_KEYS = 'sys/token/parent/';
 const ELSEWHERE_KEYS = 'sys/token/elsewhere/';
+/** `<creator>/<token>`, by salted IDs: the links that the parent index lacks. For all namespaces. */
+export const CREATED_KEYS = 'sys/token/created/';
+/** Tokens without an entry: orphan batch tokens, and ended tokens that still have descendants. */
+export const SUMMARY_KEYS = 'sys/token/summary/';
 /**
  * Revocations under way, by salted id, of all namespaces: what is left after a crash is taken up again.
  */
@@ -29,6 +33,7 @@ export const tokenKey = (saltedId: string): string => placeOfId(saltedId) + TOKE
 export const accessorKey = (saltedAccessor: string): string =>
   placeOfId(saltedAccessor) + ACCESSOR_KEYS + saltedAccessor;
 export const childKey = (parent: string, child: string): string => childrenOf(parent) + child;
+export const createdBy = (creator: string): string => `${CREATED_KEYS}${creator}/`;
 export const revokingKey = (saltedId: string): string => REVOKING_KEYS + saltedId;
 
 /** What an accessor leads to. */

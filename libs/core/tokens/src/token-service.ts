@@ -264,8 +264,13 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   /** The salted id of an accessor's token, also of one that has ended and is still stored. */
   async saltedIdBy(accessor: string): Promise<string | undefined> {
     if (accessor === '') return undefined;
-    const found = await this.#deps.backend.getParsed(accessorKey(this.#salts.ofAccessor(accessor)), parseAccessor);
+    const found = await this.#deps.backend.getParsed(this.accessorKeyOf(accessor), parseAccessor);
     return found?.saltedId;
+  }
+
+  /** The storage key of the accessor's record, which is written only when its token is created. */
+  accessorKeyOf(accessor: string): string {
+    return accessorKey(this.#salts.ofAccessor(accessor));
   }
 
   /** The salted id of a token's text. */
@@ -369,7 +374,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const entry = await tx.getParsed(tokenKey(saltedId), parseToken);
     if (!entry) return;
     if (entry.revoking || entry.numUses < 0) throw badRequest('the token is being revoked: try again');
-    tx.delete(accessorKey(this.#salts.ofAccessor(entry.accessor)));
+    tx.delete(this.accessorKeyOf(entry.accessor));
     if (entry.parent !== '') tx.delete(childKey(entry.parent, saltedId));
     if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
   }

@@ -76,8 +76,6 @@ export interface Timeline extends Rank {
   /** The last WAL number of the timeline before it. */
   readonly start: number;
   readonly offset: number;
-  /** By the clock of its leader, which may be behind `promotedMs`. A promotion has none. */
-  readonly electedMs?: number;
 }
 
 /** The settings of a site that serves clients while it is a secondary. */

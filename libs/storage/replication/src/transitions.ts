@@ -62,7 +62,7 @@ export function founded(site: Membership, ownerId: string, moment: Moment): Chan
  */
 export function elected(site: SiteRecord, set: ReplicationSet, moment: Moment): Change {
   const current = currentTimeline(set.history);
-  const timeline = { ...current, id: moment.timelineId, start: moment.index + current.offset, electedMs: moment.nowMs };
+  const timeline = { ...current, id: moment.timelineId, start: moment.index + current.offset };
   return {
     site: { ...site, epoch: moment.epoch },
     set: withSelf(

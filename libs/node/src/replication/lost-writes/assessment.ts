@@ -59,19 +59,24 @@ export async function assess(
   primaryNowMs?: () => number | undefined,
 ): Promise<Assessment> {
   const state = await PresentState.of(deps);
+  // Only what has expired on both sites has ended.
+  const expiredByMs = Math.min(deps.clock.nowMs(), primaryNowMs ? (primaryNowMs() ?? 0) : Infinity);
   // All of them first: what is read afterwards then has all that they obtained.
-  const pairs = await Array.fromAsync(inTurns(stored), async (object) => [object, await state.show(object)] as const);
+  const statuses = await Array.fromAsync(inTurns(stored), async (object) => {
+    const before = (await deps.barrier.getParsed(progressKey(object.id), parseFrozen)) as Progress | undefined;
+    // Without the primary's time, what an earlier read found to be expired stays so.
+    const shown = await state.show(object, expiredByMs || (before?.withdrawnMs ?? 0));
+    return { object, before, shown };
+  });
   const nowMs = primaryNowMs?.();
-  const exposure = new Exposure(deps, state);
+  const exposure = new Exposure(deps, state, expiredByMs);
   const objects: ShownObject[] = [];
   const progress: [string, Progress | undefined][] = [];
-  for await (const [object, shown] of inTurns(pairs)) {
-    const key = progressKey(object.id);
-    const before = (await deps.barrier.getParsed(key, parseFrozen)) as Progress | undefined;
+  for await (const { object, before, shown } of inTurns(statuses)) {
     const found = shown.status === 'resolved' ? await exposure.of(object, before, nowMs) : undefined;
     objects.push(withFindings(shown, object, found?.findings ?? []));
     if (!isDeepStrictEqual(before && { ...before }, found?.progress && { ...found.progress }))
-      progress.push([key, found?.progress]);
+      progress.push([progressKey(object.id), found?.progress]);
   }
   return { objects, progress };
 }

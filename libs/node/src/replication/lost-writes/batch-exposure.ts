@@ -2,8 +2,7 @@
 import { termOf } from '@coffer/barrier';
 import { mountRecordKey, storagePrefixOf } from '@coffer/core-mounts';
 import { entitiesByAlias } from '@coffer/core-parts';
-import { FEATURE_FORMATS, parseFrozen, placeOfId } from '@coffer/core-records';
-import { isoTime } from '@coffer/kernel';
+import { FEATURE_FORMATS } from '@coffer/core-records';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
 import type { Withdrawal } from './attribution.ts';
@@ -16,32 +15,23 @@ const ANY_BATCH_TOKEN: Finding = {
   requests: [post('sys/rotate/batch-token-key'), post('sys/rotate/batch-token-key/retire')],
 };
 
-interface Range {
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly ttlSeconds?: number;
-  readonly generation?: number;
-}
-
 type Login = Pick<Withdrawal, 'object' | 'mount'>;
 
-/** The entity of a login, with its revoked periods. Undefined unless it is the only one that a token can name. */
-async function entityOf(
+/** The entity of a login. Undefined unless it is the only one that a token can name. */
+async function entityIdOf(
   { barrier }: ReplicationDeps,
   { object: { login }, mount }: Login,
-): Promise<{ readonly id: string; readonly ranges: readonly Range[] } | undefined> {
+): Promise<string | undefined> {
   if (!login || !mount) return undefined;
   const [entity, ...others] = await entitiesByAlias(barrier, mount.namespace.id, mount.accessor, login.alias);
-  if (!entity || others.length > 0 || entity.mergedIds?.length) return undefined;
-  const key = `${placeOfId(entity.id)}sys/token/batch-revoked/entity/${entity.id}`;
-  const revoked = (await barrier.getParsed(key, parseFrozen)) as { readonly ranges: readonly Range[] } | undefined;
-  return { id: entity.id, ranges: revoked?.ranges ?? [] };
+  return others.length > 0 || entity?.mergedIds?.length ? undefined : entity?.id;
 }
 
 /** A time after that of each key and revocation that `batchFindings` would compare with a withdrawal. */
 export async function afterBatchRecordsMs(deps: ReplicationDeps, state: PresentState, login: Login): Promise<number> {
-  const keys = await state.services.tokens.batchKeys.read(deps.barrier);
-  const ranges = (await entityOf(deps, login))?.ranges ?? [];
+  const { batchKeys, batchRevocations } = state.services.tokens;
+  const [keys, entityId] = [await batchKeys.read(deps.barrier), await entityIdOf(deps, login)];
+  const ranges = entityId === undefined ? [] : await batchRevocations.rangesOf(deps.barrier, entityId);
   return Math.max(...keys.map(({ createdMs = 0 }) => createdMs), ...ranges.map(({ toMs }) => toMs)) + 1;
 }
 
@@ -56,25 +46,30 @@ async function issuedOnlyServiceTokens({ raft }: ReplicationDeps, { object, moun
   return role !== undefined && isUnchanged(storagePrefixOf(mount) + role);
 }
 
-async function loginFindings(deps: ReplicationDeps, withdrawal: Withdrawal): Promise<readonly Finding[]> {
+async function loginFindings(
+  deps: ReplicationDeps,
+  state: PresentState,
+  withdrawal: Withdrawal,
+): Promise<readonly Finding[]> {
   if (await issuedOnlyServiceTokens(deps, withdrawal)) return [];
   const {
-    object: { login, promotedMs },
+    object: { login },
     mount,
     untilMs,
   } = withdrawal;
-  const entity = await entityOf(deps, withdrawal);
-  if (!login || !mount || !entity) return [ANY_BATCH_TOKEN];
-  // Only a revocation with a generation includes the tokens of a leader whose clock was ahead.
+  const entityId = await entityIdOf(deps, withdrawal);
+  if (!login || !mount || entityId === undefined) return [ANY_BATCH_TOKEN];
+  // The clock may have been behind or ahead: only a period without a start, and with a generation, includes all.
   const hasGenerations = deps.formats().lastRead >= FEATURE_FORMATS.expiryWatermarks;
-  const isWhole = ({ fromMs, toMs, ttlSeconds, generation }: Range): boolean =>
-    fromMs <= promotedMs && toMs >= untilMs && !ttlSeconds && (generation !== undefined || !hasGenerations);
-  if (entity.ranges.some(isWhole)) return [];
-  const body = { entity_id: entity.id, issued_after: isoTime(promotedMs) };
+  const isRevoked = (await state.services.tokens.batchRevocations.rangesOf(deps.barrier, entityId)).some(
+    ({ fromMs, toMs, ttlSeconds, generation }) =>
+      fromMs === 0 && toMs >= untilMs && !ttlSeconds && (generation !== undefined || !hasGenerations),
+  );
+  if (isRevoked) return [];
   return [
     {
-      text: `batch tokens of the entity ${entity.id}${login.isShared ? ', which other clients of the role share' : ''}`,
-      requests: [post(`${mount.namespace.path}${TOKEN_MOUNT}revoke-batch`, body)],
+      text: `batch tokens of the entity ${entityId}${login.isShared ? ', which other clients of the role share' : ''}`,
+      requests: [post(`${mount.namespace.path}${TOKEN_MOUNT}revoke-batch`, { entity_id: entityId })],
       isAttributed: !login.isShared,
     },
   ];
@@ -91,7 +86,7 @@ export async function batchFindings(
   const keys = await state.services.tokens.batchKeys.read(deps.barrier);
   if (keys.every(({ createdMs = 0 }) => createdMs >= untilMs)) return [];
   if (isEscalated || deps.formats().lastRead < FEATURE_FORMATS.tokenLineage) return [ANY_BATCH_TOKEN];
-  if (kind === 'login') return loginFindings(deps, withdrawal);
+  if (kind === 'login') return loginFindings(deps, state, withdrawal);
   // A child ends with its parent, and is rejected with its entity. It keeps policies that its parent has lost.
   return kind === 'token' || object.type === 'entity' ? [] : [ANY_BATCH_TOKEN];
 }

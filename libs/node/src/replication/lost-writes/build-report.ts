@@ -78,13 +78,6 @@ function* gapsOf(fork: Fork, { isTruncated }: Differences): Generator<string> {
   if (isTruncated) yield 'too many records differ: not all were compared';
 }
 
-/** The earliest time that the new primary may have given to anything that it issued. */
-function takeoverMs(history: ReplicationSet['history'], { wal = 0 }: Fork): number {
-  // Without a match, this is the last timeline.
-  const since = history.slice(history.findIndex(({ start }) => start >= wal));
-  return Math.min(since[0]?.promotedMs ?? 0, ...since.flatMap(({ electedMs }) => electedMs ?? []));
-}
-
 /** Adds what is left of the report of an earlier failback. @returns why that one is incomplete */
 async function carryOver(
   earlier: Report | undefined,
@@ -119,7 +112,8 @@ async function compare(
   const describer = new RecordDescriber(former, new ComparedStates(barrier, differences.byKey, keyring.decrypt), fork);
   await describer.load();
   const set = parseSet(found.set && (await keyring.decrypt(SET_KEY, found.set)));
-  const promotedMs = takeoverMs(set?.history ?? [], fork);
+  const timeline = set?.history.find(({ start }) => start >= (fork.wal ?? 0)) ?? set?.history.at(-1);
+  const promotedMs = timeline?.promotedMs ?? 0;
   const list = new ObjectList();
   const add = async (
     object: LostObject & Pick<StoredObject, 'isGone'>,

@@ -1,12 +1,14 @@
 import type { MountEntry } from '@coffer/core-api';
+import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-parts';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { ParsingBackend } from '@coffer/storage';
 import { attribute } from './attribution.ts';
 import type { Obtained, Withdrawal } from './attribution.ts';
 import { DerivedTokens } from './derived-tokens.ts';
+import type { Store } from './derived-tokens.ts';
 
 const PROMOTED_MS = 1000;
+const SHARED_TERM = 1;
 const REVOKED = { type: 'token', name: 'accessor', saltedTokenId: 'revoked' };
 const DEFAULTS = { parent: '', role: '', path: 'auth/token/create', namespace: ROOT_NAMESPACE, createdMs: PROMOTED_MS };
 
@@ -14,7 +16,13 @@ const mount = (path: string) => ({ table: 'auth', path, namespace: ROOT_NAMESPAC
 const tokens = (all: Record<string, object>) =>
   Object.entries(all).map(([saltedId, more]) => ({ ...DEFAULTS, saltedId, accessor: saltedId, ...more }));
 
-function derived(stored: Record<string, object>, ended: Record<string, object> = {}, leases: object[] = []) {
+/** @param terms by storage key, or by accessor for its record. The default is the shared term. */
+function derived(
+  stored: Record<string, object>,
+  ended: Record<string, object> = {},
+  leases: object[] = [],
+  terms: Record<string, number> = {},
+) {
   const byKey = new Map<string, object>([
     ...tokens(stored).map((token) => [tokenRecords.tokenKey(token.saltedId), token] as const),
     ...tokens(ended).map((token) => [`sys/token/summary/${token.saltedId}`, token] as const),
@@ -24,7 +32,9 @@ function derived(stored: Record<string, object>, ended: Record<string, object> =
     keys: ({ from, to }: { from: string; to: string }) =>
       [...byKey.keys()].filter((key) => key >= from && key < to).sort(),
     getParsed: (key: string) => byKey.get(key),
-  } as unknown as ParsingBackend;
+    termOf: (key: string) => terms[key] ?? SHARED_TERM,
+    accessorKeyOf: (accessor: string) => accessor,
+  } as unknown as Store;
   /** @returns the names of what it has obtained; with `?` where that is only possible */
   return async (object: object, holder?: MountEntry, more: Partial<Withdrawal> = {}) => {
     const withdrawal = {
@@ -37,7 +47,7 @@ function derived(stored: Record<string, object>, ended: Record<string, object> =
     };
     const { certain, possible } = attribute(
       withdrawal as Withdrawal,
-      await DerivedTokens.read(store, [ROOT_NAMESPACE], PROMOTED_MS),
+      await DerivedTokens.read(store, [ROOT_NAMESPACE], { promotedMs: PROMOTED_MS, sharedTerm: SHARED_TERM }),
     );
     const names = (found: Obtained) => [
       ...found.tokens.map(({ accessor }) => accessor),
@@ -97,6 +107,23 @@ describe('the tokens that a withdrawn credential obtained', () => {
     ]);
     expect(await found({ type: 'role', name: 'app' }, mount('db/'), { kind: 'issuing' })).toEqual(['db/creds/app']);
     expect(await found(REVOKED)).toEqual(['db/creds/other', 'db/creds/app?']);
+  });
+
+  it('include what a clock that was set back dated before the failover, but not what was only renewed', async () => {
+    const token = { creator: 'revoked', createdMs: 0 };
+    const lease = { secret: {}, namespace: ROOT_NAMESPACE, issuedMs: 0, saltedTokenId: 'revoked' };
+    const written = [
+      ...['created', tokenRecords.tokenKey('created'), tokenRecords.tokenKey('renewed')],
+      ...['sys/token/summary/batch', 'sys/token/created/revoked/batch', 'sys/token/summary/older'],
+      ...['sys/expire/id/root/0', leaseRecords.tokenKey('revoked', 'root', '0'), 'sys/expire/id/root/1'],
+    ];
+    const found = derived(
+      { created: token, renewed: token, successor: { creator: 'older' } },
+      { batch: { ...token, type: 'batch' }, older: token },
+      ['issued', 'extended'].map((path, at) => ({ ...lease, path, id: String(at) })),
+      Object.fromEntries(written.map((key) => [key, SHARED_TERM + 1])),
+    );
+    expect(await found(REVOKED)).toEqual(['created', 'batch', 'issued']);
   });
 
   it('exclude what an orphan from before the failover created', async () => {

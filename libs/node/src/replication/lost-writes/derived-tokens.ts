@@ -5,10 +5,9 @@ import { tokenRecords } from '@coffer/core-parts';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { inTurns } from './in-turns.ts';
+import type { StoredObject } from './stored-report.ts';
 
 const KEYS_PER_PAGE = 200;
-/** Orphan batch tokens, and ended tokens that have descendants. */
-const SUMMARIES = 'sys/token/summary/';
 /** The members of `TokenEntry.internal` in which auth methods name the credential of a login, by its type. */
 const LOGIN_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
   ['user', ['username']],
@@ -16,7 +15,13 @@ const LOGIN_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
   ['secret-id', ['secret_id_accessor']],
 ]);
 
-type Store = Pick<ParsingBackend, 'keys' | 'getParsed'>;
+export interface Store extends Pick<ParsingBackend, 'keys' | 'getParsed'> {
+  /** Of the encryption key that a record was written with. Undefined if there is no record. */
+  readonly termOf: (key: string) => Promise<number | undefined>;
+  readonly accessorKeyOf: (accessor: string) => string;
+}
+
+export type Promotion = Pick<StoredObject, 'promotedMs' | 'sharedTerm'>;
 
 /** A token that has a record. Only a stored service token has `entry`. */
 export interface KnownToken extends TokenSummary {
@@ -33,12 +38,32 @@ export type KnownLease = Pick<
   readonly batchToken: LeaseEntry['batchToken'];
 };
 
-async function* recordsBelow<T>(store: Store, prefix: string, parse: (bytes: Uint8Array) => T): AsyncGenerator<T> {
+async function* recordsBelow<T>(
+  store: Store,
+  prefix: string,
+  parse: (bytes: Uint8Array) => T,
+): AsyncGenerator<readonly [string, T]> {
   for await (const keys of keyPages(store, prefix, KEYS_PER_PAGE))
     for await (const key of inTurns(keys)) {
       const record = await store.getParsed(key, parse);
-      if (record) yield record;
+      if (record) yield [key, record];
     }
+}
+
+/**
+ * A clock that was set back gives an earlier date, so the encryption key decides too: a promotion rotates it.
+ *
+ * @param indexKey of a record that only the creation writes, whereas a renewal writes the one at `key` again
+ */
+async function isIssuedSince(
+  store: Store,
+  { promotedMs, sharedTerm }: Promotion,
+  issuedMs: number,
+  key: string,
+  indexKey: () => string,
+): Promise<boolean> {
+  const mayBeNew = async (one: string): Promise<boolean> => ((await store.termOf(one)) ?? Infinity) > sharedTerm;
+  return issuedMs >= promotedMs || ((await mayBeNew(key)) && mayBeNew(indexKey()));
 }
 
 function knownToken(token: TokenEntry): KnownToken {
@@ -64,27 +89,37 @@ export class DerivedTokens {
   readonly leases: KnownLease[] = [];
   readonly #byCreator = new Map<string, KnownToken[]>();
 
-  static async read(store: Store, namespaces: readonly NamespaceRef[], sinceMs: number): Promise<DerivedTokens> {
+  static async read(store: Store, namespaces: readonly NamespaceRef[], since: Promotion): Promise<DerivedTokens> {
     const found = new DerivedTokens();
     for (const { id: namespaceId } of namespaces) {
-      for await (const token of recordsBelow(store, tokenRecords.tokensOf(namespaceId), tokenRecords.parseToken))
-        if (!token.wrapping) found.#add(knownToken(token), sinceMs);
-      for await (const lease of recordsBelow(store, leaseRecords.leasesOf(namespaceId), leaseRecords.parseLease)) {
+      const tokens = recordsBelow(store, tokenRecords.tokensOf(namespaceId), tokenRecords.parseToken);
+      for await (const [key, token] of tokens) {
+        if (token.wrapping) continue;
+        const indexKey = (): string => store.accessorKeyOf(token.accessor);
+        found.#add(knownToken(token), await isIssuedSince(store, since, token.createdMs, key, indexKey));
+      }
+      const leases = recordsBelow(store, leaseRecords.leasesOf(namespaceId), leaseRecords.parseLease);
+      for await (const [key, lease] of leases) {
         const { id, namespace, mountAccessor, path, issuedMs, saltedTokenId, batchToken } = lease;
-        if (lease.secret && issuedMs >= sinceMs)
+        const indexKey = (): string =>
+          leaseRecords.tokenKey(saltedTokenId || (batchToken?.saltedId ?? ''), namespaceId, id);
+        if (lease.secret && (await isIssuedSince(store, since, issuedMs, key, indexKey)))
           found.leases.push({ id, namespace, mountAccessor, path, issuedMs, saltedTokenId, batchToken });
       }
     }
     // Read last, since a concurrent revocation moves a token here.
-    for await (const summary of recordsBelow(store, SUMMARIES, parseFrozen))
-      found.#add(summary as TokenSummary, sinceMs);
+    for await (const [key, record] of recordsBelow(store, tokenRecords.SUMMARY_KEYS, parseFrozen)) {
+      const summary = record as TokenSummary;
+      const indexKey = (): string => tokenRecords.createdBy(summary.creator) + summary.saltedId;
+      found.#add(summary, await isIssuedSince(store, since, summary.createdMs, key, indexKey));
+    }
     return found;
   }
 
-  #add(token: KnownToken, sinceMs: number): void {
+  #add(token: KnownToken, isNew: boolean): void {
     if (this.all.has(token.saltedId)) return;
     this.all.set(token.saltedId, token);
-    if (token.createdMs < sinceMs) return;
+    if (!isNew) return;
     this.tokens.push(token);
     const siblings = this.#byCreator.get(token.creator) ?? [];
     siblings.push(token);

@@ -1,6 +1,6 @@
 import { termOf } from '@coffer/barrier';
 import type { NamespacePolicies } from '@coffer/core-api';
-import { entitiesByAlias, entityOfToken, groupKey, policyKeys, writablePrefixes } from '@coffer/core-parts';
+import { entitiesByAlias, entityKey, entityOfToken, groupKey, policyKeys, writablePrefixes } from '@coffer/core-parts';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
@@ -81,13 +81,9 @@ export class Escalation {
     for (const entity of rights.entityId ? [await entityOfToken(barrier, rights.entityId)] : ofLogin) {
       if (!entity || entity.updatedMs > Math.max(promotedMs, entity.createdMs)) return undefined;
       const groups = (await identity.entity(entity.id))?.groups ?? [];
-      if (
-        await this.#isChanged(
-          groups.map(({ id }) => groupKey(id)),
-          sharedTerm,
-        )
-      )
-        return undefined;
+      // An entity in its first version has had no other policies.
+      const keys = [...groups.map(({ id }) => groupKey(id)), ...(entity.version > 1 ? [entityKey(entity.id)] : [])];
+      if (await this.#isChanged(keys, sharedTerm)) return undefined;
       const now = await identity.resolve({ entityId: entity.id, namespace: home, noIdentityPolicies: false });
       held.push({ namespace: home, policies: now.policies }, ...now.descendantPolicies);
     }

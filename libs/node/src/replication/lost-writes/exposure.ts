@@ -1,3 +1,4 @@
+import { termOf } from '@coffer/barrier';
 import { wasExternalType } from '@coffer/kernel';
 import type { MountEntry } from '@coffer/core-api';
 import { prefixOf } from '@coffer/core-router';
@@ -6,6 +7,7 @@ import { accessKindOf, attribute } from './attribution.ts';
 import type { Obtained, Withdrawal } from './attribution.ts';
 import { afterBatchRecordsMs, batchFindings } from './batch-exposure.ts';
 import { DerivedTokens } from './derived-tokens.ts';
+import type { Promotion, Store } from './derived-tokens.ts';
 import { Escalation } from './escalation.ts';
 import { leaseFinding, tokenFinding } from './finding.ts';
 import type { Finding } from './finding.ts';
@@ -27,18 +29,31 @@ function cached<K, V>(cache: Map<K, V>, key: K, make: () => V): V {
   return value;
 }
 
+const storeOf = ({ barrier, raft }: ReplicationDeps, { services }: PresentState): Store => ({
+  keys: (range) => barrier.keys(range),
+  getParsed: (key, parse) => barrier.getParsed(key, parse),
+  termOf: async (key) => {
+    const ciphertext = await raft.get(key);
+    return ciphertext && termOf(ciphertext);
+  },
+  accessorKeyOf: (accessor) => services.tokens.accessorKeyOf(accessor),
+});
+
 /** Finds what withdrawn access may have obtained on the new primary. Reads each record once, when first needed. */
 export class Exposure {
   readonly #deps: ReplicationDeps;
   readonly #state: PresentState;
   readonly #escalation: Escalation;
+  readonly #expiredByMs: number;
   readonly #endMs: number;
-  readonly #derived = new Map<number, Promise<DerivedTokens>>();
-  readonly #revokedLeases = new Map<number, Promise<Obtained['leases']>>();
+  readonly #derived = new Map<string, Promise<DerivedTokens>>();
+  readonly #revokedLeases = new Map<DerivedTokens, Promise<Obtained['leases']>>();
   readonly #byMount = new Map<string, Promise<readonly Finding[]>>();
 
-  constructor(deps: ReplicationDeps, state: PresentState) {
+  /** @param expiredByMs a time that has passed on both sites */
+  constructor(deps: ReplicationDeps, state: PresentState, expiredByMs: number) {
     this.#deps = deps;
+    this.#expiredByMs = expiredByMs;
     this.#state = state;
     this.#escalation = new Escalation(deps, state);
     this.#endMs = deps.clock.monotonicMs() + CHECK_MS_MAX;
@@ -84,13 +99,13 @@ export class Exposure {
   /** The state may hold later times than the present one: an earlier leader's clock may have been ahead. */
   async #date(withdrawn: Pick<Withdrawal, 'object' | 'mount'>, nowMs: number | undefined): Promise<number | undefined> {
     if (nowMs === undefined) return undefined;
-    const { newestMs } = await this.#derivedSince(withdrawn.object.promotedMs);
+    const { newestMs } = await this.#derivedSince(withdrawn.object);
     return Math.max(nowMs, newestMs, await afterBatchRecordsMs(this.#deps, this.#state, withdrawn));
   }
 
-  #derivedSince(promotedMs: number): Promise<DerivedTokens> {
-    return cached(this.#derived, promotedMs, () =>
-      DerivedTokens.read(this.#deps.barrier, this.#state.namespaces, promotedMs),
+  #derivedSince(promotion: Promotion): Promise<DerivedTokens> {
+    return cached(this.#derived, JSON.stringify([promotion.promotedMs, promotion.sharedTerm]), () =>
+      DerivedTokens.read(storeOf(this.#deps, this.#state), this.#state.namespaces, promotion),
     );
   }
 
@@ -128,7 +143,7 @@ export class Exposure {
     for (const entry of this.#state.mounts.values()) {
       if (entry.table !== table || !reaches(pathOf(entry))) continue;
       const read = async (): Promise<readonly Finding[]> =>
-        mountFindings(this.#deps, entry, await this.#state.typeOf(entry), sharedTerm);
+        mountFindings(this.#deps, entry, await this.#state.typeOf(entry), sharedTerm, this.#expiredByMs);
       findings.push(...(await cached(this.#byMount, `${entry.uuid}/${String(sharedTerm)}`, read)));
     }
     return findings;
@@ -146,14 +161,10 @@ export class Exposure {
   }
 
   async #tokensAndLeases(withdrawal: Withdrawal): Promise<readonly Finding[]> {
-    const {
-      object: { promotedMs },
-      kind,
-      reaches,
-    } = withdrawal;
-    const derived = await this.#derivedSince(promotedMs);
+    const { object, kind, reaches } = withdrawal;
+    const derived = await this.#derivedSince(object);
     const { certain, possible } = attribute(withdrawal, derived);
-    const revoked = await cached(this.#revokedLeases, promotedMs, () => this.#leasesOfRevokedBatchTokens(derived));
+    const revoked = await cached(this.#revokedLeases, derived, () => this.#leasesOfRevokedBatchTokens(derived));
     return [
       ...(await this.#valid(certain)).map((finding) => ({ ...finding, isAttributed: true })),
       ...(await this.#valid(possible)),
@@ -175,7 +186,7 @@ export class Exposure {
     for (const token of tokens) {
       const hasEnded =
         token.type === 'batch' &&
-        (token.expiresMs <= this.#deps.clock.nowMs() || (await this.#state.services.tokens.isBatchRevoked(token)));
+        (token.expiresMs <= this.#expiredByMs || (await this.#state.services.tokens.isBatchRevoked(token)));
       if (!hasEnded) findings.push(tokenFinding(token));
     }
     return [...findings, ...leases.map(leaseFinding)];

@@ -23,10 +23,11 @@ function findersOf({ table }: MountEntry, { lostWrites }: EngineType): Finders {
 
 /** The first of the credentials without a lease that a mount may have issued since a promotion. */
 export async function mountFindings(
-  { raft, barrier, clock }: ReplicationDeps,
+  { raft, barrier }: ReplicationDeps,
   entry: MountEntry,
   type: EngineType | undefined,
   sharedTerm: number,
+  nowMs: number,
 ): Promise<readonly Finding[]> {
   const [path, root] = [entry.namespace.path + prefixOf(entry), storagePrefixOf(entry)];
   if (!type) return [{ text: `whatever the plugin at ${path} has issued`, requests: [] }];
@@ -38,7 +39,7 @@ export async function mountFindings(
         const found = await find({
           name: key.slice(root.length + prefix.length),
           isNew: ciphertext !== undefined && termOf(ciphertext) > sharedTerm,
-          nowMs: clock.nowMs(),
+          nowMs,
           read: async () => barrier.getParsed(key, parseFrozen),
         });
         if (!found) continue;

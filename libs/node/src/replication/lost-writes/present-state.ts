@@ -108,11 +108,11 @@ export class PresentState {
     return upgraded !== undefined && (await this.#deps.raft.get(upgraded)) !== undefined;
   }
 
-  async #recordStatus(object: StoredObject): Promise<Status> {
-    const { raft, clock } = this.#deps;
+  async #recordStatus(object: StoredObject, nowMs: number): Promise<Status> {
+    const { raft } = this.#deps;
     const { id, key, digest, sharedTerm, impact, change, expiresMs = Infinity } = object;
     if (await raft.get(dismissalKey(id))) return 'dismissed';
-    if (expiresMs <= clock.nowMs()) return 'resolved';
+    if (expiresMs <= nowMs) return 'resolved';
     const ciphertext = await raft.get(key);
     if (!ciphertext) {
       if (await this.#hasMoved(key)) return 'changed';
@@ -145,9 +145,9 @@ export class PresentState {
   }
 
   /** By its own record alone: see `assess`. */
-  async show(object: StoredObject): Promise<ShownObject> {
+  async show(object: StoredObject, nowMs = this.#deps.clock.nowMs()): Promise<ShownObject> {
     const { id, key, impact, type, name, change, details = {}, remedy } = object;
-    const status = await this.#recordStatus(object);
+    const status = await this.#recordStatus(object, nowMs);
     const uuid = mountOfKey(key)?.uuid;
     // The mount may have moved, and another one may be at its former path.
     const entry = uuid === undefined ? undefined : this.mounts.get(uuid);

@@ -30,7 +30,7 @@ export interface StoredObject extends LostObject, Pick<LostWrites, 'snapshotPath
   readonly digest: string;
   /** Records with a higher term were written by the new primary. */
   readonly sharedTerm: number;
-  /** When the new primary took over, by the earliest of its leaders' clocks. */
+  /** When the new primary took over, by its own clock. That may have been set back since. */
   readonly promotedMs: number;
   /** Both sites had deleted it by the time of the comparison. */
   readonly isGone?: boolean;
