@@ -150,6 +150,14 @@ describe('clocks that differ', () => {
   const POLICY = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
   const USER = { path: 'auth/people/users/ann', body: { ...LOGIN, token_type: 'batch' }, name: 'ann' };
   const BEHIND_MS = -600_000;
+  const EXPIRED = {
+    name: 'a'.repeat(64),
+    withdraw: (site) =>
+      site.must('POST', 'auth/token/revoke-batch', {
+        id: EXPIRED.name,
+        expire_time: new Date(Date.now() + BEHIND_MS / 2).toISOString(),
+      }),
+  };
 
   const logIn = async (site) => (await site.must('POST', 'auth/people/login/ann', LOGIN)).auth;
   const rotateBatchKey = async (site) => {
@@ -159,6 +167,17 @@ describe('clocks that differ', () => {
   async function createOrphan(site) {
     const { client_token: token } = (await site.must('POST', 'auth/token/create', { policies: ['orphans'] })).auth;
     return (await site.must('POST', 'auth/token/create-orphan', {}, { token })).auth.accessor;
+  }
+
+  async function failOverAndBack(a, b, lose) {
+    for (const { balancer } of [a, b]) balancer.cut();
+    await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
+    await lose();
+    await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
+    for (const { balancer } of [a, b]) balancer.heal();
+    await a.until('it is fenced', ({ fenced }) => fenced);
+    await a.must('POST', `${DR}/secondary/update-primary`);
+    await caughtUp(b, a);
   }
 
   /** The clock of `a` is 30 s behind. `withClockAt` sets that of `b`. `whileAhead` stands for a leader of `b` whose clock is ahead of the next one's. */
@@ -176,14 +195,7 @@ describe('clocks that differ', () => {
     if (name === USER.name) await a.must('POST', METHOD.path, METHOD.body);
     if (path) await a.must('POST', path, body);
     await link(a, b, 'b');
-    for (const { balancer } of [a, b]) balancer.cut();
-    await a.until('it is alone', ({ secondaries }) => secondaries[0].connection_status === 'disconnected');
-    await (withdraw ? withdraw(a) : a.must('DELETE', path));
-    await eventually('a promotion', () => b.must('POST', `${DR}/secondary/promote`));
-    for (const { balancer } of [a, b]) balancer.heal();
-    await a.until('it is fenced', ({ fenced }) => fenced);
-    await a.must('POST', `${DR}/secondary/update-primary`);
-    await caughtUp(b, a);
+    await failOverAndBack(a, b, () => (withdraw ? withdraw(a) : a.must('DELETE', path)));
     const { objects } = (await a.must('GET', `${DR}/secondary/lost-writes`)).data;
     const { id } = objects.find((object) => object.name === name);
     const list = async () => (await a.must('GET', `${DR}/secondary/lost-writes`)).data.objects.find((o) => o.id === id);
@@ -280,10 +292,7 @@ describe('clocks that differ', () => {
   });
 
   it('keep a lost revocation open until its token has expired on both sites', async (t) => {
-    const id = 'a'.repeat(64);
-    const expired = new Date(Date.now() + BEHIND_MS / 2).toISOString();
-    const withdraw = (site) => site.must('POST', 'auth/token/revoke-batch', { id, expire_time: expired });
-    const { a, b, list, withClockAt } = await loseDeletion(t, 1, { name: id, withdraw });
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, EXPIRED);
     async function status() {
       // The response that brings this write tells the primary's time.
       await b.must('POST', POLICY.path, POLICY.body);
@@ -296,6 +305,21 @@ describe('clocks that differ', () => {
     await a.kill();
     await a.restart();
     assert.equal((await list()).status, 'changed', "without the primary's time");
+  });
+
+  it('drop no such revocation at the next failback', async (t) => {
+    const { a, b, list, withClockAt } = await loseDeletion(t, 1, EXPIRED);
+    const status = () =>
+      withClockAt(BEHIND_MS, async () => {
+        await b.must('POST', 'auth/token/create');
+        await caughtUp(b, a);
+        return (await list())?.status;
+      });
+    assert.equal(await status(), 'open');
+    await switchOver(b, a);
+    await caughtUp(a, b);
+    await failOverAndBack(a, b, () => a.must('POST', 'auth/token/create'));
+    assert.equal(await status(), 'open');
   });
 
   it('let no earlier key rotation count as later', async (t) => {

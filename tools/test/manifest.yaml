@@ -442,7 +442,7 @@ tasks:
     cores: 0.5
     tests: [dr, lost-writes-status, performance, site-rules]
   in-process/replication/lost-secondary: { tier: core, seconds: 30, cores: 0.5 }
-  in-process/replication/lost-writes-exposure: { tier: core, seconds: 75, cores: 0.5 }
+  in-process/replication/lost-writes-exposure: { tier: core, seconds: 95, cores: 0.5 }
   in-process/replication/primary-restarts: { tier: rotating, seconds: 30, cores: 0.5 }
   in-process/replication/unconfirmed-primary: { tier: core, seconds: 30, cores: 0.5 }
   in-process/seals/changed-seal: { tier: fast, seconds: 20, cores: 0.5 }

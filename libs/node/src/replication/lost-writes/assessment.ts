@@ -51,7 +51,7 @@ export interface Assessment {
 /**
  * A withdrawal is not resolved while a credential may work that it would have prevented.
  *
- * @param primaryNowMs dates a withdrawal. It returns undefined if the primary's time is unknown.
+ * @param primaryNowMs dates a withdrawal and decides expiry. It returns undefined if the primary's time is unknown.
  */
 export async function assess(
   deps: ReplicationDeps,
@@ -60,7 +60,7 @@ export async function assess(
 ): Promise<Assessment> {
   const state = await PresentState.of(deps);
   // Only what has expired on both sites has ended.
-  const expiredByMs = Math.min(deps.clock.nowMs(), primaryNowMs ? (primaryNowMs() ?? 0) : Infinity);
+  const expiredByMs = Math.min(deps.clock.nowMs(), primaryNowMs?.() ?? 0);
   // All of them first: what is read afterwards then has all that they obtained.
   const statuses = await Array.fromAsync(inTurns(stored), async (object) => {
     const before = (await deps.barrier.getParsed(progressKey(object.id), parseFrozen)) as Progress | undefined;
