@@ -10,7 +10,6 @@ import { isLeadLost } from './lead-lost.ts';
 import type { Lineage } from './lineage.ts';
 import {
   REVOKING_KEYS,
-  accessorKey,
   childKey,
   childrenOf,
   elsewhereOf,
@@ -38,7 +37,7 @@ export interface RevocationDeps {
   readonly ownedMounts: readonly string[];
   readonly cleanUps?: readonly CleanUp[];
   readonly lineage: Lineage;
-  readonly saltAccessor: (accessor: string) => string;
+  readonly accessorKeyOf: (accessor: string) => string;
 }
 
 /** Children that one transaction deals with. */
@@ -262,7 +261,7 @@ export class Revocations {
       tx.delete(revokingKey(saltedId));
       if (!entry) return;
       tx.delete(tokenKey(saltedId));
-      tx.delete(accessorKey(this.#deps.saltAccessor(entry.accessor)));
+      tx.delete(this.#deps.accessorKeyOf(entry.accessor));
       if (entry.parent !== '') tx.delete(childKey(entry.parent, saltedId));
       if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
       await this.#deps.lineage.remove(tx, entry);

@@ -149,7 +149,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     this.#revocations = new Revocations({
       ...deps,
       lineage: this.lineage,
-      saltAccessor: (accessor) => this.#salts.ofAccessor(accessor),
+      accessorKeyOf: (accessor) => this.accessorKeyOf(accessor),
     });
   }
 

@@ -1,5 +1,4 @@
 /* Most batch tokens have no record, so only settings and revocations can prove that none is valid. */
-import { termOf } from '@coffer/barrier';
 import { mountRecordKey, storagePrefixOf } from '@coffer/core-mounts';
 import { entitiesByAlias } from '@coffer/core-parts';
 import { FEATURE_FORMATS } from '@coffer/core-records';
@@ -9,6 +8,7 @@ import type { Withdrawal } from './attribution.ts';
 import { post } from './finding.ts';
 import type { Finding } from './finding.ts';
 import type { PresentState } from './present-state.ts';
+import { storedTerm } from './stored-term.ts';
 
 const ANY_BATCH_TOKEN: Finding = {
   text: 'batch tokens, which have no record. Retiring their key revokes those of all clients',
@@ -36,10 +36,8 @@ export async function afterBatchRecordsMs(deps: ReplicationDeps, state: PresentS
 }
 
 async function issuedOnlyServiceTokens({ raft }: ReplicationDeps, { object, mount }: Withdrawal): Promise<boolean> {
-  const isUnchanged = async (key: string): Promise<boolean> => {
-    const ciphertext = await raft.get(key);
-    return ciphertext !== undefined && termOf(ciphertext) <= object.sharedTerm;
-  };
+  const isUnchanged = async (key: string): Promise<boolean> =>
+    ((await storedTerm(raft, key)) ?? Infinity) <= object.sharedTerm;
   if (!mount || mount.type.endsWith('token') || !(await isUnchanged(mountRecordKey(mount)))) return false;
   const [{ tokenType = 'default-service' }, role] = [mount.tuning, object.login?.serviceRoleKey];
   if (tokenType !== 'default-service') return tokenType === 'service';

@@ -16,7 +16,7 @@ const LOGIN_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 export interface Store extends Pick<ParsingBackend, 'keys' | 'getParsed'> {
-  /** Of the encryption key that a record was written with. Undefined if there is no record. */
+  /** See `storedTerm`. */
   readonly termOf: (key: string) => Promise<number | undefined>;
   readonly accessorKeyOf: (accessor: string) => string;
 }

@@ -1,4 +1,3 @@
-import { termOf } from '@coffer/barrier';
 import type { NamespacePolicies } from '@coffer/core-api';
 import { entitiesByAlias, entityKey, entityOfToken, groupKey, policyKeys, writablePrefixes } from '@coffer/core-parts';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -6,6 +5,7 @@ import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
 import type { PresentState } from './present-state.ts';
 import type { StoredObject } from './stored-report.ts';
+import { storedTerm } from './stored-term.ts';
 
 /** Access below these can be turned into a login credential, like access to an auth method. */
 const ADMINISTRATION = [
@@ -105,8 +105,8 @@ export class Escalation {
   }
 
   async #isChanged(keys: readonly string[], sharedTerm: number): Promise<boolean> {
-    const records = await Promise.all(keys.map(async (key) => this.#deps.raft.get(key)));
-    return records.some((ciphertext) => ciphertext !== undefined && termOf(ciphertext) > sharedTerm);
+    const terms = await Promise.all(keys.map((key) => storedTerm(this.#deps.raft, key)));
+    return terms.some((term = 0) => term > sharedTerm);
   }
 
   #overlaps(home: string, paths: readonly string[]): boolean {

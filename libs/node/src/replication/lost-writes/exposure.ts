@@ -1,4 +1,3 @@
-import { termOf } from '@coffer/barrier';
 import { wasExternalType } from '@coffer/kernel';
 import type { MountEntry } from '@coffer/core-api';
 import { prefixOf } from '@coffer/core-router';
@@ -15,6 +14,7 @@ import { inTurns } from './in-turns.ts';
 import { mountFindings } from './mount-exposure.ts';
 import type { PresentState } from './present-state.ts';
 import type { Progress, StoredObject } from './stored-report.ts';
+import { storedTerm } from './stored-term.ts';
 
 /** For all objects of one response. */
 const CHECK_MS_MAX = 30_000;
@@ -32,10 +32,7 @@ function cached<K, V>(cache: Map<K, V>, key: K, make: () => V): V {
 const storeOf = ({ barrier, raft }: ReplicationDeps, { services }: PresentState): Store => ({
   keys: (range) => barrier.keys(range),
   getParsed: (key, parse) => barrier.getParsed(key, parse),
-  termOf: async (key) => {
-    const ciphertext = await raft.get(key);
-    return ciphertext && termOf(ciphertext);
-  },
+  termOf: (key) => storedTerm(raft, key),
   accessorKeyOf: (accessor) => services.tokens.accessorKeyOf(accessor),
 });
 

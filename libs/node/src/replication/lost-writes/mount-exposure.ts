@@ -1,4 +1,3 @@
-import { termOf } from '@coffer/barrier';
 import type { MountEntry } from '@coffer/core-api';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { keyPages, parseFrozen } from '@coffer/core-records';
@@ -7,6 +6,7 @@ import type { EngineType, LostWritesDeclaration } from '@coffer/sdk';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import type { Finding } from './finding.ts';
 import { inTurns } from './in-turns.ts';
+import { storedTerm } from './stored-term.ts';
 
 const KEYS_PER_PAGE = 1000;
 const FINDINGS_MAX = 20;
@@ -35,10 +35,9 @@ export async function mountFindings(
   for (const [prefix, find] of Object.entries(findersOf(entry, type)))
     for await (const keys of keyPages(raft, root + prefix, KEYS_PER_PAGE))
       for await (const key of inTurns(keys)) {
-        const ciphertext = await raft.get(key);
         const found = await find({
           name: key.slice(root.length + prefix.length),
-          isNew: ciphertext !== undefined && termOf(ciphertext) > sharedTerm,
+          isNew: ((await storedTerm(raft, key)) ?? 0) > sharedTerm,
           nowMs,
           read: async () => barrier.getParsed(key, parseFrozen),
         });

@@ -13,6 +13,7 @@ import type { ReplicationDeps } from '../replication-deps.ts';
 import { inTurns } from './in-turns.ts';
 import { digestOf, dismissalKey } from './stored-report.ts';
 import type { StoredObject } from './stored-report.ts';
+import { storedTerm } from './stored-term.ts';
 import type { objectShape } from './responses.ts';
 
 const KEYS_PER_PAGE = 1000;
@@ -137,10 +138,7 @@ export class PresentState {
     const { raft } = this.#deps;
     for (const prefix of contents)
       for await (const keys of keyPages(raft, prefix, KEYS_PER_PAGE))
-        for await (const key of inTurns(keys)) {
-          const ciphertext = await raft.get(key);
-          if (ciphertext && termOf(ciphertext) > sharedTerm) return true;
-        }
+        for await (const key of inTurns(keys)) if (((await storedTerm(raft, key)) ?? 0) > sharedTerm) return true;
     return false;
   }
 
