@@ -15,6 +15,8 @@ export class Kubelet {
   /** By their UID. @type {Map<string, Pod>} */
   pods = new Map();
   #hosts = new Map();
+  /** @type {[name: string, address: string][]} */
+  #records = [];
   dns = new DnsCache(() => this.#changes.lookAgain());
   #cpuLimits;
   #services = [];
@@ -101,7 +103,8 @@ export class Kubelet {
 
   async #follow() {
     this.#services = await this.#items('/api/v1/services');
-    this.#writeHosts(await this.#items('/api/v1/endpoints'));
+    this.#records = this.#recordsOf(await this.#items('/api/v1/endpoints'));
+    this.#writeHosts();
     for (const claim of await this.#items('/api/v1/persistentvolumeclaims'))
       if (claim.status.phase === 'Pending') await this.#provide(claim);
     const found = new Set();
@@ -133,8 +136,6 @@ export class Kubelet {
     });
     this.pods.set(uid, pod);
     void pod.run();
-    // The first pod of a namespace has no names yet.
-    this.#changes.lookAgain();
   }
 
   /** Tells the API what a pod is like; reports follow one another. */
@@ -145,7 +146,8 @@ export class Kubelet {
       while (this.#isWanted && this.pods.has(uid)) {
         try {
           const body = { metadata: { uid }, status: pod.status };
-          await this.kubernetes.ask('PATCH', path, { body, contentType: MERGE });
+          const { status } = await this.kubernetes.ask('PATCH', path, { body, contentType: MERGE });
+          if (status === 429 || status >= 500) throw new Error(`PATCH ${path}: ${status}`);
           return;
         } catch (error) {
           this.lastError = error;
@@ -177,7 +179,7 @@ export class Kubelet {
   // ---------------------------------------------------------------- names and folders
 
   /** In the place of a name server. Only pods' names are cached: a real service keeps its cluster address. */
-  #writeHosts(endpoints) {
+  #recordsOf(endpoints) {
     const services = [['kubernetes.default', this.network.address]];
     const pods = new Map();
     for (const { metadata, subsets = [] } of endpoints) {
@@ -187,9 +189,12 @@ export class Kubelet {
         if (hostname) pods.set(`${hostname}.${service}`, ip);
       }
     }
-    const records = [...services, ...this.dns.resolve(pods)];
+    return [...services, ...this.dns.resolve(pods)];
+  }
+
+  #writeHosts() {
     for (const [namespace, file] of this.#hosts) {
-      const lines = records.map(([name, ip]) => {
+      const lines = this.#records.map(([name, ip]) => {
         const short = name.endsWith(`.${namespace}`) ? name.slice(0, -namespace.length - 1) : '';
         return `${ip} ${name} ${name}.svc ${name}.svc.cluster.local ${short}`;
       });
@@ -207,6 +212,7 @@ export class Kubelet {
       const file = join(this.folder, `hosts-${namespace}`);
       closeSync(openSync(file, 'w'));
       this.#hosts.set(namespace, file);
+      this.#writeHosts();
     }
     return this.#hosts.get(namespace);
   }

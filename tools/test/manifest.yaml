@@ -694,6 +694,7 @@ tasks:
   kubernetes/guide: { tier: rotating, seconds: 60, needs: [image, kubernetes] }
   kubernetes/helm: { tier: core, seconds: 224, needs: [image, kubernetes, micromamba] }
   kubernetes/injector: { tier: rotating, seconds: 18, needs: [image, kubernetes] }
+  kubernetes/kubelet: { tier: rotating, seconds: 3 }
   kubernetes/load: { tier: rotating, seconds: 170, needs: [image, kubernetes] }
   kubernetes/operator: { tier: rotating, seconds: 138, needs: [image, kubernetes] }
   kubernetes/plugins: { tier: rotating, seconds: 40, needs: [go-plugins, image, kubernetes] }
