@@ -46,6 +46,7 @@ export async function runInCluster(cluster, script) {
     const { stdout } = await promisify(execFile)('bash', args, { cwd: root, env });
     return stdout;
   } catch (cause) {
-    throw new Error(`${cause.stdout}${cause.stderr}${cluster.trouble()}`, { cause });
+    // A test run shows only the start of an error.
+    throw new Error(`${cause.stderr}${cluster.trouble()}\n=== standard output\n${cause.stdout}`, { cause });
   }
 }

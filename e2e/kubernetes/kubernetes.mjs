@@ -79,9 +79,10 @@ export class Kubernetes {
     return file;
   }
 
-  /** What pods are like, and the ends of their logs, for the message of a failure. */
+  /** What pods are like, and the ends of their logs, for the message of a failure. Those not ready come first. */
   trouble() {
     return [...this.kubelet.pods.values()]
+      .sort((a, b) => Number(a.isReady) - Number(b.isReady))
       .map(({ manifest, phase, trouble, containers }) => {
         const logs = containers.map(
           ({ name, restarts, killedBy, log }) =>
