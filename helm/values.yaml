@@ -10,7 +10,7 @@ global:
   # Vault images (hashicorp/vault, hashicorp/vault-k8s …) are replaced by this one, whatever their tag and registry.
   image:
     repository: localhost/coffer # an image loaded into the workers; for a registry, set your own
-    tag: 0.6.0
+    tag: 0.7.0
     keepShortName: true # a release that runs `coffer`, the default before 0.4.0, keeps it instead of localhost/coffer
   imagePullSecrets: [] # names, or `name: …`
   tlsDisable: true

@@ -1,5 +1,5 @@
 /** The only source of Coffer's version. `npm run release:prepare` sets it, and its copies in manifests and docs. */
-export const COFFER_VERSION = '0.6.0';
+export const COFFER_VERSION = '0.7.0';
 
 /** The level of Vault's API that is implemented; clients choose features by it. */
 export const API_VERSION = '1.21.0';
