@@ -8,7 +8,7 @@ import { restore } from '../harness/snapshots.mjs';
 import { eventually } from '../harness/program.mjs';
 import { verifyStorage } from '../harness/verify.mjs';
 import { releases } from '../releases/releases.mjs';
-import { FORMAT_6_RECORDS } from './releases/format-6.mjs';
+import { recordsOf } from './releases/records.mjs';
 
 const folder = join(import.meta.dirname, 'releases/testdata');
 
@@ -51,9 +51,8 @@ for (const { version, id, format } of releases) {
       }
     });
 
-    if (format >= 6)
-      for (const [name, { check }] of Object.entries(FORMAT_6_RECORDS))
-        it(`keeps its ${name}`, () => check(cluster, records[name]));
+    for (const [name, { check }] of Object.entries(recordsOf({ format })))
+      it(`keeps its ${name}`, () => check(cluster, records[name]));
 
     it('ends with intact and equal storage', () => verifyStorage(cluster));
 

@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { Cluster } from '../../harness/cluster.mjs';
 import { save } from '../../harness/snapshots.mjs';
 import { releaseOf } from '../../releases/releases.mjs';
-import { CENTURY, FORMAT_6_RECORDS } from './format-6.mjs';
+import { CENTURY } from './format-6.mjs';
+import { recordsOf } from './records.mjs';
 
 const [program, id] = process.argv.slice(2);
 const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=test -days 36500';
@@ -85,8 +86,7 @@ try {
     ? await cluster.must('POST', 'transit/encrypt/k', { plaintext: btoa('one') })
     : undefined;
   const records = {};
-  if (releaseOf(id).format >= 6)
-    for (const [name, { store }] of Object.entries(FORMAT_6_RECORDS)) records[name] = await store(cluster);
+  for (const [name, { store }] of Object.entries(recordsOf(releaseOf(id)))) records[name] = await store(cluster);
   const reads = {};
   for (const path of paths) reads[path] = (await cluster.must('GET', path)).data;
   const kept = { keys: cluster.keys, token: cluster.token, ciphertext: encrypted?.data.ciphertext, reads, records };
