@@ -17,7 +17,7 @@ import { guestImage } from '../guest/guest.mjs';
 import { kubeletPrograms } from '../guest/programs.mjs';
 import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
-import { programOf, supportedReleases } from '../releases/releases.mjs';
+import { programOf, runnableReleases } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
 
 const DOWNLOADS = {
@@ -39,7 +39,7 @@ const DOWNLOADS = {
   nomad: nomadPrograms,
   'oauth2-proxy': oauth2ProxyPrograms,
   async releases() {
-    for (const release of supportedReleases) await programOf(release);
+    for (const release of runnableReleases) await programOf(release);
   },
   'sync-clients': syncClientPackages,
   vault: () => condaPrograms('vault', ['vault=2.0.1', 'terraform=1.15', 'terraform-provider-vault=5.9.0']),

@@ -52,11 +52,8 @@ export async function programOf(release, { sourceMaps = false } = {}) {
 /** @returns {Promise<string[]>} the `command` of a cluster, a node or a development server that runs the release */
 export const serverCommandOf = async (release) => [await programOf(release), 'server'];
 
-/** The releases whose programs must keep working. Of earlier ones, only the data must open. */
-export const supportedReleases = releases.slice(releases.indexOf(releaseOf('851e0565')));
-
-/** The environment in which this build behaves as the release did. */
-export const compatibilityWith = ({ format }) => (format <= 3 ? { COFFER_COMPATIBILITY: '0.3' } : {});
+/** The releases whose programs some test runs. Only the latest one's API must keep working; the data of all must open. */
+export const runnableReleases = releases.slice(releases.indexOf(releaseOf('851e0565')));
 
 /** Options for a cluster with released nodes, whose default election timeout of 300 ms is too short for a busy machine. */
 export const RELEASE_TIMING = { storageLines: () => '  performance_multiplier = 5\n' };

@@ -1,4 +1,4 @@
-/** Secrets, and the records that this build stores differently from a release, with what each must do. */
+/** Secrets, tokens, policies, entities, held writes and synced copies, with what each must do. */
 import assert from 'node:assert/strict';
 import { eventually } from '../harness/program.mjs';
 import { startStore } from '../sync/mocks/index.mjs';
@@ -17,10 +17,9 @@ const POLICIES = {
 const LIST_POLICY = 'path "kv/list" { capabilities = ["create", "update"], allowed_parameters = { a = ["x", "y"] } }';
 const DESTINATION = 'sys/sync/destinations/gh/ci';
 
-/** `isNew` says whether the nodes run this build. In private methods, a release of format 6 counts as new too. */
+/** What both programs write in turn, and what must hold of it on either. */
 export class Ledger {
   #site;
-  #hasFormat6;
   #store;
   /** The KV secrets that are synced. */
   #synced = [];
@@ -30,10 +29,9 @@ export class Ledger {
   #rewrites = [];
   #held = [];
 
-  static async start(site, { format }) {
+  static async start(site) {
     const ledger = new Ledger();
     ledger.#site = site;
-    ledger.#hasFormat6 = format >= 6;
     await site.cluster.mountKv();
     await site.must('PUT', 'kv/guarded', { a: 'b' });
     await site.must('POST', 'sys/auth/userpass', { type: 'userpass' });
@@ -44,7 +42,7 @@ export class Ledger {
     }
     const member_entity_ids = [ledger.#logins.approver.entity_id];
     await site.must('POST', 'identity/group', { name: 'approvers', member_entity_ids });
-    if (ledger.#hasFormat6) await ledger.#startSync();
+    await ledger.#startSync();
     return ledger;
   }
 
@@ -54,9 +52,7 @@ export class Ledger {
 
   /** Method, path and body of a request that needs the format after the release's. */
   get newFeature() {
-    return this.#hasFormat6
-      ? ['POST', 'sys/secrets/move', { from: 'apps/to-move', to: 'apps/moved' }]
-      : ['DELETE', 'identity/entity/import/00000000-0000-4000-8000-000000000000', undefined];
+    return ['POST', 'sys/secrets/move', { from: 'apps/to-move', to: 'apps/moved' }];
   }
 
   async writeSecret(node) {
@@ -65,31 +61,30 @@ export class Ledger {
     this.#checks.push(async (send) => assert.deepEqual((await send('GET', path)).body.data, { path }));
   }
 
-  async write({ isNew: isThisBuild }) {
-    const isNew = isThisBuild || this.#hasFormat6;
+  async write() {
     for (const rewrite of this.#rewrites) await rewrite();
     for (let count = 0; count < 10; count++) await this.writeSecret();
-    await this.#writeTokens(isNew);
-    await this.#writePolicy(isNew);
+    await this.#writeTokens();
+    await this.#writePolicy();
     await this.#mergeEntities();
-    await this.#holdWrite(isNew);
-    if (this.#hasFormat6) await this.#syncSecrets();
+    await this.#holdWrite();
+    await this.#syncSecrets();
   }
 
   /** On each node. @returns {Promise<number>} how many checks passed */
-  async check({ isNew }, site = this.#site) {
+  async check(site = this.#site) {
     for (const node of site.nodes) {
       const send = (method, path, body, token = site.cluster.token) =>
         site.request(method, path, body, { node, token });
-      for (const check of this.#checks) await check(send, isNew || this.#hasFormat6);
+      for (const check of this.#checks) await check(send);
     }
     return site.nodes.length * this.#checks.length;
   }
 
-  /** On this build, last. A write that this build held still notices that its object has changed. */
+  /** On this build, last. A held write still notices that its object has changed. */
   async releaseHeldWrites() {
     for (const rewrite of this.#rewrites) await rewrite();
-    for (const { path, token, accessor, wasNew } of this.#held) {
+    for (const { path, token, accessor } of this.#held) {
       const approver = { token: this.#logins.approver.client_token };
       const review = await this.#site.must('POST', 'sys/control-group/review', { accessor }, approver);
       assert.deepEqual(
@@ -98,8 +93,8 @@ export class Ledger {
       );
       await this.#site.must('PUT', path, { by: 'another' });
       const { body } = await this.#site.request('POST', 'sys/wrapping/unwrap', undefined, { token });
-      if (wasNew) assert.match(String(body.errors), /changed/);
-      assert.equal((await this.#site.must('GET', path)).data.by, wasNew ? 'another' : 'requester');
+      assert.match(String(body.errors), /changed/);
+      assert.equal((await this.#site.must('GET', path)).data.by, 'another');
     }
   }
 
@@ -138,15 +133,14 @@ export class Ledger {
     return (await this.#site.must('POST', 'auth/token/create', fields, options)).auth.client_token;
   }
 
-  async #writeTokens(wasNew) {
+  async #writeTokens() {
     const creator = await this.#token({ policies: ['creator'] });
     for (const type of ['service', 'batch']) {
       const token = await this.#token({ policies: ['reader'], type, no_parent: true }, { token: creator });
       if (type === 'service') this.#rewrites.push(() => this.#site.must('POST', 'auth/token/renew', { token }));
-      this.#checks.push(async (send, isNew) => {
+      this.#checks.push(async (send) => {
         assert.equal((await send('GET', 'auth/token/lookup-self', undefined, token)).status, 200);
-        // 0.4.0 neither records nor enforces the creator's CIDR blocks.
-        assert.equal((await send('GET', 'kv/guarded', undefined, token)).status, wasNew && isNew ? 403 : 200);
+        assert.equal((await send('GET', 'kv/guarded', undefined, token)).status, 403);
       });
     }
     const revoked = await this.#token({ policies: ['reader'] });
@@ -154,13 +148,13 @@ export class Ledger {
     this.#checks.push(async (send) => assert.equal((await send('GET', 'kv/guarded', undefined, revoked)).status, 403));
   }
 
-  async #writePolicy(wasNew) {
+  async #writePolicy() {
     const name = `list-${this.#checks.length}`;
     await this.#site.must('PUT', `sys/policy/${name}`, { policy: LIST_POLICY });
     const token = await this.#token({ policies: [name] });
-    this.#checks.push(async (send, isNew) => {
+    this.#checks.push(async (send) => {
       assert.equal((await send('PUT', 'kv/list', { a: 'x' }, token)).status, 204);
-      assert.equal((await send('PUT', 'kv/list', { a: ['x', 'y'] }, token)).status, wasNew && isNew ? 204 : 403);
+      assert.equal((await send('PUT', 'kv/list', { a: ['x', 'y'] }, token)).status, 204);
     });
   }
 
@@ -173,12 +167,12 @@ export class Ledger {
     this.#checks.push(async (send) => assert.deepEqual((await send('GET', path)).body.data.merged_entity_ids, [from]));
   }
 
-  async #holdWrite(wasNew) {
+  async #holdWrite() {
     const path = `kv/held/${this.#held.length}`;
     const as = (name) => ({ token: this.#logins[name].client_token });
     await this.#site.must('PUT', path, { by: 'root' });
     const { token, accessor } = (await this.#site.must('PUT', path, { by: 'requester' }, as('requester'))).wrap_info;
-    this.#held.push({ path, token, accessor, wasNew });
+    this.#held.push({ path, token, accessor });
     this.#rewrites.push(() => this.#site.must('POST', 'sys/control-group/authorize', { accessor }, as('approver')));
     this.#checks.push(async (send) => {
       const { data } = (await send('POST', 'sys/control-group/request', { accessor })).body;

@@ -1,41 +1,39 @@
-/** The way back from an upgrade, with the programs of 0.4.0 and each later release. */
+/** The way back from an upgrade, with the program of the latest release. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { COFFER_VERSION, DATA_FORMAT, MARKED_AT_START_FORMAT } from '../../libs/node/dist/version.js';
+import { COFFER_VERSION, DATA_FORMAT } from '../../libs/node/dist/version.js';
 import { runPostgresql } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
 import { eventually, serverCommand } from '../harness/program.mjs';
 import { Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
-import { RELEASE_TIMING, releases, serverCommandOf } from './releases.mjs';
+import { RELEASE_TIMING, latestRelease, serverCommandOf } from './releases.mjs';
 import { Ledger } from './rollback-ledger.mjs';
 import { allHealthyVoters } from './upgrade.mjs';
 
 const NEW = serverCommand();
+const OLD = await serverCommandOf(latestRelease);
+const OPTIONS = { command: OLD, ...RELEASE_TIMING };
 const HOLD = 'hold_data_format = true\n';
 const FINALIZE = ['PUT', 'sys/upgrade/finalize', undefined];
-
-/** @typedef {(typeof releases)[number]} Release */
 
 const markOf = ({ folder }) => JSON.parse(readFileSync(join(folder, 'version.json'), 'utf8')).format;
 const statusOf = async (site) => (await site.must('GET', 'sys/upgrade/status')).data;
 
-/** @param {Release} release @param {string[]} OLD its command */
-function threeNodes(release, OLD) {
-  const OPTIONS = { command: OLD, ...RELEASE_TIMING };
+function threeNodes() {
   let site, cluster, ledger, archive;
   before(async () => {
     site = await Site.start({ nodes: 3, ...OPTIONS });
     ({ cluster } = site);
     // It stays in the configuration that the release starts with.
     appendFileSync(cluster.nodes[2].configFile, HOLD);
-    ledger = await Ledger.start(site, release);
-    await ledger.write({ isNew: false });
+    ledger = await Ledger.start(site);
+    await ledger.write();
     await allHealthyVoters(cluster);
   });
   after(() => Promise.all([site?.stop(), ledger?.close()]));
@@ -51,7 +49,6 @@ function threeNodes(release, OLD) {
   it('report their disk reserve before the upgrade', async () => {
     const { stdout } = await cluster.cli(cluster.nodes[0], ['operator', 'upgrade', 'check']);
     for (const { id } of cluster.nodes) assert.match(stdout, new RegExp(`${id} +\\d+ MiB +512 MiB +ok`));
-    assert.equal(stdout.includes('already has the security fixes'), release.format >= 6);
   });
 
   it('start the release again after a failed start', async () => {
@@ -64,7 +61,7 @@ function threeNodes(release, OLD) {
     node.command = OLD;
     await cluster.restart(node);
     await cluster.ready();
-    await ledger.check({ isNew: false });
+    await ledger.check();
   });
 
   it('roll a canary standby back', async () => {
@@ -77,18 +74,18 @@ function threeNodes(release, OLD) {
     assert.equal(code, 2);
     assert.match(stderr, /on all nodes|upgrade or remove/);
     await switchTo(OLD, [canary]);
-    await ledger.check({ isNew: false });
+    await ledger.check();
   });
 
   it('keep the format when all are upgraded', async () => {
     await switchTo(NEW);
-    await ledger.write({ isNew: true });
-    await ledger.check({ isNew: true });
+    await ledger.write();
+    await ledger.check();
     for (const node of cluster.nodes)
       await site.refuses(...ledger.newFeature, 400, /hold_data_format is set on node-3/, { node });
     const { stdout } = await cluster.cli(cluster.nodes[0], ['operator', 'upgrade', 'status', '-format=json']);
     assert.deepEqual(JSON.parse(stdout), {
-      data_format: release.format,
+      data_format: latestRelease.format,
       supported_data_format: DATA_FORMAT,
       finalized: false,
       held_by: ['node-3'],
@@ -105,7 +102,7 @@ function threeNodes(release, OLD) {
     Object.assign(other.cluster, { keys: cluster.keys, token: cluster.token });
     await other.cluster.unseal(node);
     await other.cluster.ready();
-    await ledger.check({ isNew: false }, other);
+    await ledger.check(other);
   });
 
   it('are rolled back with all later writes', async () => {
@@ -119,20 +116,20 @@ function threeNodes(release, OLD) {
       OLD,
       cluster.nodes.filter((node) => node !== crashed),
     );
-    await ledger.write({ isNew: false });
-    await ledger.check({ isNew: false });
+    await ledger.write();
+    await ledger.check();
   });
 
   it('are upgraded again and finalized, with nothing lost', async (t) => {
     await switchTo(NEW);
-    await ledger.check({ isNew: true });
+    await ledger.check();
     const [standby] = await cluster.standbys();
     const { code, stderr } = await cluster.cli(standby, ['operator', 'upgrade', 'finalize']);
     assert.equal(code, 0, stderr);
     await site.must(...FINALIZE);
     await site.must(...ledger.newFeature);
-    await ledger.write({ isNew: true });
-    t.diagnostic(`${await ledger.check({ isNew: true })} checks`);
+    await ledger.write();
+    t.diagnostic(`${await ledger.check()} checks`);
     await ledger.releaseHeldWrites();
     assert.deepEqual(cluster.nodes.map(markOf), Array(3).fill(DATA_FORMAT));
     const verified = await cluster.cli(standby, ['operator', 'raft', 'verify']);
@@ -148,12 +145,11 @@ function threeNodes(release, OLD) {
   });
 }
 
-/** @param {import('node:test').TestContext} t @param {Release} release @param {string[]} OLD its command */
-async function twoSites(t, release, OLD) {
-  const OPTIONS = { command: OLD, ...RELEASE_TIMING };
+/** @param {import('node:test').TestContext} t */
+async function twoSites(t) {
   const [primary, secondary] = await Promise.all([Site.start(OPTIONS), Site.start(OPTIONS)]);
   t.after(() => Promise.all([primary.stop(), secondary.stop()]));
-  const ledger = await Ledger.start(primary, release);
+  const ledger = await Ledger.start(primary);
   t.after(() => ledger.close());
   await link(primary, secondary, 'b');
   secondary.nodes[0].env = { COFFER_HOLD_DATA_FORMAT: 'true' };
@@ -188,8 +184,8 @@ async function twoSites(t, release, OLD) {
   assert.deepEqual((await primary.must('LIST', 'kv/written')).data.keys, written);
 }
 
-/** @param {import('node:test').TestContext} t @param {string[]} OLD the release's command */
-async function onDatabase(t, OLD) {
+/** @param {import('node:test').TestContext} t */
+async function onDatabase(t) {
   const database = await runPostgresql();
   const storage = () => `storage "postgresql" {\n  connection_url = "${database.url}"\n  ha_enabled = true\n}\n`;
   const cluster = await Cluster.start({ nodes: 1, command: OLD, storage, settings: HOLD });
@@ -205,13 +201,8 @@ async function onDatabase(t, OLD) {
   await assert.rejects(cluster.upgrade(node, OLD), /cannot downgrade/);
 }
 
-const reversible = releases.filter(({ format }) => format >= MARKED_AT_START_FORMAT);
-for (const release of isLong ? reversible : reversible.slice(-2))
-  describe(`from ${release.version}`, async () => {
-    const command = await serverCommandOf(release);
-    describe('three nodes, of which one holds the data format', () => threeNodes(release, command));
-    if (isLong)
-      it('a secondary holds the format of both sites, until the primary is finalized', (t) =>
-        twoSites(t, release, command));
-    it('a database is marked only when the upgrade is finalized', (t) => onDatabase(t, command));
-  });
+describe(`from ${latestRelease.version}`, () => {
+  describe('three nodes, of which one holds the data format', threeNodes);
+  if (isLong) it('a secondary holds the format of both sites, until the primary is finalized', twoSites);
+  it('a database is marked only when the upgrade is finalized', onDatabase);
+});

@@ -1,4 +1,4 @@
-/** `npm run test:releases -- [FILE…] [--test-name-pattern=…]`: the tests of this directory, for each supported release. */
+/** `npm run test:releases -- [FILE…] [--test-name-pattern=…]`: the tests of this directory, with their long cases. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

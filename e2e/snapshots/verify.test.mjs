@@ -6,7 +6,7 @@ import { it } from 'node:test';
 import { isLong } from '../harness/long.mjs';
 import { Site, staticSeal } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
-import { releaseOf, releases, serverCommandOf, supportedReleases } from '../releases/releases.mjs';
+import { releaseOf, releases, serverCommandOf, runnableReleases } from '../releases/releases.mjs';
 import { flipInTable } from './bit-flips.mjs';
 
 const KEY = 'a'.repeat(64);
@@ -74,7 +74,7 @@ it('unwraps seal-wrapped values with auto-unseal, in namespaces too', async (t) 
   assertFails(await verify(site, archive, 'seal-config', staticSeal('b'.repeat(64))), /provider "static" failed/);
 });
 
-for (const release of isLong ? releases : supportedReleases)
+for (const release of isLong ? releases : runnableReleases)
   it(`verifies a snapshot of ${release.version} (${release.commit.slice(0, 8)})`, async (t) => {
     const site = await start(t, { command: await serverCommandOf(release) });
     assertVerified(await verify(site, await saveOf(site)));
