@@ -15,17 +15,24 @@ export function restrictedBy(decision: Decision, restrictions: readonly Decision
   const methods = conditional.flatMap(({ mfaMethods }) => mfaMethods);
   const isWrite = operation === 'create' || operation === 'update';
   const grant: Grant = isWrite && restrictions.length > 0 ? { ...decision, onlyAs: operation } : decision;
-  const restricted = withConditions(grant, {
-    mfaMethods: [...new Map(methods.map((one) => [`${one.namespace.id}/${one.name}`, one])).values()],
-    controlGroup: allControlGroups(conditional.flatMap(({ controlGroup }) => controlGroup ?? [])),
-  });
+  const decidedBy = [...new Set([decision, ...conditional].flatMap((one) => one.decidedBy ?? []))];
+  const restricted = withConditions(
+    { ...grant, decidedBy },
+    {
+      mfaMethods: [...new Map(methods.map((one) => [`${one.namespace.id}/${one.name}`, one])).values()],
+      controlGroup: allControlGroups(conditional.flatMap(({ controlGroup }) => controlGroup ?? [])),
+    },
+  );
   return tracedFrom(restricted, all, access);
 }
 
 /** For the restrictions of another namespace than the granting one: a request is held for one namespace's groups. */
 export const denyApproval = (decision: Decision): Decision =>
   decision.effect === 'conditional' && decision.controlGroup
-    ? deny('condition', 'a rule of another namespace requires approval, so that namespace must grant the request')
+    ? {
+        ...deny('condition', 'a rule of another namespace requires approval, so that namespace must grant the request'),
+        decidedBy: decision.decidedBy,
+      }
     : decision;
 
 /** With its approvers' groups in a namespace below the token's, or else in the token's own. */

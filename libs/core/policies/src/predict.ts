@@ -24,11 +24,11 @@ export async function predict(
   const decision = decide(principal, { ...access, wrapTtlSeconds: access.wrapTtlSeconds || undefined });
   if (decision.effect !== 'conditional') return decision;
   const { entityId, namespace, type } = principal.token;
-  const { controlGroup, mfaMethods: required } = decision;
+  const { controlGroup, mfaMethods: required, decidedBy } = decision;
   if (controlGroup && (entityId === '' || type === 'batch'))
-    return deny('condition', 'control group approval requires a service token with an entity');
+    return { ...deny('condition', 'control group approval requires a service token with an entity'), decidedBy };
   const obstacle = required.length > 0 && (await mfa().obstacleTo({ entityId, namespace, required }));
-  return obstacle ? deny('condition', obstacle) : decision;
+  return obstacle ? { ...deny('condition', obstacle), decidedBy } : decision;
 }
 
 /** The reason of a decision, with its conditions. */

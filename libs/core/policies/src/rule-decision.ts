@@ -35,8 +35,10 @@ export function decideByRules(rules: readonly Permission[], access: Access, fiel
   let lacking: Denial | undefined;
   for (const rule of rules) {
     const denial = capabilityDenial(rule, access) ?? inputDenial(rule, access, fields);
-    if (denial?.effect === 'deny') return traced(denial, [rule], access);
-    lacking ??= denial;
+    if (!denial) continue;
+    const explained = { ...denial, decidedBy: rulesOf([rule]) };
+    if (denial.effect === 'deny') return traced(explained, [rule], access);
+    lacking ??= explained;
   }
   if (lacking) return lacking;
   const grant = withConditionsOf(rules, access, {
@@ -45,12 +47,20 @@ export function decideByRules(rules: readonly Permission[], access: Access, fiel
     root: false,
     rulePath: first.path,
     grantingPolicies: first.policies,
+    decidedBy: rulesOf(rules),
     reason: `granted by the rule for "${first.path}"`,
     onlyAs: onlyWrite(rules, access),
   });
   if (!access.sudo || grant.sudo) return traced(grant, rules, access);
   const effect = grant.effect === 'permit' ? 'not-applicable' : 'deny';
-  return { effect, cause: 'sudo', reason: 'the path needs the capability "sudo"' };
+  return { effect, cause: 'sudo', reason: 'the path needs the capability "sudo"', decidedBy: grant.decidedBy };
+}
+
+/** Returns the written rules behind permissions. The usual case, a single permission, allocates nothing. */
+function rulesOf(permissions: readonly Permission[]): Permission['decidedBy'] {
+  const [first] = permissions;
+  if (first && permissions.length === 1) return (first.everywhere ?? first).decidedBy;
+  return [...new Set(permissions.flatMap((permission) => rulesOf([permission])))];
 }
 
 /**
@@ -68,10 +78,9 @@ export function restrictionsOf(
     const decision = decideByRules(rule.everywhere ? [rule, rule.everywhere] : [rule], access, fields);
     if (isFinal(decision, access)) return [...found, decision];
     const conditions = { mfaMethods: rule.requiredMfa ?? [], controlGroup: undefined };
+    const grant = { ...UNRESTRICTED, decidedBy: rulesOf([rule]) };
     found.push(
-      decision.effect === 'deny'
-        ? withConditionsOf([rule], access, UNRESTRICTED)
-        : withConditions(UNRESTRICTED, conditions),
+      decision.effect === 'deny' ? withConditionsOf([rule], access, grant) : withConditions(grant, conditions),
     );
   }
   return found;

@@ -60,7 +60,7 @@ export class RuleTable {
     for (const [path, own] of byPath) {
       const inherited = base && base.#rules?.get(path);
       for (const { rule } of inherited ?? []) this.inheritedBytes += ruleBytes(rule);
-      const permission = permissionOf(inherited ? [...inherited, ...own].sort(byPolicyName) : own);
+      const permission = permissionOf(inherited ? [...inherited, ...own].sort(byPolicyAndLine) : own);
       if (hasSegmentWildcards(path)) this.#segments.push(segmentRule(permission));
       else if (path.endsWith('*')) this.#prefixes.set(unescaped(path.slice(0, -1)), permission);
       else this.#exact.set(unescaped(path), permission);
@@ -164,13 +164,17 @@ export class RuleTable {
 function denyOrFirst(first: Permission | undefined, second: Permission | undefined): Permission | undefined {
   if (!first || !second || first === second || first.denied) return first ?? second;
   if (second.denied) return second;
-  return second.requiredMfa ? { ...first, requiredMfa: [...(first.requiredMfa ?? []), ...second.requiredMfa] } : first;
+  if (!second.requiredMfa) return first;
+  const requiredMfa = [...(first.requiredMfa ?? []), ...second.requiredMfa];
+  return { ...first, requiredMfa, decidedBy: [...first.decidedBy, ...second.decidedBy] };
 }
 
 const asWritten = (path: string): string => path;
 
 const byRank = (a: SegmentRule, b: SegmentRule): number => (outranks(a.rank, b.rank) ? -1 : 1);
 
-/** The order of a caller's policies. */
-const byPolicyName = ({ policy: a }: PlacedRule, { policy: b }: PlacedRule): number =>
-  Number(a.name > b.name) - Number(a.name < b.name);
+/** The order of a caller's policies, and of the rules in each. */
+function byPolicyAndLine(a: PlacedRule, b: PlacedRule): number {
+  if (a.policy.name !== b.policy.name) return a.policy.name < b.policy.name ? -1 : 1;
+  return (a.rule.line ?? 0) - (b.rule.line ?? 0);
+}

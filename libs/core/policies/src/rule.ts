@@ -1,4 +1,4 @@
-import type { Capability, ControlGroup, Grant, RequiredMfa } from '@coffer/core-api';
+import type { Capability, ControlGroup, RequiredMfa, RuleSource } from '@coffer/core-api';
 import { allControlGroups } from './control-group.ts';
 
 /** What a policy says of one path. Parameter names are in lower case; an empty list of values stands for all. */
@@ -66,9 +66,6 @@ export const isDeny = ({ capabilities }: PathRule): boolean => capabilities.size
 export const isConditional = (rule: PathRule): boolean =>
   Boolean(rule.mfaMethods ?? rule.controlGroup ?? rule.clientCidrs);
 
-/** The policy that a rule is of. */
-export type RuleSource = Grant['grantingPolicies'][number];
-
 /** A rule that is in force, with the policy that says it. Its path is whole: the policy's namespace is part of it. */
 export interface PlacedRule {
   readonly policy: RuleSource;
@@ -79,6 +76,8 @@ export interface PlacedRule {
 export interface Permission extends Omit<PathRule, 'expiresMs' | 'reach' | 'clientCidrs' | 'line' | 'mfaMethods'> {
   readonly denied: boolean;
   readonly policies: readonly RuleSource[];
+  /** The rules that were added up. If any of them denies, only those that do. */
+  readonly decidedBy: readonly PlacedRule[];
   /** Of all its rules, also those for clients elsewhere: no rule lifts the MFA of another. */
   readonly requiredMfa?: readonly RequiredMfa[];
   /**
@@ -120,13 +119,16 @@ function addedUp(placed: readonly PlacedRule[]): Permission {
     // Rules that end are left out when they do; what they add up to has no end of its own.
     const { expiresMs, reach, clientCidrs, line, ...lasting } = first;
     void [expiresMs, reach, clientCidrs, line];
-    return { ...lasting, denied, policies };
+    return { ...lasting, denied, policies, decidedBy: placed };
   }
   const controlGroup = allControlGroups(defined(rules.map((rule) => rule.controlGroup)));
   const elsewhere = new Set(rules.flatMap((rule) => [...(rule.elsewhere ?? [])]));
   // Also beside a deny: a child token may lack that, and keeps these.
   const conditions = { ...(controlGroup && { controlGroup }), ...(elsewhere.size > 0 && { elsewhere }) };
-  if (denied) return { path, capabilities: DENY, denied, policies, ...conditions };
+  if (denied) {
+    const decidedBy = placed.filter(({ rule }) => rule.capabilities.has('deny'));
+    return { path, capabilities: DENY, denied, policies, decidedBy, ...conditions };
+  }
   // As in Vault, the smallest of each counts, and 0 is no limit.
   const min = defined(rules.map((rule) => rule.minWrappingTtlSeconds || undefined)).reduce(smaller, undefined);
   const max = defined(rules.map((rule) => rule.maxWrappingTtlSeconds || undefined)).reduce(smaller, undefined);
@@ -139,6 +141,7 @@ function addedUp(placed: readonly PlacedRule[]): Permission {
     capabilities: new Set(rules.flatMap(({ capabilities }) => [...capabilities])),
     denied,
     policies,
+    decidedBy: placed,
     ...(min === undefined ? {} : { minWrappingTtlSeconds: min }),
     ...(max === undefined ? {} : { maxWrappingTtlSeconds: max }),
     ...(allowed ? { allowedParameters: allowed } : {}),

@@ -31,7 +31,7 @@ const matches = (pattern: string, path: string): boolean => {
   return matchesSegments({ parts: bare.split('/'), isPrefix }, path.split('/'));
 };
 
-const NOTHING: Permission = { path: '', capabilities: new Set(), denied: true, policies: [] };
+const NOTHING: Permission = { path: '', capabilities: new Set(), denied: true, policies: [], decidedBy: [] };
 
 /** Whether a path may be one of those that a pattern with texts that nobody can tell stands for. */
 export const reaches = (pattern: string, path: string): boolean => new Reach(pattern, NOTHING).includes(path);
