@@ -89,7 +89,7 @@ test('beside 851e0565, newer fields are rejected and stored policies keep their 
   await cluster.ready([first, second]);
   assert.deepEqual([await list(first), await list(second)], [403, 403]);
   old.command = command;
-  await assert.rejects(cluster.launch(old), /cannot downgrade/);
+  await assert.rejects(cluster.launch(old), /a downgrade that cannot work/);
 });
 
 test('beside 59bc3c2b, its own fields and rules stay, also while its last node is down', async (t) => {
