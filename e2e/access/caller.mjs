@@ -40,7 +40,7 @@ async function joinGroups({ root }, { home, policies, hasNestedGroups }, entity)
 }
 
 /** A created token asks for `base` alone, or in another namespace for its `team`. */
-async function createToken(site, { home, target, policies }, creator, kind) {
+async function createToken(site, { home, target, policies, createsWithSudo }, creator, kind) {
   const [namespace, name] = kind === 'namespace' ? [target, 'team'] : [home, 'base'];
   const path = { orphan: 'create-orphan', role: 'create/job' }[kind] ?? 'create';
   const data = { policies: [name], no_default_policy: true, ...(kind === 'batch' && { type: 'batch' }) };
@@ -55,6 +55,7 @@ async function createToken(site, { home, target, policies }, creator, kind) {
     namespace,
     entity,
     creator,
+    isDelegated: createsWithSudo || kind === 'role' || kind === 'namespace',
     restricting: [...new Set(granting.map((policy) => policy.namespace))]
       .filter((one) => namespace.startsWith(one))
       .sort()

@@ -78,6 +78,7 @@ export function drawPlan(seed, routes) {
     home,
     target,
     ...drawLineage(random, { home, target }),
+    createsWithSudo: seed % 3 === 0,
     isMerged: random.chance(400),
     hasNestedGroups: random.chance(300),
     hasSudo: random.chance(850),
@@ -131,6 +132,9 @@ export function drawPlan(seed, routes) {
     if (route.kind !== 'public' && forSlice.chance(400)) restrict(forSlice, policies, [request]);
   for (const rule of traits.hasSudo ? [] : policies.flatMap(({ rules }) => rules))
     if (!rule.path.includes('auth/token/create'))
+      rule.capabilities = rule.capabilities.filter((each) => each !== 'sudo');
+  for (const rule of traits.createsWithSudo ? [] : fixed)
+    if (rule.path.startsWith(`${home}auth/token/create`))
       rule.capabilities = rule.capabilities.filter((each) => each !== 'sudo');
   return { ...traits, traits, random, direct, probes, slice, policies };
 }

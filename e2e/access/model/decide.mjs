@@ -11,6 +11,7 @@ import { forbids, has, isInForce, isUnusable, ranked, rulesFor, spellings } from
  * @property {Policy[]} policies of its token, entity and groups
  * @property {Policy[][]} [limits] an agent's ceiling, and the rules of its token
  * @property {Caller} [creator] the token that created it
+ * @property {boolean} [isDelegated] whether a token role or `sudo` was used to create it
  * @property {string[]} [restricting] the namespaces above the one that granted its creation
  * @property {boolean} [isWithdrawn]
  *
@@ -101,9 +102,20 @@ const approvedIn = (namespace, decision) =>
   decision.approvals.every((each) => each === namespace) ? decision : deny('approval');
 
 const creatorsOf = ({ creator }) => (creator ? [creator, ...creatorsOf(creator)] : []);
+
+/** The creators that a token cannot exceed: those since the last delegation. */
+const limitingCreators = ({ creator, isDelegated }, asVault = {}) =>
+  creator && !isDelegated && !asVault.createdTokens ? [creator, ...limitingCreators(creator)] : [];
+
+/** The sets of policies that must each grant a request, beside the caller's own. */
+const limitsOf = (caller, asVault) => [
+  ...(caller.limits ?? []),
+  ...limitingCreators(caller, asVault).map(({ policies }) => policies),
+];
+
 const KEPT = ['path', 'template', 'expiration', 'capabilities', 'mfa', 'approval', 'cidr'];
 
-/** A created token keeps the MFA, approval and CIDR conditions of a creator, and nothing else of its rules. */
+/** Even a delegated token keeps the MFA, approval and CIDR conditions of a creator. */
 function conditionsOf(creator, request) {
   const kept = (rules) =>
     rules.filter((rule) => !forbids(rule)).map((rule) => Object.fromEntries(KEPT.map((key) => [key, rule[key]])));
@@ -120,7 +132,9 @@ function conditionsOf(creator, request) {
  * @param {Request} request
  */
 export const mayBeStricter = (caller, request) =>
-  creatorsOf(caller).some(({ policies }) => {
+  creatorsOf(caller).some((creator) => {
+    if (limitingCreators(caller).includes(creator)) return false;
+    const { policies } = creator;
     const matching = spellings(request).flatMap((path) =>
       policies.flatMap(({ rules }) => rulesFor(rules, path).flat()),
     );
@@ -134,17 +148,22 @@ export function restrictions(caller, request, asVault = {}) {
   if (caller.isWithdrawn) return deny('withdrawn');
   const { applies, namespace, result } = acrossNamespaces(caller.policies, request, asVault);
   const inherited = [caller, ...creatorsOf(caller)].flatMap(({ creator, restricting = [] }) => {
-    const above = creator?.policies.filter((policy) => restricting.includes(policy.namespace));
-    return creator ? [conditionsOf(creator, request), acrossNamespaces(above, request).result] : [];
+    if (!creator) return [];
+    const above = [creator, ...limitingCreators(creator)].map(({ policies }) =>
+      policies.filter((policy) => restricting.includes(policy.namespace)),
+    );
+    return [conditionsOf(creator, request), ...above.map((policies) => acrossNamespaces(policies, request).result)];
   });
-  const limits = (caller.limits ?? []).map((policies) => acrossNamespaces(policies, request).result);
+  const limits = limitsOf(caller, asVault).map((policies) => acrossNamespaces(policies, request, asVault).result);
   const joint = all([result, ...limits, ...inherited]);
   return applies ? approvedIn(namespace, joint) : joint;
 }
 
 /** @param {Caller} caller @param {Request} request @returns {Decision} */
 export const decide = (caller, request, asVault = {}) =>
-  [caller.policies, ...(caller.limits ?? [])].every((policies) => acrossNamespaces(policies, request, asVault).applies)
+  [caller.policies, ...limitsOf(caller, asVault)].every(
+    (policies) => acrossNamespaces(policies, request, asVault).applies,
+  )
     ? restrictions(caller, request, asVault)
     : NOT_APPLICABLE;
 

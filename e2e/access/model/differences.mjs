@@ -10,6 +10,7 @@ export const DIFFERENCES = {
   allowedItems: 'must be listed as a whole',
   zeroWrappingTtl: 'does not meet `max_wrapping_ttl`',
   templateValues: 'the rule grants nothing, but still restricts',
+  createdTokens: 'can do no more than its creator',
 };
 
 /** @typedef {Partial<Record<keyof DIFFERENCES, boolean>>} AsVault */

@@ -122,9 +122,9 @@ describe('a created token', () => {
     expect((await sender(child)('kv/metadata/prod/db')).status).toBe(200);
   });
 
-  it('loses a deny as in Vault, but not the MFA that it hid or that is added later', async () => {
+  it('loses a deny by a role, but not the MFA that it hid or that is added later', async () => {
     const { token, name, enroll } = await user(rule(SECRET, 'deny'));
-    const send = sender(await created(token));
+    const send = sender(await created(token, 'auth/token/create/user'));
     expect((await send(SECRET)).status).toBe(200);
     await server.write(`sys/policies/acl/${name}`, { policy: rule(SECRET, 'deny') + rule('kv/data/*', 'read', MFA) });
     expect((await send(SECRET)).text).toContain('MFA required');
@@ -187,9 +187,9 @@ describe('a created token', () => {
     expect([(await send(`pay/${SECRET}`)).status, (await send('pay/kv/metadata/prod/db')).status]).toEqual([403, 200]);
   });
 
-  it('is no longer as a batch token, if its creator has no conditions', async () => {
+  it('is no longer as the batch token of a role, if its creator has no conditions', async () => {
     const { token, name } = await user(CREATE);
-    const make = (by: string) => created(by, 'auth/token/create-orphan', { type: 'batch', ttl: 60 });
+    const make = (by: string) => created(by, 'auth/token/create/user', { type: 'batch', ttl: 60 });
     // A batch token holds its client's name.
     const { auth } = await server.write('auth/token/create/user', {
       entity_alias: 'x'.repeat(name.length),

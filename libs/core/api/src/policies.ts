@@ -4,7 +4,7 @@ import type { Access } from './authorization.ts';
 import type { Decision } from './decision.ts';
 import type { ResolvedEntity } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
-import type { PolicyHolder, TokenEntry } from './tokens.ts';
+import type { Creator, PolicyHolder, TokenEntry } from './tokens.ts';
 
 export type Capability =
   | 'create'
@@ -83,8 +83,8 @@ export interface PolicyStore {
    * @param entity the token's, if it is resolved already
    */
   aclFor(entry: TokenEntry, address?: string, entity?: ResolvedEntity): MaybePromise<Acl>;
-  /** The same with all that its conditions take from its entity now; undefined if they can take nothing. */
-  snapshotOf(holder: PolicyHolder): Promise<PolicyHolder | undefined>;
+  /** The same with all that its restrictions take from its entity now; undefined if they can take nothing. */
+  snapshotOf(holder: Creator): Promise<Creator | undefined>;
   /** What the compiled rules of a token lack, though its policies say it. */
   silentRules(entry: TokenEntry, namespace?: NamespaceRef): Promise<readonly SilentRule[]>;
   /** Names of the policies that a token has in a namespace (default: its own), also from its entity and groups. */

@@ -29,6 +29,8 @@ export type PolicyHolder = Pick<
 
 /** A token's creator, whose MFA, approval and CIDR conditions the token keeps. */
 export interface Creator extends PolicyHolder {
+  /** Its policies must grant each request too: neither a token role nor `sudo` has delegated anything since. */
+  readonly isLimit?: true;
   /** If a descendant namespace granted the creation: its parent's path. Down to there, a `deny` holds too. */
   readonly restrictedDownTo?: string;
   /** The methods that it passed to create a token for somebody else, which does not need them. */

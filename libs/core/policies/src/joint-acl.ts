@@ -9,12 +9,14 @@ export interface CreatorRules extends Creator {
   readonly isSameEntity: boolean;
 }
 
-/** A token's own rules, within an agent's limits and under the conditions of its creators. */
+/** A token's own rules, within an agent's limits and the restrictions of its creators. */
 export class JointAcl implements Acl {
   readonly own: Acl;
   readonly #home: NamespaceRef;
   readonly #limits: readonly Acl[];
   readonly #creators: readonly CreatorRules[];
+  /** All rules that have to grant a request, its own first. */
+  readonly #granting: readonly Acl[];
 
   /** @param home the token's namespace @param limits each has to grant a request as well */
   constructor(own: Acl, home: NamespaceRef, limits: readonly Acl[], creators: readonly CreatorRules[]) {
@@ -22,6 +24,7 @@ export class JointAcl implements Acl {
     this.#home = home;
     this.#limits = limits;
     this.#creators = creators;
+    this.#granting = [own, ...limits, ...creators.filter(({ isLimit }) => isLimit).map(({ acl }) => acl)];
   }
 
   decide(access: Access): Decision {
@@ -46,14 +49,14 @@ export class JointAcl implements Acl {
   #inherited(access: Access, { policyNamespace }: Decision): readonly Decision[] {
     return this.#creators.flatMap((creator) => {
       const above = creator.restrictedDownTo;
-      const kept: Access[] = [{ ...access, only: 'conditions' }];
+      const kept: Access[] = [creator.isLimit ? access : { ...access, only: 'conditions' }];
       if (above !== undefined) kept.push({ ...access, only: 'restrictions', grantedIn: { path: above } });
       return kept.map((one) => decidedIn(conditionsOf(creator, one, policyNamespace ?? this.#home), policyNamespace));
     });
   }
 
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[] {
-    const sets = [this.own, ...this.#limits].map((acl) => acl.capabilities(namespace, path));
+    const sets = this.#granting.map((acl) => acl.capabilities(namespace, path));
     const [first = ['root'], ...others] = sets.filter((set) => !set.includes('root'));
     const common = first.filter((name) => others.every((set) => set.includes(name)));
     return usable(this, namespace, path, common);
@@ -68,7 +71,7 @@ export class JointAcl implements Acl {
   }
 
   touches(namespace: NamespaceRef, prefix: string): boolean {
-    return [this.own, ...this.#limits].every((acl) => acl.touches(namespace, prefix));
+    return this.#granting.every((acl) => acl.touches(namespace, prefix));
   }
 
   describe(): ReturnType<Acl['describe']> {

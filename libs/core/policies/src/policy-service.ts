@@ -7,6 +7,7 @@ import { POLICY_HISTORY, changedFolders, encodeJson, isRecordOf, placeOf } from 
 import { timed } from '@coffer/metrics';
 import type {
   Acl,
+  Creator,
   Identity,
   Meter,
   NamespacePolicies,
@@ -43,7 +44,7 @@ import type { Finding } from './trial/lint-rules.ts';
 import { LayeredAcl } from './layered-acl.ts';
 import type { Layer, Layers } from './layered-acl.ts';
 import { hasIdleParameters } from './rule-decision.ts';
-import { isConditional } from './rule.ts';
+import { hasRestrictingTemplate } from './restricting-templates.ts';
 
 /** Policies of a namespace lie below this and its id. */
 export const POLICY_RECORDS = 'sys/policy/';
@@ -291,7 +292,7 @@ export class PolicyService implements PolicyStore {
     return descendantPolicies ? whenReady(entity, (now) => ({ ...now, descendantPolicies })) : entity;
   }
 
-  async snapshotOf(holder: PolicyHolder): Promise<PolicyHolder | undefined> {
+  async snapshotOf(holder: Creator): Promise<Creator | undefined> {
     const entity = await this.#entityOf(holder);
     const own = { ...holder, policies: [...holder.policies, ...entity.policies], noIdentityPolicies: true };
     const descendantPolicies = entity.descendantPolicies.map(({ namespace, policies }) => ({
@@ -301,7 +302,8 @@ export class PolicyService implements PolicyStore {
     }));
     const entityViews: Record<string, EntityView> = {};
     for (const { namespace, policies } of [own, ...descendantPolicies]) {
-      const isUsed = (await this.#loadAll(namespace, policies)).some((one) => one?.templatedRules.some(isConditional));
+      const loaded = (await this.#loadAll(namespace, policies)).filter((one) => one !== undefined);
+      const isUsed = hasRestrictingTemplate(loaded, holder);
       const view = isUsed && (await this.#deps.identity.entityOf(holder, namespace));
       if (view) entityViews[namespace.id] = view;
     }

@@ -1,5 +1,6 @@
 import type { Capability, ControlGroup, RequiredMfa, RuleSource } from '@coffer/core-api';
 import { allControlGroups } from './control-group.ts';
+import { restrictsParameters } from './parameters.ts';
 
 /** What a policy says of one path. Parameter names are in lower case; an empty list of values stands for all. */
 export interface PathRule {
@@ -62,9 +63,15 @@ export const DENY: ReadonlySet<Capability> = new Set(['deny']);
 /** Whether a rule is there to take rights away: one without capabilities hides what others grant, too. */
 export const isDeny = ({ capabilities }: PathRule): boolean => capabilities.size === 0 || capabilities.has('deny');
 
-/** Whether a rule has a condition that created tokens keep. */
+/** Whether a rule has a condition that created tokens keep, even those of a role or `sudo`. */
 export const isConditional = (rule: PathRule): boolean =>
   Boolean(rule.mfaMethods ?? rule.controlGroup ?? rule.clientCidrs);
+
+/** Whether a rule denies, or has a condition or a constraint. */
+export function isRestriction(rule: PathRule): boolean {
+  const limitsWrapping = Boolean(rule.minWrappingTtlSeconds) || Boolean(rule.maxWrappingTtlSeconds);
+  return isDeny(rule) || isConditional(rule) || limitsWrapping || restrictsParameters(rule);
+}
 
 /** A rule that is in force, with the policy that says it. Its path is whole: the policy's namespace is part of it. */
 export interface PlacedRule {

@@ -7,6 +7,7 @@ const token = (policies: string, more: object = {}) =>
     namespace: ROOT_NAMESPACE,
     policies: policies.split(' '),
     entityId: 'ann',
+    noIdentityPolicies: false,
     role: '',
     parent: '',
     ...more,

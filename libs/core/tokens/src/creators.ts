@@ -1,15 +1,20 @@
-/* A token keeps the MFA, approval and CIDR conditions of the tokens that it was created through. */
+/*
+ * A token can do no more than the tokens that it was created through. A token role or `sudo` delegates other access,
+ * and the token then keeps only their MFA, approval and CIDR conditions.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Creator, NewToken, PolicyStore, TokenEntry, TokenStore } from '@coffer/core-api';
 import { hasConditions } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
+import { assert } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import { ANCESTORS_MAX } from './ancestors.ts';
 
 /** The rules of each are read for each request. */
 const CREATORS_MAX = 64;
 
-type Created = Pick<NewToken, 'namespace' | 'policies' | 'entityId' | 'role'>;
+type Created = Pick<NewToken, 'namespace' | 'policies' | 'entityId' | 'role' | 'noIdentityPolicies'>;
 
 const hasAllOf = (one: Created, other: Created): boolean =>
   one.namespace.id === other.namespace.id && other.policies.every((name) => one.policies.includes(name));
@@ -17,10 +22,11 @@ const hasAllOf = (one: Created, other: Created): boolean =>
 /** Whether a token took only policies of its creator, and so needed neither `sudo` nor a role. */
 const narrows = (token: Created, creator: Created): boolean => token.role === '' && hasAllOf(creator, token);
 
-/** Nothing where the token's own policies have all conditions of its creator's. */
+/** Returns nothing if the creator is root, or has the same rules as the token. */
 function asCreator(token: Created, creator: TokenEntry): readonly Creator[] {
   const { namespace, policies, entityId, loginAlias, noIdentityPolicies } = creator;
-  const isAlike = entityId === token.entityId && narrows(token, creator) && hasAllOf(token, creator);
+  const hasSameIdentity = entityId === token.entityId && noIdentityPolicies === (token.noIdentityPolicies ?? false);
+  const isAlike = hasSameIdentity && narrows(token, creator) && hasAllOf(token, creator);
   if (isAlike || policies.includes('root')) return [];
   return [{ namespace, policies, entityId, noIdentityPolicies, ...(loginAlias && { loginAlias }) }];
 }
@@ -42,35 +48,58 @@ export async function findCreators(
   return [...(token.creators ?? []), ...found];
 }
 
-/** A new token with its creators. @throws RequestError `bad-request` for too many */
+/**
+ * Returns the creators of a token for which a role or `sudo` was used: they no longer limit it.
+ *
+ * @param grantedIn the descendant namespace that granted `sudo`, if any. It cannot lift the restrictions above it.
+ */
+function delegating(creators: readonly Creator[], grantedIn: NamespaceRef | undefined): readonly Creator[] {
+  const restrictedDownTo = grantedIn?.path.replace(/[^/]+\/$/, '');
+  return creators.map(({ isLimit, ...creator }) =>
+    isLimit && restrictedDownTo !== undefined ? { ...creator, restrictedDownTo } : creator,
+  );
+}
+
+/** The creators that have the calling token's entity, each with that entity's policies and values as they are now. */
+async function snapshotsOf(
+  policies: Pick<PolicyStore, 'snapshotOf'>,
+  creators: readonly Creator[],
+  entityId: string,
+): Promise<readonly Creator[]> {
+  const live = creators.filter((one) => entityId !== '' && one.entityId === entityId && !one.entityViews);
+  const snapshots = await Promise.all(live.map((one) => policies.snapshotOf(one)));
+  return snapshots.filter((one) => one !== undefined);
+}
+
+/**
+ * Returns a new token with its creators.
+ *
+ * @param requester its `decision` is the one that grants `sudo`, if any
+ * @throws RequestError `bad-request` for too many
+ */
 export async function withCreators(
   tokens: Pick<TokenStore, 'bySaltedId'>,
   policies: Pick<PolicyStore, 'snapshotOf'>,
   token: NewToken,
   creator: TokenEntry,
-  { principal, decision, verifiedMfa = [] }: Requester,
+  { principal, decision: sudo, verifiedMfa = [] }: Requester,
 ): Promise<NewToken> {
-  const earlier = await findCreators(tokens, creator);
-  const below = decision?.policyNamespace?.path;
-  const restrictedDownTo = below?.slice(0, below.slice(0, -1).lastIndexOf('/') + 1);
-  const isRestricted = below !== undefined || earlier.some((one) => one.restrictedDownTo !== undefined);
-  // A batch token would get longer.
+  const isDelegated = token.role !== '' || sudo !== undefined;
+  assert(isDelegated || narrows(token, creator), "only a role or sudo gives other policies than the creator's");
+  const own = asCreator(token, creator).map((one): Creator => ({ ...one, isLimit: true }));
+  const inherited = [...(await findCreators(tokens, creator)), ...own];
+  const chain = isDelegated ? delegating(inherited, sudo?.policyNamespace) : inherited;
+
+  // A batch token carries its creators, so it omits them if they restrict nothing.
+  const isRestricted = chain.some(({ isLimit, restrictedDownTo }) => isLimit ?? restrictedDownTo !== undefined);
   if (token.type === 'batch' && !isRestricted && principal && !hasConditions(principal)) return token;
+
+  // A token without the entity keeps its access when that entity loses a group, or is deleted.
   const keepsEntity = token.entityId === creator.entityId && token.namespace.id === creator.namespace.id;
-  const [own] = asCreator(token, creator);
-  const live = [...earlier, ...(own ? [own] : [])].filter(
-    (one) => one.entityId !== '' && one.entityId === creator.entityId && !one.entityViews,
-  );
-  // Such a token keeps its access when the creator's entity loses a group, or is deleted.
-  const snapshots = keepsEntity ? [] : await Promise.all(live.map((one) => policies.snapshotOf(one)));
-  const added = [own, ...snapshots].flatMap((one) =>
-    one ? { ...one, ...(restrictedDownTo !== undefined && { restrictedDownTo }) } : [],
-  );
+  const snapshots = keepsEntity ? [] : await snapshotsOf(policies, chain, creator.entityId);
   const passed = keepsEntity && narrows(token, creator) ? [] : verifiedMfa;
-  const creators = [...earlier, ...added]
-    .map((one: Creator) =>
-      passed.length > 0 && one.entityId === creator.entityId ? { verifiedMfa: passed, ...one } : one,
-    )
+  const creators = [...chain, ...snapshots]
+    .map((one) => (passed.length > 0 && one.entityId === creator.entityId ? { verifiedMfa: passed, ...one } : one))
     .filter((one, at, all) => all.findIndex((other) => isDeepStrictEqual(one, other)) === at);
   if (creators.length > CREATORS_MAX)
     throw badRequest(

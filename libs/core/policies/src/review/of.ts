@@ -130,8 +130,7 @@ export async function accessOf(report: ReportBuilder, sent: string, path: string
     const access = await report.accessOf(client);
     noteSharedLogins(report, client);
     logins.push({ ...(await report.fieldsOf(client)), identity_policies: access.principal.entity.policies });
-    if ((await filter.of(client)).mayEscalate)
-      await addEscalations(report, escalations, access, await targetsFor(access));
+    if ((await filter.of(client)).mayEscalate) await addEscalations(report, escalations, access);
   }
   const disabled = entityId !== '' && (await report.deps.identity.isBarred(entityId));
   return { name, entity_id: entityId, disabled, logins, ...report.finish() };

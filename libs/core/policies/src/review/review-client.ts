@@ -4,7 +4,6 @@ import type { ClientAccess, Granted } from './client-access.ts';
 import type { Client } from './client.ts';
 import type { Escalations } from './escalations.ts';
 import type { ReportBuilder } from './report-builder.ts';
-import { targetAt } from './targets.ts';
 import type { Target } from './targets.ts';
 
 /** Whether a second token has a capability that the first lacks, or has it under fewer conditions. */
@@ -44,43 +43,15 @@ export async function addRows(
   return hasAccess;
 }
 
-/** A created token keeps its creator's conditions, but not a `deny` or a narrower rule of a policy that it omits. */
-async function addTokenEscalation(
-  report: ReportBuilder,
-  access: ClientAccess,
-  targets: readonly Target[],
-): Promise<boolean> {
-  const { client } = access;
-  const { token } = client;
-  for (const route of token.type === 'batch' ? [] : ['create', 'create-orphan']) {
-    const target = targetAt(report.deps.router, { namespace: token.namespace, path: `auth/token/${route}` });
-    const granted = await access.at({ ...target, capabilities: ['update'] });
-    const entityId = route === 'create' ? token.entityId : '';
-    for (const name of granted.length > 0 ? token.policies : []) {
-      const creators = [...(token.creators ?? []), token];
-      const child = await report.accessOf({ ...client, token: { ...token, policies: [name], entityId, creators } });
-      for (const one of targets) {
-        await loopShare();
-        const gained = await child.at(one);
-        if (!report.isWanted(gained) || !adds(await access.at(one), gained)) continue;
-        await report.addEscalation(access, { target, granted, how: `create a token with only "${name}"` });
-        return true;
-      }
-    }
-  }
-  return false;
-}
-
 /** @returns whether the client has a write that widens its access */
 export async function addEscalations(
   report: ReportBuilder,
   escalations: Escalations,
   access: ClientAccess,
-  targets: readonly Target[],
 ): Promise<boolean> {
   const { token } = access.client;
   const entity = await report.simulation.identity.entityOf(token, token.namespace);
   const all = await escalations.of(access, entity ? [entity.id, entity.name] : []);
   for (const found of all) await report.addEscalation(access, found);
-  return (await addTokenEscalation(report, access, targets)) || all.length > 0;
+  return all.length > 0;
 }

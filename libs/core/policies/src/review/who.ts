@@ -78,7 +78,7 @@ async function addClients(
   for (let before = Infinity; writers.size < before;) {
     before = writers.size;
     for (const client of writers) {
-      if (!(await addEscalations(report, escalations, await report.accessOf(client), targets))) continue;
+      if (!(await addEscalations(report, escalations, await report.accessOf(client)))) continue;
       writers.delete(client);
       if (report.showsClient(client)) escalations.add(client);
     }

@@ -9,7 +9,7 @@ import { load, loadChanged } from '../loaded-policy.ts';
 import type { LoadedPolicy } from '../loaded-policy.ts';
 import { PolicySet } from '../policy-set.ts';
 import type { PathRule } from '../rule.ts';
-import { isConditional } from '../rule.ts';
+import { isRestriction } from '../rule.ts';
 import { narrowRules } from './narrow-rules.ts';
 import type { Narrowed } from './narrow-rules.ts';
 import { replay } from './replay.ts';
@@ -125,13 +125,13 @@ export class PolicyUsage {
     return found;
   }
 
-  /** Whether another text has a new rule with a condition that created tokens keep. */
-  addsConditions(text: string): boolean {
-    const conditional = ({ parsed }: LoadedPolicy): readonly string[] =>
-      parsed.rules.filter(isConditional).map((rule) => writeRule({ ...rule, expiresMs: 0 }));
+  /** Whether another text has a new rule with a restriction, which created tokens keep. */
+  addsRestrictions(text: string): boolean {
+    const restricting = ({ parsed }: LoadedPolicy): readonly string[] =>
+      parsed.rules.filter(isRestriction).map((rule) => writeRule({ ...rule, expiresMs: 0 }));
     const { policy } = this.#uses;
-    const known = new Set(conditional(policy));
-    return conditional(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));
+    const known = new Set(restricting(policy));
+    return restricting(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));
   }
 
   /** The caller's rules, with one version of the policy. */
