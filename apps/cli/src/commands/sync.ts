@@ -62,6 +62,7 @@ async function listDestinations(client: ApiClient): Promise<readonly string[]> {
 
 async function readStatus(client: ApiClient, destinations: readonly string[]): Promise<Status> {
   const found: Status = { paused_reason: '', associations: [], gaps: [] };
+  const pauses = new Set<string>();
   for (const destination of destinations) {
     const [path, gaps] = [`${DESTINATIONS}/${destination}/associations`, new Set<string>()];
     try {
@@ -71,7 +72,7 @@ async function readStatus(client: ApiClient, destinations: readonly string[]): P
         for (const row of Object.values(data.associated_secrets)) found.associations.push({ destination, ...row });
         // Only a warning says that associations are omitted.
         for (const warning of warnings) gaps.add(warning);
-        found.paused_reason ||= data.paused_reason;
+        if (data.paused_reason) pauses.add(data.paused_reason);
         after = data.next;
       }
     } catch (error) {
@@ -79,7 +80,7 @@ async function readStatus(client: ApiClient, destinations: readonly string[]): P
     }
     for (const gap of gaps) found.gaps.push(`${destination}: ${gap}`);
   }
-  return found;
+  return { ...found, paused_reason: [...pauses].join('; ') };
 }
 
 function printTable({ print }: CommandContext, found: Status, titles: string[], rows: string[][]): void {

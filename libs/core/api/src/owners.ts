@@ -58,6 +58,17 @@ export interface OwnedObjects {
 export interface Owners {
   /** The caller as an owner. For an approved request, that is the requester. */
   of(context: CoreRequestContext): Promise<Owner>;
+  /**
+   * The caller as the owner of a sync destination or a webhook.
+   *
+   * @throws RequestError `bad-request` if it would be paused at once
+   */
+  ofReceiver(context: CoreRequestContext): Promise<Owner>;
+  /**
+   * Why an owner counts as having left, if so: its entity, its user or the creator of its token is disabled or deleted.
+   * Its sync destinations and webhooks are then paused. Its associations are not, since others chose where they send.
+   */
+  departureOf(owner: Owner): Promise<string | undefined>;
   /** For one scan. `lossOf` says why an owner has lost the right, if so. */
   rights(): { lossOf(object: OwnedObject): Promise<string | undefined> };
 }

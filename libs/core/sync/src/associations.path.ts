@@ -10,6 +10,7 @@ import { addSource, forget, isUnsettled, markPending, readAssociation, readConfi
 import type { SyncDeps } from './deps.ts';
 import { namingOf } from './destination-settings.ts';
 import { removalWarnings } from './left-copies.ts';
+import { ownerPauseOf } from './owner-pause.ts';
 import { ACTIONS } from './ownership.ts';
 import { awaitsReplacement, expectedAction, isBeingRemoved, itemsOf, keysOf, readItem } from './plan.ts';
 import type { Item, PlanInput } from './plan.ts';
@@ -264,6 +265,8 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
       handler: async (service: SyncService, fields, context) => {
         rejectIfPaused(service.deps, 'external-call', 'preview a sync');
         const proposal = await propose(service.deps, fields, coreContext(context));
+        const pause = await ownerPauseOf(service.deps, proposal.destination);
+        if (pause !== undefined) context.warn(pause);
         const { signal } = context.request;
         return { afterCommit: async () => ({ data: { changes: await preview(service, proposal, signal) } }) };
       },

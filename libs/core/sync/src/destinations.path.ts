@@ -20,6 +20,7 @@ import {
   shownDestination,
 } from './destination-settings.ts';
 import { removalWarnings } from './left-copies.ts';
+import { ownerPauseOf } from './owner-pause.ts';
 import { shortHash } from './plan.ts';
 import { configuredBy, destinations, parseSourceId, sources } from './records.ts';
 import type { Association, Destination, Target } from './records.ts';
@@ -95,7 +96,7 @@ async function write(
   const after: Destination = {
     ...(before ?? { type, name, owner: shortHash(deps.clusterId(), namespace.id, id) }),
     revision,
-    configured: { by: keepsOwner ? configuredBy(before) : await deps.owners().of(context), revision },
+    configured: { by: keepsOwner ? configuredBy(before) : await deps.owners().ofReceiver(context), revision },
     settings,
     removedTags: removedTags.slice(-REMOVED_TAGS_MAX),
   };
@@ -107,6 +108,8 @@ async function write(
   if (settings.identity_token_key) await deps.identity.requireTokenKey(namespace, settings.identity_token_key);
   await connections.validate(namespace, after);
   destinations.put(view, id, after);
+  const pause = await ownerPauseOf(deps, after);
+  if (pause !== undefined) context.warn(pause);
   if (before && targets.length > 0) {
     requestRefresh(deps, context.transaction, `${namespace.id}/${id}`);
     const naming = (['granularity', 'template'] as const).find((key) => namingOf(before)[key] !== namingOf(after)[key]);

@@ -4,6 +4,7 @@ import { loopShare } from '@coffer/kernel';
 import { badRequest, definePath, field, legacy200, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idPages, readAssociation, readConfig, targetPages } from './association-store.ts';
+import { ownerPauseOf } from './owner-pause.ts';
 import { destinations, parseSourceId, readerIn, sourceId, sources } from './records.ts';
 import { checkType, destinationFields, sourceFields, viewOf } from './route-fields.ts';
 import { isRestricted, mountOf, sentAccessor } from './source.ts';
@@ -28,12 +29,13 @@ async function ofDestination(
   context: RequestContext,
 ): Promise<ResponseOf<typeof ofDestinationResponse> | undefined> {
   if (limit < 0) throw badRequest('limit cannot be negative');
-  if (!(await destinations.has(viewOf(context), `${checkType(type)}/${name}`))) return undefined;
+  const destination = await destinations.get(viewOf(context), `${checkType(type)}/${name}`);
+  if (!destination) return undefined;
   const { barrier } = service.deps;
   const config = await readConfig(barrier);
   const rows: Rows = {};
   let [count, last, hasOmitted] = [0, '', false];
-  let paused = service.pausedMessage(config);
+  let paused = service.pausedMessage(config) ?? (await ownerPauseOf(service.deps, destination));
   const page = (next: string | null): ResponseOf<typeof ofDestinationResponse> => {
     if (hasOmitted) context.warn(OMITTED);
     return {
@@ -63,7 +65,7 @@ const ofSecretResponse = returns.data({
     external_names: schema.strings('Names of the copies there.'),
     ...OUTCOME,
   }),
-  paused_reason: schema.string('Why nothing is sent. Empty while sync runs.'),
+  paused_reason: schema.string('Why nothing is sent, or nothing to one of the destinations. Empty while sync runs.'),
 });
 
 async function ofSecret(
@@ -78,8 +80,9 @@ async function ofSecret(
     const entry = { type, name, external_names: externalNames(shown.association), ...outcomeOf(shown) };
     return [shown.target.destination, entry] as const;
   });
-  const paused = service.pausedMessage(await readConfig(service.deps.barrier)) ?? '';
-  return { data: { associated_destinations: Object.fromEntries(entries), paused_reason: paused } };
+  let paused = service.pausedMessage(await readConfig(service.deps.barrier));
+  for (const [id] of entries) paused ??= await ownerPauseOf(service.deps, await destinations.get(viewOf(context), id));
+  return { data: { associated_destinations: Object.fromEntries(entries), paused_reason: paused ?? '' } };
 }
 
 const SECRET = {

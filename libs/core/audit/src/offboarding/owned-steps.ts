@@ -12,11 +12,11 @@ export async function ownedSteps(deps: IncidentDeps, context: CoreRequestContext
       const { type, namespace, name, path, readPath, removal } = owned;
       // Like the sync status, it does not name a secret that the caller's policies deny.
       const isHidden = readPath !== undefined && forbids(context, { namespace, path: readPath, operation: 'read' });
-      const keep = `To keep it, write ${path} with take_over=true`;
+      const takeOver = `write ${path} with take_over=true`;
       const detail =
         type === 'sync-association'
-          ? `removing it deletes its synced copies. ${keep}, and its mount and secret_name`
-          : `it sends until it is removed. ${keep}`;
+          ? `removing it deletes its synced copies. To keep it, ${takeOver}, and its mount and secret_name`
+          : `it is paused once their entity is disabled. To resume it, check where it sends, and ${takeOver}`;
       const row = { type, namespace, id: name, name: isHidden ? path : name, detail };
       if (removal) steps.push({ ...row, list: 'services', request: { ...removal, namespace } });
       else steps.push({ ...row, list: 'remaining' });

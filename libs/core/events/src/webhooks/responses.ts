@@ -12,7 +12,7 @@ export const webhookShape = {
   waiting: schema.int('Events that await delivery.'),
   missed: schema.int('Events that were dropped.'),
   failed_attempts: schema.int('Consecutive failed deliveries.'),
-  last_error: schema.string('Why the last delivery failed.'),
+  last_error: schema.string('Why the last delivery failed, or why the webhook is paused.'),
   last_delivery: schema.string('Time of the last successful delivery (RFC 3339).').nullable(),
 };
 

@@ -58,7 +58,14 @@ describe('a webhook', () => {
     };
     const liveEvent = (event: LiveEvent['record']) => new LiveEvent(event, 'vault://test', () => '');
     const deliveries = new DeliveryLog();
-    const deps = { queue, deliveries, clock, log: silentLog, liveEvent };
+    const deps = {
+      queue,
+      deliveries,
+      clock,
+      log: silentLog,
+      liveEvent,
+      ownerPauseOf: () => Promise.resolve(undefined),
+    };
     const sender = new WebhookSender(deps, webhook, ['127.0.0.1']);
     senders.push(sender);
     store.subscribe(({ keys }) => {

@@ -14,12 +14,16 @@ export interface WebhookSenderDeps {
   readonly clock: Clock;
   readonly log: Log;
   readonly liveEvent: (event: EventRecord) => LiveEvent;
+  /** Says that a webhook is paused because its owner has left, if so. */
+  readonly ownerPauseOf: (webhook: Webhook) => Promise<string | undefined>;
 }
 
 /** Events that are sent before those that arrived are forgotten: a node that dies meanwhile has them sent again. */
 const PAGE = 100;
 const FIRST_PAUSE_MS = 1000;
 const PAUSE_MS_MAX = 10 * 60_000;
+/** How often a paused webhook checks whether its owner has been enabled again. */
+const OWNER_POLL_MS = 5000;
 
 const messageOf = (error: unknown): string =>
   error instanceof RequestError ? error.message : 'internal error: see the server log';
@@ -102,9 +106,10 @@ export class WebhookSender {
   }
 
   async #send(event: EventRecord): Promise<void> {
-    const { clock, liveEvent, deliveries } = this.#deps;
+    const { clock, liveEvent, deliveries, ownerPauseOf } = this.#deps;
     const { id } = this.#webhook;
     const { signal } = this.#end;
+    while ((await ownerPauseOf(this.#webhook)) !== undefined) await sleep(clock, OWNER_POLL_MS, signal);
     signal.throwIfAborted();
     try {
       await this.#client.send(event.id, liveEvent(event).json, signal);

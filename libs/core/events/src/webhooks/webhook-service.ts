@@ -1,5 +1,5 @@
 import { isInEffect, pauseMessage, pauseOf, rejectIfPaused, tenantOf } from '@coffer/core-records';
-import type { ClusterPauses } from '@coffer/core-api';
+import type { ClusterPauses, Owners } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -24,6 +24,7 @@ export interface WebhookServiceDeps {
   readonly liveEvent: (event: EventRecord) => LiveEvent;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
+  readonly owners: () => Pick<Owners, 'departureOf'>;
   readonly effects?: ClusterPauses | undefined;
 }
 
@@ -123,7 +124,7 @@ export class WebhookService {
         this.#deps.log.warn('webhook is paused', { name: webhook.name, reason: RESTS });
         continue;
       }
-      const deps = { ...this.#deps, queue: this.queue, deliveries: this.deliveries };
+      const deps = { ...this.#deps, queue: this.queue, deliveries: this.deliveries, ownerPauseOf: this.ownerPauseOf };
       const sender = new WebhookSender(deps, webhook, allowedAddresses);
       this.#senders.set(webhook.id, { text: textOf(webhook, allowedAddresses), sender });
       void sender.run();
@@ -180,6 +181,16 @@ export class WebhookService {
     return isInEffect(this.#deps, 'webhook-paused', webhook);
   }
 
+  /** Says that a webhook is paused because its owner has left, if so. Its events are queued meanwhile. */
+  readonly ownerPauseOf = async ({ owner, name }: Webhook): Promise<string | undefined> => {
+    const departure = owner && (await this.#deps.owners().departureOf(owner));
+    if (departure === undefined) return undefined;
+    return (
+      `paused because its owner has left (${departure}): check its url, then write sys/events/webhooks/${name} ` +
+      'with take_over=true'
+    );
+  };
+
   /** On the active node; undefined where another one leads by now. */
   state(webhook: Webhook): WebhookState | undefined {
     const { id } = webhook;
@@ -191,6 +202,8 @@ export class WebhookService {
   async test(webhook: Webhook, signal: AbortSignal): Promise<string | undefined> {
     const { backend, clock, random, liveEvent } = this.#deps;
     rejectIfPaused(this.#deps, 'external-call', 'send webhooks');
+    const pause = await this.ownerPauseOf(webhook);
+    if (pause !== undefined) return pause;
     const { allowedAddresses } = await readListeners(backend);
     const client = new WebhookClient(webhook, allowedAddresses, clock);
     const event = missedEvent(random.uuid(), clock.nowMs(), webhook.namespace, 0);

@@ -35,7 +35,7 @@ async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Infer<
     waiting: state?.waiting ?? 0,
     missed: await webhooks.queue.missed(id),
     failed_attempts: state?.attempts ?? 0,
-    last_error: state?.fault ?? '',
+    last_error: (await webhooks.ownerPauseOf(webhook)) ?? state?.fault ?? '',
     last_delivery: timeOf(state?.deliveredMs),
   };
 }
@@ -149,7 +149,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         const caPem = fields.ca_pem ?? before?.caPem ?? '';
         // What waits for one that rests was sent by the other cluster.
         const id = before && !webhooks.rests(before) ? before.id : random.uuid();
-        const owner = before?.url === url && !fields.take_over ? before.owner : await owners().of(coreContext(context));
+        const keepsOwner = before?.url === url && !fields.take_over;
+        const owner = keepsOwner ? before.owner : await owners().ofReceiver(coreContext(context));
         await webhooks.write(transaction, { id, name: fields.name, namespace, url, wish, secret, caPem, owner });
         return secret === before?.secret || fields.secret ? undefined : { data: { secret } };
       },

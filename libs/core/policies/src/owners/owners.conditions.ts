@@ -1,6 +1,7 @@
 import type { ConditionType, Finding, OwnedObject } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { departureOf } from './departure.ts';
 import { OwnerRights } from './owner-rights.ts';
 import type { OwnersDeps } from './owner-rights.ts';
 
@@ -26,7 +27,8 @@ async function scan(deps: OwnersDeps): Promise<readonly Finding[]> {
   for (const part of [deps.sync(), deps.events()])
     for await (const object of part.ownedBy(ROOT_NAMESPACE)) {
       await loopShare();
-      const loss = await rights.lossOf(object);
+      const departure = object.type === 'sync-association' ? undefined : await departureOf(deps, object.owner);
+      const loss = departure === undefined ? await rights.lossOf(object) : `${departure}. It is paused`;
       if (loss === undefined) continue;
       const key = object.namespace.path + object.path;
       if (!lost.has(key)) lost.set(key, [object, []]);
@@ -59,8 +61,8 @@ export const ownerLostAccess: ConditionType<{ readonly findings: ReturnType<type
   code: 'owner-lost-access',
   severity: 'warning',
   scope: 'namespace',
-  effect: 'Secrets or events are still sent to a place that the former owner chose.',
-  remedy: 'Check where it sends, and remove it if it is not needed. The command makes you the owner.',
+  effect: 'A destination or webhook whose owner is disabled or deleted is paused. All else still sends.',
+  remedy: 'Check where it sends, and remove it if it is not needed. The command makes you the owner, and resumes it.',
   runbook: 'operations/owners.md#taking-over',
   detect: ({ findings }) => findings(),
 };

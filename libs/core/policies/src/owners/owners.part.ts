@@ -1,5 +1,6 @@
 import type { Finding, Owners } from '@coffer/core-api';
 import { definePart } from '@coffer/core-define-part';
+import { departureOf, receiverOwnerOf } from './departure.ts';
 import { ownerOf } from './owner-of.ts';
 import { OwnerRights } from './owner-rights.ts';
 import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
@@ -11,6 +12,8 @@ export const owners = definePart({
   uses: ['events', 'sync'],
   create: (deps): Owners & { readonly findings: () => Promise<readonly Finding[]> } => ({
     of: (context) => ownerOf(deps, context),
+    ofReceiver: (context) => receiverOwnerOf(deps, context),
+    departureOf: (owner) => departureOf(deps, owner),
     rights: () => new OwnerRights(deps),
     findings: pacedScan(deps),
   }),
