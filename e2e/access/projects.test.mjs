@@ -1,5 +1,6 @@
 /** The library of projects against a server. Each test has a namespace of its own. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, before, beforeEach, it } from 'node:test';
 import { withChecksum } from '../../libs/clients/projects/dist/checksum.js';
 import {
@@ -289,4 +290,17 @@ it('does not know the writers of a folder with a templated rule', async () => {
   assert.deepEqual((await showProject(root, 'shop')).unknown, []);
   await write('sys/policies/acl/own', { policy });
   assert.match((await showProject(root, 'shop')).unknown.join(), /who can change secret\/shop\/prod/);
+});
+
+it('finds a member by any spelling of their address, and removes their duplicates too', async () => {
+  await createProject(root, SHOP);
+  const { accessor } = await read('sys/auth/oidc');
+  await add(root, 'viewer', 'oidc/Lou@example.com');
+  await add(root, 'viewer', 'oidc/lou@example.com');
+  assert.deepEqual(await members(root), ['oidc/Lou@example.com viewer']);
+  for (const name of ['Kim@example.com', 'kim@example.com'])
+    await write('identity/entity/import', { id: randomUUID(), aliases: [{ name, mount_accessor: accessor }] });
+  await add(root, 'developer', 'oidc/Kim@example.com');
+  await remove(root, undefined, 'oidc/kim@example.com', 'oidc/LOU@example.com');
+  assert.deepEqual(await members(root), []);
 });

@@ -422,6 +422,7 @@ tasks:
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 35, cores: 0.5, needs: [root] }
+  in-process/conditions/identity: { tier: rotating, seconds: 15, cores: 0.5 }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }
   in-process/conditions/clock: { tier: rotating, seconds: 60, cores: 0.5 }

@@ -37,6 +37,7 @@ it.each([
   ['auth/userpass/users/ann', 'userpass/users/ann'],
   ['eu/staff/ann', 'eu/staff/ann'],
   ['oidc/Ann@example.com', 'oidc/Ann@example.com'],
+  ['oidc/ann@example.com', 'oidc/Ann@example.com'],
   ['Ann@example.com', 'oidc/Ann@example.com'],
   ['entity/ann lee', 'entity/Ann Lee'],
   ['Ann Lee', 'entity/Ann Lee'],
@@ -50,12 +51,9 @@ it('takes an entity ID, and a bare name that one entity has twice', async () => 
   for (const name of [ann, 'ann']) expect((await find(name)).entityId).toBe(ann);
 });
 
-it.each(['oidc/ann@example.com', 'userpass/', 'entity/', 'no/such', '/', '..', 'a\n\0', 'team/'])(
-  'finds nobody by %j',
-  async (name) => {
-    await expect(find(name)).rejects.toThrow('no user, role, alias or entity has this name');
-  },
-);
+it.each(['userpass/', 'entity/', 'no/such', '/', '..', 'a\n\0', 'team/'])('finds nobody by %j', async (name) => {
+  await expect(find(name)).rejects.toThrow('no user, role, alias or entity has this name');
+});
 
 it('lists the candidates of an ambiguous name', async () => {
   await user('auth/userpass/users/bob');

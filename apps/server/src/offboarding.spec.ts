@@ -147,12 +147,9 @@ it("names a former entity after a move of the auth method, and not another login
   expect(unknown).not.toContain(other.entity_id);
 });
 
-it('warns when a merge undoes a removal', async () => {
+it('rejects a merge that would undo a removal', async () => {
   const { id } = await person('nia');
   await remove(id);
   const merge = { from_entity_ids: [id], to_entity_id: (await done('identity/entity')).id };
-  expect(await ask('update', 'identity/entity/merge', merge)).toMatchObject({
-    status: 204,
-    warning: expect.stringContaining('work again') as unknown,
-  });
+  expect((await ask('update', 'identity/entity/merge', merge)).errors).toContain('would give its access back');
 });

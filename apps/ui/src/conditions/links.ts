@@ -11,6 +11,7 @@ const SCREENS: readonly (readonly [pattern: RegExp, label: string, page: string]
   [/^\S*quota/, 'View quotas', 'quotas'],
   [/^(?:replication|dr|primary|secondary)-/, 'View replication', 'replication'],
   [/^import-/, 'View the import', 'import'],
+  [/^duplicate-entities /, 'View entities', 'identity'],
   [/^root-tokens /, 'View sessions', 'sessions'],
   [/^\S+ (?!sys\/)(.+\/)$/, 'View the mount', 'engine/'],
   [/^\S+ (?!sys\/)./, 'View mounts', 'engines'],

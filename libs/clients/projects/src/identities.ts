@@ -11,6 +11,7 @@ export interface Identity extends Partial<Group> {
   readonly aliases?: readonly Alias[] | null;
   readonly group_ids?: readonly string[] | null;
   readonly disabled?: boolean;
+  readonly duplicate_entity_ids?: readonly string[];
 }
 
 /** A user or group as an auth method reports it. */

@@ -107,10 +107,13 @@ async function findMember(send: SendRequest, members: readonly Member[], text: s
   return (await readIdentity(send, listed)) ?? { id: listed.id, name: listed.name };
 }
 
+/** A person can have an entity for each spelling of their address. */
+const personIds = ({ id, duplicate_entity_ids: duplicates = [] }: Identity): readonly string[] => [id, ...duplicates];
+
 function remainingRoles(name: string, identity: Identity, kept: readonly Member[]): readonly string[] {
   const groupIds = identity.group_ids ?? identity.parent_group_ids;
   return kept.flatMap(({ id, type, role, name: group }) => {
-    if (id === identity.id) return `${name} still has the role ${role}.`;
+    if (personIds(identity).includes(id)) return `${name} still has the role ${role}.`;
     if (groupIds?.includes(id)) return `${name} still has the role ${role} through ${group}.`;
     return type === 'group' && groupIds === undefined
       ? `${name} may still have the role ${role} through ${group}.`
@@ -146,7 +149,7 @@ export async function removeMembers(
     if (!identity) throw invalid('member', name, 'has no entity or group. Check its spelling with "project show"');
     identities.set(name, identity);
   }
-  const ids = [...identities.values()].map(({ id }) => id);
+  const ids = [...identities.values()].flatMap(personIds);
   const remove = members.filter((member) => ids.includes(member.id) && member.role === (role ?? member.role));
   const kept = members.filter((member) => !remove.includes(member));
   // Owners who remove themselves need that role until the last write.
@@ -156,7 +159,8 @@ export async function removeMembers(
   if (!dryRun) for (const each of roles) await changeMembers(send, project, each, { remove });
   const warnings = roles.includes('approver') ? approverHint(project, kept) : [];
   for (const [name, identity] of identities) {
-    if (!remove.some(({ id }) => id === identity.id)) warnings.push(`${name} is not a direct ${role ?? 'member'}.`);
+    if (!remove.some(({ id }) => personIds(identity).includes(id)))
+      warnings.push(`${name} is not a direct ${role ?? 'member'}.`);
     warnings.push(...remainingRoles(name, identity, kept));
     if (!dryRun && identity.aliases) warnings.push(...(await directPolicies(send, project, name, identity)));
   }

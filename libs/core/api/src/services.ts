@@ -103,7 +103,9 @@ export interface Identity {
   linkedIds(entityId: string, tx?: Transaction): MaybePromise<readonly string[]>;
   /** Of the oldest of `linkedIds`, in milliseconds since 1970. Undefined if it is deleted, or one time is unknown. */
   entityCreatedMs(entityId: string): MaybePromise<number | undefined>;
-  /** Whether tokens of the entity are good for nothing: it is disabled, or gone. */
+  /** The other entities of the same person, whose aliases have the same address in another spelling. */
+  duplicateIds(entityId: string): Promise<readonly string[]>;
+  /** Whether tokens of the entity are good for nothing: it is gone, or it or one of its duplicates is disabled. */
   isBarred(entityId: string): MaybePromise<boolean>;
   stateOf(entityId: string): Promise<EntityState | undefined>;
   /**

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import { countKeys, keyPages, placeOf } from '@coffer/core-records';
+import { countKeys, isRecordOf, keyPages, placeOf } from '@coffer/core-records';
 import type { Page } from '@coffer/sdk';
 import type { Reader, Transaction } from '@coffer/storage';
 import { encodeId, encodeIds, parseId, parseIds, segment } from './records.ts';
@@ -15,9 +15,11 @@ export interface IndexedAlias {
 /** Finds entities, or groups, by their aliases. */
 export class AliasIndex {
   readonly #kind: string;
+  readonly #names: string;
 
   constructor(kind: 'entity' | 'group') {
     this.#kind = kind;
+    this.#names = `sys/identity/${kind}-alias-name/`;
   }
 
   /** Notes the aliases of an owner, in the place of those that it had. */
@@ -85,6 +87,15 @@ export class AliasIndex {
     return keyPages(reader, this.#ofMount(namespaceId, accessor), 500);
   }
 
+  /** One key for each alias name of a namespace, in pages. Its value lists the owners. */
+  nameKeys(reader: Pick<Reader, 'keys'>, namespaceId: string): AsyncIterable<readonly string[]> {
+    return keyPages(reader, placeOf(namespaceId) + this.#names, 500);
+  }
+
+  isNameKey(key: string): boolean {
+    return isRecordOf(key, this.#names);
+  }
+
   async #changeOwners(
     tx: Transaction,
     namespaceId: string,
@@ -102,7 +113,7 @@ export class AliasIndex {
   }
 
   #ofMount(namespaceId: string, mountAccessor: string): string {
-    return `${placeOf(namespaceId)}sys/identity/${this.#kind}-alias-name/${mountAccessor}/`;
+    return `${placeOf(namespaceId)}${this.#names}${mountAccessor}/`;
   }
 }
 

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, Page, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { KnownAlias } from './alias-lookup.ts';
 import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { aliasInfo, describeAlias } from './describe.ts';
@@ -10,7 +11,6 @@ import { accessorOf, isIssuerAccessor, issuerProfiles } from './agents/records.t
 import { ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
-import type { KnownAlias } from './identity-service.ts';
 import { listWithInfo } from './listed.ts';
 import type { ParsedReader } from './reader.ts';
 import { rewrittenAlias } from './records.ts';
@@ -109,6 +109,31 @@ function refuseOtherOrigin(sent: Sent, alias: StoredAlias, context: RequestConte
 
 const compared = (alias: StoredAlias): StoredAlias => ({ displayName: alias.name, ...rewrittenAlias(alias) });
 
+/**
+ * A write that finds the alias by another spelling, or repeats what reads return, renames nothing: the paths of policy
+ * templates would change with the name.
+ */
+function isRenaming(sent: Sent, alias: StoredAlias): boolean {
+  if (!sent.id) return false;
+  const isSameMount = !sent.mount_accessor || sent.mount_accessor === alias.mountAccessor;
+  const isSameId = !sent.external_id || sent.external_id === alias.externalId;
+  return !isSameMount || !isSameId || sent.name !== alias.displayName;
+}
+
+/** A stored duplicate can still be changed, as long as it keeps its name. @throws RequestError `bad-request` */
+async function refuseTakenName(
+  { service }: IdentityPathDeps,
+  before: StoredAlias,
+  { id, mountAccessor, name }: StoredAlias,
+  context: RequestContext,
+): Promise<void> {
+  if (mountAccessor === before.mountAccessor && name === before.name) return;
+  const namespaceId = context.request.namespace.id;
+  const holders = await service().findAliases(transactionOf(context), namespaceId, mountAccessor, name);
+  if (holders.some(({ alias }) => alias.id !== id))
+    throw badRequest('alias with combination of mount accessor and name already exists');
+}
+
 /** Nothing where nothing changes, as in Vault. */
 async function change(
   deps: IdentityPathDeps,
@@ -127,15 +152,18 @@ async function change(
     ...known.alias,
     ...names,
     mountAccessor,
-    name: name ? service.spelled(mountAccessor, name) : known.alias.name,
+    name: name && isRenaming(sent, known.alias) ? service.spelled(mountAccessor, name) : known.alias.name,
     customMetadata: metadataAfter(customMetadata, sent.custom_metadata, context, 'custom_metadata'),
   };
   const target = (await targetOf(sent, context)) ?? known.entity;
   if (target.id === known.entity.id && isDeepStrictEqual(compared(alias), compared(known.alias))) return undefined;
   refuseMount(deps, mountAccessor, context);
-  const holder = await service.findAlias(transaction, context.request.namespace.id, mountAccessor, alias.name);
-  if (holder && holder.alias.id !== alias.id)
-    throw badRequest('alias with combination of mount accessor and name already exists');
+  await refuseTakenName(deps, known.alias, alias, context);
+  if (!sent.id && known.entity.disabled && !target.disabled)
+    throw badRequest(
+      `name: this alias belongs to the disabled entity ${known.entity.id}, and moving it would let it log in again. ` +
+        `To move it anyway, write identity/entity-alias/id/${alias.id}`,
+    );
   if (hasOther(target, alias))
     throw badRequest('Alias cannot be updated as the given entity already has an alias for this mount');
   const changed = { ...alias, updatedMs: context.nowMs };

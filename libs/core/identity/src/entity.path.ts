@@ -11,6 +11,7 @@ import { storedPolicies } from './policy-spellings.ts';
 import type { StoredEntity } from './records.ts';
 import { remainingAccess } from './remaining-access.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
+import type { ScimMark } from './scim/records.ts';
 import { searchFields, searchList } from './search.ts';
 import { searchableEntities } from './searchable.ts';
 import { entitiesResponse, entityResponse, savedEntityResponse } from './responses.ts';
@@ -48,6 +49,19 @@ export function changedEntity(start: StoredEntity, sent: EntityFields, context: 
   };
 }
 
+/**
+ * Keeps an operator's disabling apart from the directory's deactivation, so that undoing one does not undo the other.
+ *
+ * @throws RequestError `bad-request`
+ */
+function scimMarkAfter(before: StoredEntity, mark: ScimMark, disabled: boolean | undefined): ScimMark {
+  if (disabled === false && before.disabled && mark.isAlsoInactive)
+    throw badRequest('disabled: the identity provider has also deactivated this user. First activate the user there');
+  if (!disabled) return mark;
+  const isAlsoInactive = before.disabled && (mark.isInactive === true || mark.isAlsoInactive === true);
+  return { ...mark, isInactive: false, isAlsoInactive };
+}
+
 /** Makes an entity or changes one. */
 async function save(
   deps: IdentityPathDeps,
@@ -60,7 +74,7 @@ async function save(
   if (before && sent.external_id) refuseOwned(before, 'the external_id of the entity');
   const entity = changedEntity(before ?? deps.service().newEntity(context.request.namespace), sent, context);
   await warnOfUnknownPolicies(deps, context, sent.policies);
-  const scim = sent.disabled && entity.scim ? { scim: { ...entity.scim, isInactive: false } } : {};
+  const scim = before?.scim && { scim: scimMarkAfter(before, before.scim, sent.disabled) };
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
   if (entity.disabled && !before.disabled)

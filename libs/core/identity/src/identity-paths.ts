@@ -33,7 +33,10 @@ export async function entityAnswer(
   context: RequestContext,
 ): Promise<ResponseOf<typeof entityResponse> | undefined> {
   if (!entity) return undefined;
-  return { data: describeEntity(deps.router(), entity, await membershipOf(transactionOf(context), entity)) };
+  const tx = transactionOf(context);
+  const data = describeEntity(deps.router(), entity, await membershipOf(tx, entity));
+  const duplicates = await deps.service().duplicates(tx, entity);
+  return { data: duplicates.length > 0 ? { ...data, duplicate_entity_ids: duplicates.map(({ id }) => id) } : data };
 }
 
 export async function warnOfUnknownPolicies(

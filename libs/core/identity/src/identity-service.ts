@@ -24,9 +24,11 @@ import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
 import { agentEntities, agents, ceilingOf, issuerProfiles } from './agents/records.ts';
 import type { IssuerProfile } from './agents/records.ts';
+import { aliasMount, aliasesNamed, comparedName, duplicatesOf, hasAddress } from './alias-lookup.ts';
+import type { KnownAlias } from './alias-lookup.ts';
+import { DuplicateFinder } from './duplicate-finder.ts';
 import {
   deleteEntity,
-  entitiesByAlias,
   entityAliases,
   entityByName,
   entityOfToken,
@@ -80,12 +82,6 @@ export interface IdentityServiceDeps {
   readonly meter?: Meter;
 }
 
-/** An alias and whose it is. */
-export interface KnownAlias {
-  readonly entity: StoredEntity;
-  readonly alias: StoredAlias;
-}
-
 /** The longest name of an entity, a group or an alias, in UTF-16 units: it is part of a key. */
 export const NAME_LENGTH_MAX = 1024;
 
@@ -104,6 +100,7 @@ export class IdentityService implements Identity {
   readonly ancestorMembers: AncestorMembers;
   readonly scimRenewal: ScimTokenRenewal;
   readonly scimExpiry: ScimTokenExpiry;
+  readonly duplicateFinder: DuplicateFinder;
   readonly #sweeper: Sweeper;
   readonly #keyRotation: KeyRotation;
   readonly #issuers: KnownRecords<IssuerProfile, ReadonlyMap<string, IssuerProfile>>;
@@ -119,6 +116,7 @@ export class IdentityService implements Identity {
     this.#memberships = new KnownMemberships(deps.backend);
     this.ancestorMembers = new AncestorMembers(deps);
     this.#sweeper = new Sweeper({ ...deps, removeEntity: (tx, entity) => this.removeUser(tx, entity) });
+    this.duplicateFinder = new DuplicateFinder(deps);
     this.#keyRotation = new KeyRotation(deps);
     this.scimRenewal = new ScimTokenRenewal(deps);
     this.scimExpiry = new ScimTokenExpiry(deps);
@@ -147,6 +145,7 @@ export class IdentityService implements Identity {
       this.clients.applied(batch);
       this.roleKeys.applied(batch);
       this.#memberships.applied(batch);
+      this.duplicateFinder.applied(batch);
       this.#sweeper.applied(batch);
       this.#keyRotation.applied(batch);
       this.scimRenewal.queue.applied(batch);
@@ -164,6 +163,7 @@ export class IdentityService implements Identity {
   }
 
   deactivate(): void {
+    this.duplicateFinder.reset();
     this.#sweeper.stop();
     this.#keyRotation.stop();
     this.scimRenewal.queue.stop();
@@ -199,9 +199,10 @@ export class IdentityService implements Identity {
       return { id: entity.id, disabled: false, isNew: !user };
     }
     const { entity, alias } = known;
-    if (!entity.disabled && !isDeepStrictEqual({ ...alias.metadata }, { ...metadata }))
+    const disabled = await this.#isDisabled(tx, entity);
+    if (!disabled && !isDeepStrictEqual({ ...alias.metadata }, { ...metadata }))
       putLoginMetadata(tx, entity, { ...alias, metadata, updatedMs: this.#deps.clock.nowMs() });
-    return { id: entity.id, disabled: entity.disabled };
+    return { id: entity.id, disabled };
   }
 
   /** A user of a directory whose auth method was named, or replaced, after the directory brought the user. */
@@ -213,7 +214,7 @@ export class IdentityService implements Identity {
   ): Promise<StoredEntity | undefined> {
     const user = await entityByName(tx, namespaceId, name);
     if (!user?.scim || user.aliases.some((alias) => alias.mountAccessor === mountAccessor)) return undefined;
-    if (this.spelled(mountAccessor, user.name) !== this.spelled(mountAccessor, name)) return undefined;
+    if (!this.isSameName(mountAccessor, user.name, name)) return undefined;
     const { clientId } = user.scim;
     const clients = await scimClients.all(tx, namespaceId);
     const client = clients.find(([, { id }]) => id === clientId)?.[1];
@@ -282,17 +283,38 @@ export class IdentityService implements Identity {
     mountAccessor: string,
     name: string,
   ): Promise<KnownAlias | undefined> {
-    const wanted = this.spelled(mountAccessor, name);
-    for (const entity of await entitiesByAlias(reader, namespaceId, mountAccessor, wanted)) {
-      const alias = entity.aliases.find(
-        (own) => own.mountAccessor === mountAccessor && this.spelled(mountAccessor, own.name) === wanted,
-      );
-      if (alias) return { entity, alias };
-    }
-    return undefined;
+    const [known] = await this.findAliases(reader, namespaceId, mountAccessor, name);
+    return known;
   }
 
-  /** A name as the auth method of the mount writes it. */
+  /** See `aliasesNamed`. */
+  findAliases(reader: ParsedReader, namespaceId: string, mountAccessor: string, name: string): Promise<KnownAlias[]> {
+    return aliasesNamed(reader, aliasMount(this.#deps.router(), namespaceId, mountAccessor), name);
+  }
+
+  /** Whether two names stand for the same client of a mount. */
+  isSameName(mountAccessor: string, one: string, other: string): boolean {
+    const type = this.#deps.router().byAccessor(mountAccessor)?.type;
+    return comparedName(type, one) === comparedName(type, other);
+  }
+
+  /** See `duplicatesOf`. */
+  duplicates(reader: ParsedReader, entity: StoredEntity): MaybePromise<readonly StoredEntity[]> {
+    return hasAddress(entity) ? duplicatesOf(reader, this.#deps.router(), entity) : [];
+  }
+
+  async duplicateIds(entityId: string): Promise<readonly string[]> {
+    const entity = await this.#entity(entityId);
+    const duplicates = entity ? await this.duplicates(this.reader, entity) : [];
+    return duplicates.map(({ id }) => id);
+  }
+
+  /** Disabling one entity of a person blocks the others too, or another spelling of the address would escape it. */
+  #isDisabled(reader: ParsedReader, entity: StoredEntity): MaybePromise<boolean> {
+    return entity.disabled || whenReady(this.duplicates(reader, entity), (all) => all.some(({ disabled }) => disabled));
+  }
+
+  /** A name as it is stored: as the auth method of the mount writes it. */
   spelled(mountAccessor: string, name: string): string {
     return this.#deps.router().byAccessor(mountAccessor)?.type.aliasName?.(name) ?? name;
   }
@@ -349,7 +371,7 @@ export class IdentityService implements Identity {
 
   async isBarred(entityId: string): Promise<boolean> {
     const entity = await this.#entity(entityId);
-    return entity === undefined || entity.disabled;
+    return entity === undefined || this.#isDisabled(this.reader, entity);
   }
 
   async stateOf(entityId: string): Promise<EntityState | undefined> {
@@ -386,8 +408,9 @@ export class IdentityService implements Identity {
         const [known, membership] = [this.#resolved.get(entity), this.#memberships.of(entity)];
         return known?.membership === membership ? known.entity : this.resolveAnew(entity, membership);
       }
-      const isDisabled = entity?.disabled ?? entityId !== '';
-      return { id: entity?.id ?? entityId, isDisabled, policies: [], descendantPolicies: [] };
+      const id = entity?.id ?? entityId;
+      const pending = entity ? this.#isDisabled(this.reader, entity) : entityId !== '';
+      return whenReady(pending, (isDisabled) => ({ id, isDisabled, policies: [], descendantPolicies: [] }));
     });
   }
 
@@ -395,14 +418,16 @@ export class IdentityService implements Identity {
     const membership = await pending;
     const below =
       stored.groupIds.length === 0 ? [] : await descendantMemberships(this.#deps.namespaces, membership, stored);
+    const duplicates = await this.duplicates(this.reader, stored);
     const entity: ResolvedEntity = {
       id: stored.id,
-      isDisabled: stored.disabled,
+      isDisabled: stored.disabled || duplicates.some(({ disabled }) => disabled),
       policies: (membership.policies.length === 0 ? stored : membership).policies,
       descendantPolicies: below.filter(({ policies }) => policies.length > 0),
       version: await this.#versionIn(stored, stored.namespaceId),
     };
-    this.#resolved.set(stored, { membership, entity });
+    // A change of a duplicate would not invalidate the cached result.
+    if (duplicates.length === 0) this.#resolved.set(stored, { membership, entity });
     return entity;
   }
 

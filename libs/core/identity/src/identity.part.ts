@@ -1,6 +1,7 @@
 import { definePart } from '@coffer/core-define-part';
 import { issuerProfilePaths } from './agents/issuer-profile.path.ts';
 import { aliasDependents } from './alias-dependents.ts';
+import { duplicateEntities } from './duplicates.conditions.ts';
 import { createIdentityEngine } from './identity-engine.ts';
 import { IdentityService } from './identity-service.ts';
 
@@ -27,6 +28,7 @@ export const identity = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
   dependents: (_, search) => aliasDependents(search),
+  conditions: [duplicateEntities],
   paths: issuerProfilePaths,
   mount: (service, { policies, router, apiAddress }) => ({
     table: 'secret',

@@ -63,7 +63,7 @@ function aliasOf(deps: IdentityPathDeps, sent: SentAlias, context: RequestContex
   const customMetadata = (custom ?? {}) as Readonly<Record<string, string>>;
   checkCustomMetadata(customMetadata);
   const alias = deps.service().newAlias(accessor, name, { customMetadata, metadata: metadataOf(sent) });
-  return { ...alias, ...originOf(sent, alias), ...mergesOf(sent, context), displayName: name };
+  return { ...alias, ...originOf(sent, alias), ...mergesOf(sent, context), displayName: name, isImported: true };
 }
 
 /** @throws RequestError */
@@ -153,8 +153,12 @@ async function aliasesOf(
   for (const each of sent.aliases) {
     const alias = aliasOf(deps, each as SentAlias, context);
     await bringBack(tx, mountGone(alias.mountAccessor, context));
-    const known = await deps.service().findAlias(tx, namespaceId, alias.mountAccessor, alias.name);
-    if (known && known.entity.id !== entityId) {
+    const holders = await deps.service().findAliases(tx, namespaceId, alias.mountAccessor, alias.name);
+    const isStored = holders.some(({ entity }) => entity.id === entityId);
+    for (const known of holders) {
+      // The source can have two entities for spellings of one address. Both are kept, for an operator to merge.
+      const isDuplicate = known.alias.name !== alias.name && (isStored || known.alias.isImported);
+      if (known.entity.id === entityId || isDuplicate) continue;
       if (!sent.replace) throw badRequest(`the alias ${alias.name} already belongs to the entity ${known.entity.id}`);
       await dropEntityAlias(tx, known.entity, known.alias.id);
     }

@@ -58,6 +58,18 @@ describe('identity/entity/merge', () => {
     expect(await service.count(ROOT_NAMESPACE)).toBe(0);
   });
 
+  it.each(['source', 'target'])('rejects a disabled source until the %s is changed', async (changed) => {
+    const { service, merge, make, tell } = world();
+    const to = await make('entity');
+    const from = await make('entity', { disabled: true });
+    expect(await merge(to, [from])).toEqual([400, expect.stringContaining(`the entity ${from} is disabled`)]);
+    expect(await service.isBarred(from)).toBe(true);
+    const disabled = changed === 'target';
+    await tell('update', `entity/id/${disabled ? to : from}`, { disabled });
+    expect(await merge(to, [from])).toBeUndefined();
+    expect(await service.isBarred(from)).toBe(disabled);
+  });
+
   it('brings those that were merged before along', async () => {
     const { service, merge, make } = world();
     const [a, b, c] = [await make('entity'), await make('entity'), await make('entity', { policies: 'p' })];

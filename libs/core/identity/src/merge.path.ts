@@ -6,6 +6,7 @@ import type { IdentityPathDeps } from './identity-paths.ts';
 import type { IdentityService } from './identity-service.ts';
 import { mergeEntities } from './merge-entities.ts';
 import type { StoredEntity } from './records.ts';
+import { isDisabledByOperator } from './scim/former-logins.ts';
 import { refuseOwned } from './scim/records.ts';
 
 /** Only one MFA key per method stays in use. @throws RequestError `bad-request` */
@@ -24,6 +25,17 @@ async function refuseMfaConflict(
       seen.add(methodId);
     }
   }
+}
+
+/** The logins and tokens of the sources pass to the target. @throws RequestError `bad-request` */
+function refuseEnabling(to: StoredEntity, from: readonly StoredEntity[]): void {
+  const disabled = from.find((entity) => entity.disabled);
+  // A SCIM client could enable a target that only it has deactivated.
+  if (!disabled || isDisabledByOperator(to)) return;
+  throw badRequest(
+    `from_entity_ids: the entity ${disabled.id} is disabled, and the merge would give its access back. ` +
+      `First write disabled=true to identity/entity/id/${to.id}, or disabled=false to identity/entity/id/${disabled.id}`,
+  );
 }
 
 export function mergePath({ router, service }: IdentityPathDeps): PathDeclaration<null> {
@@ -68,8 +80,7 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
           .authorizeMerge(context, [to.id, ...fromIds]);
         if (!sent.force && !context.isLegacy?.('identity-writes'))
           await refuseMfaConflict(service(), [to, ...from], context);
-        if (!to.disabled && from.some(({ disabled }) => disabled))
-          context.warn('a disabled entity was merged into an enabled one: its logins and remaining tokens work again');
+        refuseEnabling(to, from);
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });
       },
     },

@@ -20,6 +20,8 @@ export interface StoredAlias {
   readonly metadata: Readonly<Record<string, string>> | null;
   readonly customMetadata: Readonly<Record<string, string>> | null;
   readonly local: boolean;
+  /** It came from another server. Releases up to 0.6.0 do not record this. */
+  readonly isImported?: true;
   /** Entities that it belonged to before they were merged into this one. */
   readonly mergedFromIds?: readonly string[];
   readonly createdMs: number;

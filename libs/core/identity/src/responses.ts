@@ -77,6 +77,7 @@ export const entityResponse = returns.data({
   direct_group_ids: schema.strings('Groups that list it as a member.'),
   inherited_group_ids: schema.strings('Groups that it is in through subgroups.'),
   merged_entity_ids: schema.strings('Entities that were merged into it.').nullable(),
+  duplicate_entity_ids: schema.strings('Other entities that have its address in another spelling.').optional(),
 });
 
 export const savedEntityResponse = returns.data(

@@ -8,7 +8,7 @@ import { groupByAlias, groupRegister, groupsById } from './group/groups.ts';
 import { NO_GROUPS, membershipOf } from './group/membership.ts';
 import type { IdentityService } from './identity-service.ts';
 import type { StoredEntity } from './records.ts';
-import { isFormerLogin } from './scim/former-logins.ts';
+import { formerOwner } from './scim/former-logins.ts';
 
 const PAGE = 200;
 /** Fills templates in the place of an ID or name that the first login will generate. */
@@ -73,7 +73,7 @@ export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
       }
       const alias = { ...NEW_RECORD, ...claim, name: service.spelled(mountAccessor, name), local: false };
       const user = await service.userWithoutAlias(reader, mountAccessor, name, namespace);
-      const disabled = user?.disabled === true || (await isFormerLogin(reader, namespace.id, alias));
+      const disabled = user?.disabled === true || (await formerOwner(reader, namespace.id, alias)) !== undefined;
       const entityId = add(namespace, {
         ...joined(user, groups),
         disabled,

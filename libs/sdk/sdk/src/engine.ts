@@ -297,7 +297,8 @@ export interface EngineType<E = unknown> {
   ): MaybePromise<string | undefined>;
   /**
    * Auth methods whose names have several spellings: the one that logins give as `alias.name`, for names that come from
-   * elsewhere. An entity is found by exactly that. Left out: each spelling is a name of its own.
+   * elsewhere. An entity is found by exactly that. Left out: an email address matches in any case, and each
+   * spelling of another name is a name of its own.
    */
   aliasName?(name: string): string;
   /**

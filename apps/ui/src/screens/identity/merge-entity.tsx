@@ -107,7 +107,7 @@ function Preview({ target, source }: { readonly target: Entity; readonly source:
       {source.disabled !== target.disabled && (
         <p className="warn">
           {source.disabled
-            ? `${source.name} is disabled. Its logins and tokens will work again.`
+            ? `${source.name} is disabled. First enable it, or disable ${target.name}.`
             : `${target.name} is disabled. The logins and tokens of ${source.name} will be rejected.`}
         </p>
       )}

@@ -29,3 +29,17 @@ function isUsual(letter: string): boolean {
   const small = letter.toLowerCase();
   return small === letter || small.toUpperCase() === letter;
 }
+
+/**
+ * An email address or a user principal name. Opaque subjects can contain an `@` too, so the domain must have a dot, and
+ * the local part must not have the `/`, `:` or `|` with which issuers join the parts of a subject.
+ */
+const ADDRESS = /^[\p{L}\p{M}\p{N}.!#$%&'*+=?^_~-]+@[\p{L}\p{M}\p{N}-]+(\.[\p{L}\p{M}\p{N}-]+)+$/u;
+
+/**
+ * Returns one name for all spellings of an email address. Any other name is returned unchanged, because opaque IDs can
+ * differ in case alone.
+ */
+export function foldAddress(name: string): string {
+  return ADDRESS.test(name) && isPlainName(name) ? foldName(name) : name;
+}

@@ -39,7 +39,7 @@ export const formerEntityText = (id: string, match: NameMatch): string =>
 
 /** Batch tokens of logins are not stored, so they lead to no former entity. */
 export async function batchLoginNotes({ clients }: Pick<KnownParts, 'clients'>, person: Person): Promise<string[]> {
-  const accessors = person.entity?.aliases.map(({ mountAccessor }) => mountAccessor) ?? [];
+  const accessors = person.entities.flatMap(({ aliases }) => aliases.map(({ mountAccessor }) => mountAccessor));
   const { grants } = await clients.grants(person.namespace);
   const shared = grants.filter(({ mount, grant }) => !grant.alias && accessors.includes(mount.accessor));
   const issuesBatch = [...person.grants, ...shared].some(

@@ -13,7 +13,7 @@ import { aliasSteps, entitySteps, loginSteps } from './login-steps.ts';
 import { ownedSteps } from './owned-steps.ts';
 import { PersonLeases } from './person-leases.ts';
 import { PersonTokens, endsToken } from './person-tokens.ts';
-import { findPerson } from './person.ts';
+import { findPerson, hasFingerprint } from './person.ts';
 import type { Person } from './person.ts';
 import type { REMOVAL_FIELDS, RemovalReport } from './removal-schema.ts';
 import { Removal } from './removal.ts';
@@ -61,7 +61,7 @@ export class Offboarding {
     const removal = this.#removal;
     const { name = '', fingerprint } = this.#sent;
     let person = await findPerson(this.#deps, this.#context, name);
-    if (fingerprint !== undefined && fingerprint !== person.fingerprint)
+    if (fingerprint !== undefined && !hasFingerprint(person, fingerprint))
       throw badRequest('fingerprint: the name now stands for another entity or other logins: preview it again');
     if ((await removal.run(aliasSteps(person))) > 0) person = await findPerson(this.#deps, this.#context, name);
     const tokens = new PersonTokens(this.#deps, person);
@@ -72,7 +72,7 @@ export class Offboarding {
     const unconfirmed = await holdings.leases.finish(removal, sessions);
     await removal.run(unconfirmed);
     const rows = Object.values(removal.lists).flat();
-    if (!person.entity && rows.length === 0)
+    if (person.entities.length === 0 && rows.length === 0)
       throw badRequest('name: no entity has this ID, and nothing that a deleted one left was found');
     const otherSites = await this.#deps.sites.confirmRevocations();
     const doubts = [...otherSites, ...this.#doubts, ...sessions.doubts, ...this.#incidents.doubts()];
@@ -93,7 +93,7 @@ export class Offboarding {
     const { person, tokens } = holdings;
     this.#isSelf = person.entityIds.some((id) => id === this.#context.token?.entityId);
     await tokens.load();
-    const logins = [...entitySteps(person, this.#isSelf), ...tokens.approvalSteps()];
+    const logins = [...entitySteps(person, this.#context.token?.entityId), ...tokens.approvalSteps()];
     const owned = await ownedSteps(this.#deps, this.#context, person);
     for (const { request } of owned)
       if (request?.operation === 'delete') this.#ownedPaths.add(request.namespace.path + request.path);
@@ -153,15 +153,21 @@ export class Offboarding {
     await this.#end(holdings, investigation.family.tokens, unlisted);
   }
 
+  /** When the oldest of the person's entities was created, if that is known. */
+  async #createdMs({ entities }: Person): Promise<number | undefined> {
+    const times = await Promise.all(entities.map(async ({ id }) => this.#deps.identity.entityCreatedMs(id)));
+    return times.length > 0 && times.every((ms) => ms !== undefined) ? Math.min(...times) : undefined;
+  }
+
   async #trace({ person, tokens }: Holdings): Promise<Trace | undefined> {
     const { namespace, entityIds, entityId = '' } = person;
-    const createdMs = await this.#deps.identity.entityCreatedMs(entityId);
+    const createdMs = await this.#createdMs(person);
     const stored = { entityIds, createdMs, tokens: tokens.family.tokens.flatMap((token) => token.stored ?? []) };
     const subject = {
       ...stored,
       type: 'entity',
       value: new Secret(entityId),
-      agentId: person.entity?.agentId,
+      agentId: person.entities.find(({ agentId }) => agentId !== undefined)?.agentId,
       leases: [],
     } as const;
     const scope = { namespace, sinceMs: this.#sent.start_time, ignores: tokens.isOfService };

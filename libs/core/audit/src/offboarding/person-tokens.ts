@@ -87,8 +87,8 @@ export class PersonTokens {
 
   /** Approvals count only while their approver is enabled, so they need no request. */
   approvalSteps(): readonly Step[] {
-    const { entity } = this.#person;
-    if (!entity || entity.isDisabledByOperator) return [];
+    const entity = this.#person.entities.find(({ isDisabledByOperator }) => !isDisabledByOperator);
+    if (!entity) return [];
     const hasEnded = async (): Promise<boolean> => this.#deps.identity.isBarred(entity.id);
     return [...this.#origins].flatMap(([id, { held }]): Step[] => {
       if (!held?.authorizations.some(({ entityId }) => this.#isOwn(entityId))) return [];

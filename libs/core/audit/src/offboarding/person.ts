@@ -3,22 +3,30 @@ import type { CoreRequestContext, EntityState, KnownParts, NamedClient } from '@
 import { requireAccess } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 
 type Deps = Pick<KnownParts, 'clients' | 'identity'>;
 
+export type PersonEntity = EntityView & EntityState;
+
+/** `grants` and `displayNames` include those of the entity's duplicates. */
 export interface Person extends NamedClient {
   /** See `Identity.linkedIds`. */
   readonly entityIds: readonly string[];
-  /** Undefined before the first login, and after its deletion. */
-  readonly entity: (EntityView & EntityState) | undefined;
+  /** The named entity, then its duplicates. Empty before the first login, and after the entity's deletion. */
+  readonly entities: readonly PersonEntity[];
   readonly fingerprint: string;
 }
 
 const ENTITY_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$/;
 const SHARED_ROLE =
   "name: this is a role, which many may share. Name a person, or the role's entity to end all of its logins";
+
+const loginOf = (accessor: string, name: string): string => `${accessor}/${foldName(name)}`;
+
+const fingerprintOf = (entityIds: readonly string[], logins: readonly string[]): string =>
+  hash('sha256', JSON.stringify([entityIds, logins.toSorted()])).slice(0, 16);
 
 /** A deleted entity has no name, but its ID still finds the tokens and leases that it left. */
 async function clientOf({ clients }: Deps, context: CoreRequestContext, name: string): Promise<NamedClient> {
@@ -44,11 +52,39 @@ export async function findPerson(deps: Deps, context: CoreRequestContext, name: 
   const [named] = grants;
   const isRole = named?.grant.type === 'role' && client.name.endsWith(`/${named.grant.name}`);
   if (isRole && !isByEntity) throw badRequest(SHARED_ROLE);
-  const view = await deps.identity.entity(entityId);
-  const state = await deps.identity.stateOf(entityId);
-  const entityIds = entityId === '' ? [] : await deps.identity.linkedIds(entityId);
+  const duplicateIds = await deps.identity.duplicateIds(entityId);
+  const all = [client];
+  for (const id of duplicateIds)
+    all.push(await clientOf(deps, context, namespace.path.slice(request.namespace.path.length) + id));
+  const entityIds: string[] = [];
+  const entities: PersonEntity[] = [];
+  for (const id of entityId === '' ? [] : [entityId, ...duplicateIds]) {
+    entityIds.push(...(await deps.identity.linkedIds(id)));
+    const view = await deps.identity.entity(id);
+    const state = await deps.identity.stateOf(id);
+    if (view && state) entities.push({ ...view, ...state });
+  }
   // Aliases outlast their users, so a removal can be repeated with the same fingerprint.
-  const logins = view?.aliases.map(({ id }) => id) ?? grants.map(({ mount, grant }) => mount.accessor + grant.path);
-  const fingerprint = hash('sha256', JSON.stringify([entityIds, logins.sort()])).slice(0, 16);
-  return { ...client, entityIds, entity: view && state && { ...view, ...state }, fingerprint };
+  const aliasIds = entities.flatMap(({ aliases }) => aliases.map(({ id }) => id));
+  const logins = grants.map(({ mount, grant }) => loginOf(mount.accessor, grant.alias?.name ?? grant.path));
+  return {
+    ...client,
+    grants: all.flatMap((each) => each.grants),
+    displayNames: all.flatMap((each) => each.displayNames),
+    entityIds,
+    entities,
+    fingerprint: fingerprintOf(entityIds, entities.length > 0 ? aliasIds : logins),
+  };
+}
+
+/**
+ * Whether a preview was of this person. If they had no entity then, the removal itself or their first login may have
+ * created one since. It is the same person as long as that entity has exactly the previewed logins.
+ */
+export function hasFingerprint({ fingerprint, entities, entityIds }: Person, previewed: string): boolean {
+  if (previewed === fingerprint) return true;
+  const [entity] = entities;
+  if (!entity || entityIds.length > 1) return false;
+  const logins = entity.aliases.map(({ mountAccessor, name }) => loginOf(mountAccessor, name));
+  return previewed === fingerprintOf([], logins);
 }

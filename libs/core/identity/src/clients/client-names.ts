@@ -10,7 +10,8 @@ import type {
 import { isRoleAlias, loginDisplayName } from '@coffer/core-authorizer';
 import { foldName } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
-import { entitiesByAlias, entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
+import { aliasesNamed, comparedName } from '../alias-lookup.ts';
+import { entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
 import type { ParsedReader } from '../reader.ts';
 import type { StoredAlias, StoredEntity } from '../records.ts';
 
@@ -26,8 +27,10 @@ const ALIASES_MAX = 100_000;
 
 /** An entity's alias of this name, in any spelling that is the same to the auth method. */
 export function aliasOf(entity: StoredEntity, { entry, type }: LiveMount, name: string): StoredAlias | undefined {
-  const spelled = (text: string): string => type.aliasName?.(text) ?? text;
-  return entity.aliases.find((each) => each.mountAccessor === entry.accessor && spelled(each.name) === spelled(name));
+  const wanted = comparedName(type, name);
+  return entity.aliases.find(
+    (each) => each.mountAccessor === entry.accessor && comparedName(type, each.name) === wanted,
+  );
 }
 
 export async function aliasOwner(
@@ -35,8 +38,9 @@ export async function aliasOwner(
   mount: LiveMount,
   name: string,
 ): Promise<StoredEntity | undefined> {
-  const owners = await entitiesByAlias(reader, mount.entry.namespace.id, mount.entry.accessor, name);
-  return owners.find((entity) => aliasOf(entity, mount, name));
+  const { entry, type } = mount;
+  const [known] = await aliasesNamed(reader, { namespaceId: entry.namespace.id, accessor: entry.accessor, type }, name);
+  return known?.entity;
 }
 
 function hasName({ router }: Deps, mount: LiveMount, grant: LoginGrant, name: string): boolean {

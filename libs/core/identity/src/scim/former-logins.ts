@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { foldAddress } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { entityOfToken } from '../entities.ts';
 import { NamedRecords } from '../named-records.ts';
@@ -11,8 +12,14 @@ type Login = Pick<StoredAlias, 'mountAccessor' | 'name'>;
 /** Entity ids by the names that a directory took from users. The auth method may still accept those names. */
 const formerLogins = new NamedRecords<string>('scim/former-login');
 
-const recordName = ({ mountAccessor, name }: Login): string =>
-  createHash('sha256').update(`${mountAccessor}/${name}`).digest('hex');
+/** By entity ID: the users that a directory has deleted. Their former names stay rejected. */
+const deletedUsers = new NamedRecords<true>('scim/deleted-user');
+
+/** An address is also recorded as it is spelled, which is the only name that release 0.6.0 writes and reads. */
+function recordNames({ mountAccessor, name }: Login): readonly string[] {
+  const spellings = new Set([name, foldAddress(name)]);
+  return [...spellings].map((each) => createHash('sha256').update(`${mountAccessor}/${each}`).digest('hex'));
+}
 
 /** Disabled by an operator, which no directory can undo. */
 export const isDisabledByOperator = ({ disabled, scim }: StoredEntity): boolean => disabled && !scim?.isInactive;
@@ -28,28 +35,30 @@ export function recordFormerLogins(
   after: StoredEntity,
   userNames: readonly Login[],
 ): void {
-  const [had, has] = [before.aliases.map(recordName), after.aliases.map(recordName)];
-  for (const name of [...had, ...userNames.map(recordName)])
+  const had = before.aliases.flatMap(recordNames);
+  const has = after.aliases.flatMap(recordNames);
+  for (const name of [...had, ...userNames.flatMap(recordNames)])
     if (!has.includes(name)) formerLogins.put(tx, after.namespaceId, name, after.id);
   for (const name of has) if (!had.includes(name)) formerLogins.delete(tx, after.namespaceId, name);
 }
 
-/** The entity that lost this name, while it exists. A record that no longer applies is deleted. */
-export async function formerOwner(
-  tx: Transaction,
-  namespaceId: string,
-  login: Login,
-): Promise<StoredEntity | undefined> {
-  const id = await formerLogins.get(tx, namespaceId, recordName(login));
-  if (id === undefined) return undefined;
-  const entity = await entityOfToken(tx, id);
-  if (entity) return entity;
-  formerLogins.delete(tx, namespaceId, recordName(login));
-  return undefined;
+/** Records all names of a user whom the directory deletes. The next login would otherwise create an enabled entity. */
+export function recordDeletedUser(tx: Transaction, user: StoredEntity): void {
+  deletedUsers.put(tx, user.namespaceId, user.id, true);
+  recordFormerLogins(tx, user, { ...user, aliases: [] }, []);
 }
 
-/** Whether `formerOwner` would find one. */
-export async function isFormerLogin(reader: ParsedReader, namespaceId: string, login: Login): Promise<boolean> {
-  const id = await formerLogins.get(reader, namespaceId, recordName(login));
-  return id !== undefined && (await entityOfToken(reader, id)) !== undefined;
+/** Returns who lost this name, unless an operator has deleted that entity. A deleted user has no `entity`. */
+export async function formerOwner(
+  reader: ParsedReader,
+  namespaceId: string,
+  login: Login,
+): Promise<{ readonly id: string; readonly entity: StoredEntity | undefined } | undefined> {
+  for (const name of recordNames(login)) {
+    const id = await formerLogins.get(reader, namespaceId, name);
+    if (id === undefined) continue;
+    const entity = await entityOfToken(reader, id);
+    if (entity || (await deletedUsers.get(reader, namespaceId, id))) return { id: entity?.id ?? id, entity };
+  }
+  return undefined;
 }

@@ -31,6 +31,8 @@ export interface ScimMark {
   readonly externalId?: string;
   /** Disabled by the directory, which alone may take that back; what an operator disables stays so. */
   readonly isInactive?: boolean;
+  /** An operator has disabled the user, and the directory has deactivated it too. */
+  readonly isAlsoInactive?: boolean;
 }
 
 export interface Marked {

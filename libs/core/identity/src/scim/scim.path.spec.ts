@@ -1,4 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { putEntity } from '../entities.ts';
 import { world as identityWorld } from '../identity-world.fixture.ts';
 import { USER } from './attributes.ts';
 import { patchedGroup } from './groups.ts';
@@ -164,11 +165,51 @@ describe('users of a directory', () => {
     });
   });
 
-  it('free their former name once another user has had it', async () => {
-    const { scim, user, claim } = await world({ alias_mount_accessor: 'userpass_1' });
-    await scim('update', `Users/${await user('c')}`, { userName: 'c2' });
-    await scim('delete', `Users/${await user('c')}`);
-    expect(await claim('c')).toMatchObject({ disabled: false });
+  it('cannot log in after their deletion, until the name is provisioned again or gets an alias', async () => {
+    const { scim, user, claim, tell } = await world({ alias_mount_accessor: 'userpass_1' });
+    const id = await user('c');
+    await scim('update', `Users/${id}`, { userName: 'c2' });
+    await scim('delete', `Users/${id}`);
+    for (const name of ['c', 'c2']) expect(await claim(name)).toEqual({ id, disabled: true });
+    const next = await user('c');
+    expect(await claim('c')).toEqual({ id: next, disabled: false });
+    await tell('update', 'entity-alias', { name: 'c2', mount_accessor: 'userpass_1' });
+    expect(await claim('c2')).toMatchObject({ disabled: false });
+  });
+
+  it('log in with any spelling of their address, and with none of a former one', async () => {
+    const { scim, user, claim } = await world({ alias_mount_accessor: 'jwt_1' });
+    const id = await user('Kim@example.com');
+    expect(await claim('kim@EXAMPLE.com', 'jwt_1')).toEqual({ id, disabled: false });
+    await scim('update', `Users/${id}`, { userName: 'ray@example.com' });
+    expect(await claim('kim@EXAMPLE.com', 'jwt_1')).toEqual({ id, disabled: true });
+  });
+
+  it.each(['update', 'delete'] as const)('take the access of a duplicate along on %s', async (operation) => {
+    const { scim, user, service, transactor } = await world({ alias_mount_accessor: 'jwt_1' });
+    const id = await user('kim@example.com');
+    const aliases = [service.newAlias('jwt_1', 'Kim@example.com', {})];
+    const duplicate = { ...service.newEntity(ROOT_NAMESPACE), aliases };
+    await transactor.run((tx) => putEntity(tx, duplicate));
+    await scim(operation, `Users/${id}`, operation === 'update' ? { userName: 'kim@example.com', active: false } : {});
+    expect(await service.isBarred(duplicate.id)).toBe(true);
+  });
+
+  it.each(['before', 'after'])('stay disabled if it deactivated them %s an operator did', async (when) => {
+    const { scim, user, tell, service } = await world();
+    const id = await user('ann');
+    const patch = (value: object) => scim('patch', `Users/${id}`, { Operations: [{ op: 'replace', value }] });
+    if (when === 'before') await patch({ active: false });
+    await tell('update', `entity/id/${id}`, { disabled: true });
+    if (when === 'after') await patch({ active: false });
+    await patch({ externalId: 'a' });
+    const enable = () => tell('update', `entity/id/${id}`, { disabled: false });
+    expect(await enable()).toEqual([400, expect.stringContaining('First activate the user there')]);
+    await patch({ active: true });
+    await patch({ externalId: 'b' });
+    expect(await service.isBarred(id)).toBe(true);
+    await enable();
+    expect(await service.isBarred(id)).toBe(false);
   });
 
   it('stay inactive when the attribute is removed', async () => {

@@ -14,7 +14,7 @@ import { scimGroups, scimUsers } from './records.ts';
 import { resourcePaths } from './resource-paths.ts';
 import type { ResourceKind } from './resources.ts';
 import { ScimFault, answerScim, invalidValue } from './scim-answer.ts';
-import { describeUser, metadataIn, patchedUser, saveUser, valuesOf as valuesOfUser } from './users.ts';
+import { deleteUser, describeUser, metadataIn, patchedUser, saveUser, valuesOf as valuesOfUser } from './users.ts';
 import type { UserValues } from './users.ts';
 
 const userFields = {
@@ -40,7 +40,7 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
   valuesOf: (_, __, entity) => valuesOfUser(entity),
   patched: patchedUser,
   save: saveUser,
-  remove: ({ service }, tx, entity) => service().removeUser(tx, entity),
+  remove: deleteUser,
   describe: describeUser,
 };
 

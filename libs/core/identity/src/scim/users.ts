@@ -12,7 +12,7 @@ import type { StoredAlias, StoredEntity } from '../records.ts';
 import { METADATA, USER, selected } from './attributes.ts';
 import type { Resource, Wanted } from './attributes.ts';
 import { locationOf, metaOf } from './directory.ts';
-import { formerOwner, isDisabledByOperator, recordFormerLogins } from './former-logins.ts';
+import { formerOwner, isDisabledByOperator, recordDeletedUser, recordFormerLogins } from './former-logins.ts';
 import { booleanOf, textOf, textsIn } from './patches.ts';
 import type { Patch } from './patches.ts';
 import { scimUsers } from './records.ts';
@@ -27,11 +27,11 @@ export interface UserValues {
   readonly metadata: Readonly<Record<string, string>>;
 }
 
-export const valuesOf = ({ name, disabled, metadata, scim }: StoredEntity): UserValues => ({
-  userName: name,
-  externalId: scim?.externalId,
-  active: !disabled,
-  metadata: metadata ?? {},
+export const valuesOf = (entity: StoredEntity): UserValues => ({
+  userName: entity.name,
+  externalId: entity.scim?.externalId,
+  active: isDisabledByOperator(entity) ? !entity.scim?.isAlsoInactive : !entity.disabled,
+  metadata: entity.metadata ?? {},
 });
 
 /** The pairs of Vault's extension. @throws ScimFault */
@@ -91,7 +91,7 @@ export async function saveUser(
     scim: {
       clientId: client.id,
       ...(externalId === undefined ? {} : { externalId }),
-      ...(active || isBarred ? {} : { isInactive: true }),
+      ...(!active && (isBarred ? { isAlsoInactive: true } : { isInactive: true })),
     },
   };
   await putEntity(tx, entity, known);
@@ -102,6 +102,14 @@ export async function saveUser(
   recordFormerLogins(tx, start, entity, logins);
   if (entity.disabled && known?.disabled === false) await deps.service().logDeprovisioning('disabling', entity);
   return entity;
+}
+
+/** Deletes a user at the directory's request. The person's duplicates are disabled, since logins would still reach them. */
+export async function deleteUser({ service }: IdentityPathDeps, tx: Transaction, user: StoredEntity): Promise<void> {
+  for (const duplicate of await service().duplicates(tx, user))
+    if (!duplicate.scim && !duplicate.disabled) await putEntity(tx, { ...duplicate, disabled: true }, duplicate);
+  if (!isDisabledByOperator(user)) recordDeletedUser(tx, user);
+  await service().removeUser(tx, user);
 }
 
 /** Somebody who was here before the directory, or whom it deleted while an operator had them disabled. */
@@ -156,15 +164,16 @@ async function aliasesOf(
 ): Promise<readonly StoredAlias[]> {
   if (accessor === '' || (await isMountGone(deps, accessor, context))) return aliases;
   const { service } = deps;
-  const holder = await service().findAlias(transactionOf(context), namespaceId, accessor, userName);
+  const holders = await service().findAliases(transactionOf(context), namespaceId, accessor, userName);
+  if (holders.some(({ entity }) => entity.id === id)) return aliases;
+  const [holder] = holders;
   if (holder) {
-    if (holder.entity.id === id) return aliases;
     const text = `userName: the login name "${userName}" belongs to entity ${holder.entity.id}`;
     throw taken(adoptsUsers || holder.entity.scim ? text : `${text}; ${ADOPTION}`);
   }
   const login = { mountAccessor: accessor, name: service().spelled(accessor, userName) };
   const former = await formerOwner(transactionOf(context), namespaceId, login);
-  if (former && former.id !== id && isDisabledByOperator(former))
+  if (former?.entity && former.id !== id && isDisabledByOperator(former.entity))
     throw taken(`userName: the login name "${userName}" belonged to entity ${former.id}, which an operator disabled`);
   const own = aliases.find(({ mountAccessor }) => mountAccessor === accessor);
   if (!own) return [...aliases, service().newAlias(accessor, userName, {})];
@@ -184,7 +193,7 @@ export async function describeUser(
   context: RequestContext,
   isWanted: Wanted,
 ): Promise<Resource> {
-  const { userName, externalId, active, metadata } = valuesOf(entity);
+  const { userName, externalId, metadata } = valuesOf(entity);
   const items = Object.entries(metadata).map(([key, value]) => ({ key, value }));
   const groups = isWanted('groups') ? await groupsById(reader, entity.groupIds) : [];
   const own = groups.filter(({ scim }) => scim && scim.clientId === entity.scim?.clientId);
@@ -193,7 +202,7 @@ export async function describeUser(
     id: entity.id,
     ...(externalId === undefined ? {} : { externalId }),
     userName,
-    active,
+    active: !entity.disabled,
     groups: own.map(({ id, name }) => ({
       value: id,
       $ref: locationOf(deps, context, `Groups/${id}`),

@@ -132,6 +132,8 @@ export async function accessOf(report: ReportBuilder, sent: string, path: string
     logins.push({ ...(await report.fieldsOf(client)), identity_policies: access.principal.entity.policies });
     if ((await filter.of(client)).mayEscalate) await addEscalations(report, escalations, access);
   }
+  for (const id of await report.deps.identity.duplicateIds(entityId))
+    report.unknown.add(`Another spelling of the address logs in as the entity ${id}: review that too, and merge them.`);
   const disabled = entityId !== '' && (await report.deps.identity.isBarred(entityId));
   return { name, entity_id: entityId, disabled, logins, ...report.finish() };
 }

@@ -53,6 +53,11 @@ export class AppRoleMethod implements EngineType<AppRole> {
     });
   };
 
+  /** A role ID is a credential, so its case counts even if it looks like an address. */
+  aliasName(roleId: string): string {
+    return roleId;
+  }
+
   /** Whether there is such a role or not: who tries ids is locked out alike. */
   loginAlias(_: AppRole, data: Readonly<Record<string, unknown>>): string | undefined {
     return typeof data.role_id === 'string' ? data.role_id.trim() || undefined : undefined;
