@@ -104,36 +104,62 @@ for (const type of [POSTGRESQL, MARIADB])
       server = await type.start();
       for (const statement of type.setUp) server.run(statement);
       await write('sys/mounts/db', { type: 'database' });
-      await configure('on', { terminate_sessions: true });
-      await configure('off', {}, {}, 'import/config');
+      await configure('on');
+      await configure('off', { terminate_sessions: false });
+      await configure('imported', {}, {}, 'import/config');
       bystander = await open('creds/on');
     });
     after(async () => {
       await send('DELETE', 'sys/mounts/db').finally(() => server.program.remove());
     });
 
-    it('is on only for new PostgreSQL connections, and a rewrite keeps the setting', async () => {
+    it('is on by default, and a rewrite keeps the setting', async () => {
       const settings = [];
-      for (const name of ['new', 'on', 'off']) {
+      for (const name of ['on', 'imported', 'off']) {
         await configure(name);
-        settings.push((await read(`db/config/${name}`)).data.terminate_sessions);
+        const { data } = await read(`db/config/${name}`);
+        settings.push([data.terminate_sessions, data.terminate_sessions_delay]);
       }
-      assert.deepEqual(settings, [type === POSTGRESQL || undefined, true, undefined]);
+      assert.deepEqual(settings, [
+        [true, undefined],
+        [true, 3600],
+        [false, undefined],
+      ]);
     });
 
     it('terminates sessions at revocation, with default and custom statements', async () => {
       const settings = { terminate_sessions: true, username_template: 'fixed' };
       await configure('custom', settings, { revocation_statements: type.drop });
-      for (const role of ['on', 'custom']) {
+      for (const role of ['on', 'imported', 'custom']) {
         const session = await open(`creds/${role}`);
         assert.deepEqual([await revoke(session), await works(session), await works(bystander)], [null, false, true]);
       }
     });
 
     it('terminates sessions at expiry', async () => {
-      await configure('short', { terminate_sessions: true }, { default_ttl: 2 });
+      await configure('short', {}, { default_ttl: 2 });
       const session = await open('creds/short');
       await eventually('the session ends', async () => !(await works(session)));
+    });
+
+    it('lets the sessions of an imported connection outlast an expiry, but not the connection', async () => {
+      await configure('pooled', {}, { default_ttl: 1 }, 'import/config');
+      await write('db/roles/long', { db_name: 'pooled', creation_statements: type.create });
+      const revokedToken = await newToken();
+      const revoked = await open('creds/long', revokedToken);
+      const expired = [await open('creds/pooled'), await open('creds/long', await newToken({ ttl: 2 }))];
+      await write('auth/token/revoke', { token: revokedToken });
+      await eventually('the revoked session ends', async () => !(await works(revoked)));
+      for (const { lease_id, data } of expired) {
+        await eventually(
+          'the expiry',
+          async () => (await request('POST', 'sys/leases/lookup', { lease_id })).status === 400,
+        );
+        await assert.rejects(connect(data));
+      }
+      assert.deepEqual(await Promise.all(expired.map(works)), [true, true]);
+      await send('DELETE', 'db/config/pooled');
+      assert.deepEqual(await Promise.all([...expired, bystander].map(works)), [false, false, true]);
     });
 
     it('leaves no session to a pool that keeps connecting', async () => {
@@ -184,11 +210,12 @@ for (const type of [POSTGRESQL, MARIADB])
       await eventually('containment', async () => (await respond(token)).contained);
     });
 
-    it('warns without the rights, drops the user, and claims no containment', async () => {
-      await configure('weak', { username: 'weak', terminate_sessions: true });
+    it('warns once without the rights, drops the user, and claims no containment', async () => {
+      await configure('weak', { username: 'weak' });
       const session = await open('creds/weak');
       assert.match(await revoke(session), /may still be valid.*(pg_signal_backend|PROCESS)/);
       await assert.rejects(connect(session.data));
+      assert.equal(await revoke(await open('creds/weak')), null);
       const token = await newToken();
       const leaked = await open('creds/weak', token);
       const { contained, leases } = await respond(token);

@@ -11,11 +11,27 @@ import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { AwayWatch } from './away-watch.ts';
 import { Pace } from './pace.ts';
 import { deleteLease, indexFailure, putLease } from './lease-writer.ts';
-import { DUE_INDEX, dueKey, folderOf, idKey, irrevocableOf, leaseNameOf, parseLease, roleKeyOf } from './records.ts';
+import {
+  DUE_INDEX,
+  dueKey,
+  folderOf,
+  hasExpired,
+  idKey,
+  irrevocableOf,
+  leaseNameOf,
+  parseLease,
+  roleKeyOf,
+} from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { revokeSecret } from './secret-calls.ts';
 import type { SecretCallDeps } from './secret-calls.ts';
 import { putUnconfirmed } from './unconfirmed-revocations.ts';
+
+/** What is left to do after a lease's transaction: for the lease of a token, to end that token. */
+interface Remainder {
+  readonly token?: string;
+  readonly hasExpired?: boolean;
+}
 
 export interface LeaseRevokerDeps extends SecretCallDeps {
   readonly transactor: Transactor;
@@ -65,6 +81,8 @@ export class LeaseRevoker {
   /** An engine is asked for one thing at a time to the same secret. */
   readonly #locks = new KeyedLock();
   /** Roles, of whose leases the last one could not be revoked. */
+  /** The salted IDs of the tokens that are being ended because their TTL is over. */
+  readonly #expiringTokens = new Set<string>();
   readonly #failing = new Set<string>();
   readonly #pace: Pace;
   readonly #away: AwayWatch;
@@ -228,10 +246,10 @@ export class LeaseRevoker {
     // Its mounts may rest: the time of a lease comes unasked.
     await this.#deps.awaken({ id: name.namespaceId });
     const key = idKey(name.namespaceId, name.id);
-    const left = await this.#deps.transactor.run(async (tx): Promise<{ readonly token?: string } | undefined> => {
+    const left = await this.#deps.transactor.run(async (tx): Promise<Remainder | undefined> => {
       const lease = await tx.getParsed(key, parseLease);
       if (!lease || (dueMs !== undefined && lease.dueMs !== dueMs)) return undefined;
-      if (!lease.secret) return { token: lease.saltedTokenId };
+      if (!lease.secret) return { token: lease.saltedTokenId, hasExpired: hasExpired(lease) };
       const warnings = await revokeSecret(this.#deps, tx, lease);
       if (warnings.length > 0) putUnconfirmed(tx, name, warnings.join('; '));
       // The engine takes its time: others that change the count meanwhile would have it called again.
@@ -240,9 +258,18 @@ export class LeaseRevoker {
       return undefined;
     });
     if (!left) return;
-    if (left.token !== undefined) await this.#deps.endToken(left.token);
+    if (left.token !== undefined) await this.#endToken(left.token, left.hasExpired ?? false);
     // Where the token was gone already, its lease is what is left.
     await this.#drop(key);
+  }
+
+  async #endToken(saltedTokenId: string, isExpiry: boolean): Promise<void> {
+    if (isExpiry) this.#expiringTokens.add(saltedTokenId);
+    try {
+      await this.#deps.endToken(saltedTokenId);
+    } finally {
+      this.#expiringTokens.delete(saltedTokenId);
+    }
   }
 
   #drop(key: string): Promise<void> {
@@ -315,8 +342,13 @@ export class LeaseRevoker {
     return this.#expire(names, 0);
   }
 
+  /** As `makeDue`, for the leases of a token that ends. If that has merely expired, so have they. */
+  makeDueWithToken(saltedTokenId: string, names: readonly LeaseName[]): Promise<void> {
+    return this.#expire(names, 0, this.#expiringTokens.has(saltedTokenId));
+  }
+
   /** From now on they are no good, and nobody renews them. What is due earlier stays so. */
-  #expire(names: readonly LeaseName[], dueInMs: number): Promise<void> {
+  #expire(names: readonly LeaseName[], dueInMs: number, isExpiry = false): Promise<void> {
     return this.#deps.transactor.run(async (tx) => {
       const nowMs = trustedMs(this.#deps.clock);
       for (const name of names) {
@@ -330,7 +362,8 @@ export class LeaseRevoker {
         const { revokeAttempts, ...rest } = lease;
         void revokeAttempts;
         const expiresMs = earlier(lease.expiresMs, nowMs);
-        putLease(tx, { ...rest, expiresMs, dueMs: earlier(lease.dueMs, nowMs + dueInMs) }, lease);
+        const cause = isExpiry ? {} : ({ wasRevoked: true } as const);
+        putLease(tx, { ...rest, ...cause, expiresMs, dueMs: earlier(lease.dueMs, nowMs + dueInMs) }, lease);
       }
     });
   }

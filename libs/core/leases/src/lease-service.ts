@@ -381,7 +381,10 @@ export class LeaseService implements LeaseManager {
     const prefix = leasesOfToken(saltedTokenId);
     if (this.#markedTokens.delete(saltedTokenId)) await this.#markBelow(prefix);
     for await (const keys of keyPages(this.#deps.backend, prefix, REVOKED_AT_ONCE))
-      await this.#revoker.makeDue(keys.map((key) => leaseNameOf(key, prefix)));
+      await this.#revoker.makeDueWithToken(
+        saltedTokenId,
+        keys.map((key) => leaseNameOf(key, prefix)),
+      );
   }
 
   revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = async ({ saltedId, owner }, isRevoked) => {

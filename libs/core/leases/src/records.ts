@@ -20,7 +20,12 @@ export interface StoredLease extends LeaseEntry {
   readonly dueMs: number;
   /** Its token ended during a hold. It is revoked after the cut-over, unless the token was imported again. */
   readonly tokenEnded?: true | undefined;
+  /** Somebody has ended it, as opposed to its own TTL or that of its token. */
+  readonly wasRevoked?: true;
 }
+
+/** Whether a lease that is due has merely run out of time. */
+export const hasExpired = (lease: StoredLease): boolean => !lease.wasRevoked && !lease.tokenEnded;
 
 export interface LeaseName {
   readonly namespaceId: string;

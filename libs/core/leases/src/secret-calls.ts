@@ -6,6 +6,8 @@ import { MountView, rejectIfPaused } from '@coffer/core-records';
 import type { CoreRequestContext, LeaseEntry, LiveMount, PauseSources, Router } from '@coffer/core-api';
 import type { LeaseMoment } from '@coffer/core-engine-host';
 import type { Transaction } from '@coffer/storage';
+import { hasExpired } from './records.ts';
+import type { StoredLease } from './records.ts';
 
 /** How long an engine may take for one revocation or renewal. */
 const DEADLINE_MS = 60_000;
@@ -70,7 +72,7 @@ function contextOf(
 }
 
 /** @returns the engine's warnings */
-export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: LeaseEntry): Promise<string[]> {
+export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: StoredLease): Promise<string[]> {
   const found = find(deps, lease);
   const { mount, type } = found;
   rejectIfPaused(deps, 'lease-request', 'revoke leases', mount);
@@ -83,6 +85,7 @@ export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease:
       ...contextOf(deps, tx, lease, found, signal, moment),
       warn,
       terminateSessions: lease.terminateSessions,
+      hasExpired: hasExpired(lease),
     }),
   );
   return warnings;

@@ -56,6 +56,8 @@ export interface RequestContext {
   readonly delegatedState?: unknown;
   /** In `SecretType.revoke`, after a leak or an offboarding: whoever still uses the secret must lose it. */
   readonly terminateSessions?: boolean | undefined;
+  /** In `SecretType.revoke`: nobody has revoked the lease. Its TTL is over, or that of its token. */
+  readonly hasExpired?: boolean | undefined;
   /** The path below the mount. */
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */

@@ -16,10 +16,12 @@ import { connectionRemoval } from './connection-removal.ts';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
+import { DELAY_SECONDS, terminateDelayed } from './delayed-sessions.ts';
 import { DRIVERS } from './drivers.ts';
 import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/external-connection.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
+import { reportedRights } from './remaining-sessions.ts';
 import { activeRotation, rootRotation } from './root-rotation.ts';
 import { canTerminate } from './sessions.ts';
 import { statementsField } from './statements-field.ts';
@@ -29,7 +31,7 @@ import { warnOfStatements } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
 import { connectionResponse } from './responses.ts';
 import { withValidPassword } from './retired-password.ts';
-import { warnOfUsers } from './user-server.ts';
+import { serverOf, warnOfUsers } from './user-server.ts';
 
 /** Nodes of an older data format ignore `terminate_sessions`. */
 const TERMINATE_SESSIONS_FORMAT = 7;
@@ -105,7 +107,7 @@ export const connectionFields = {
   password_policy: field.string('Password policy for generated passwords.', { secret: false }),
   skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
   terminate_sessions: field.bool(
-    'Terminate sessions when their lease ends. PostgreSQL and MySQL only. On for new PostgreSQL connections.',
+    'Terminate sessions when their lease ends. PostgreSQL and MySQL only. Default: true.',
     { sinceFormat: 7 },
   ),
   rotation_period: field.duration('Interval of automatic root password rotation.'),
@@ -138,6 +140,14 @@ function shownDetails(connection: Connection): JsonObject {
   };
 }
 
+function describeTermination(connection: Connection): {
+  terminate_sessions?: boolean;
+  terminate_sessions_delay?: number;
+} {
+  if (connection.terminatesSessions !== undefined) return { terminate_sessions: connection.terminatesSessions };
+  return canTerminate(connection) ? { terminate_sessions: true, terminate_sessions_delay: DELAY_SECONDS } : {};
+}
+
 function describe(connection: Connection): DataOf<typeof connectionResponse> {
   return {
     plugin_name: connection.pluginName,
@@ -147,7 +157,7 @@ function describe(connection: Connection): DataOf<typeof connectionResponse> {
     root_credentials_rotate_statements: connection.rotationStatements,
     password_policy: connection.passwordPolicy,
     skip_static_role_import_rotation: connection.skipImportRotation,
-    ...(connection.terminatesSessions !== undefined && { terminate_sessions: connection.terminatesSessions }),
+    ...describeTermination(connection),
     rotation_period: 0,
     rotation_schedule: '',
     rotation_window: 0,
@@ -300,14 +310,17 @@ export async function writeConnection(
   const tried = isOffline ? { ...untried, verifies: false } : untried;
   // A plugin may connect whatever it is told.
   const { details } = isOffline && external ? untried : await database.tryOut(tried, signal);
-  const isNewPostgresql = !before && !isOffline && !external && wanted.pluginName === 'postgresql-database-plugin';
-  const isOnByDefault = isNewPostgresql && (await database.mount.system.dataFormat(view)) >= TERMINATE_SESSIONS_FORMAT;
-  const terminatesSessions = fields.terminate_sessions ?? (isOnByDefault || before?.terminatesSessions);
+  // An imported connection, like a stored one, already has clients, whose pools may rely on the delay.
+  const isNew = !before && !isOffline && canTerminate(untried);
+  const hasNoDelay = isNew && (await database.mount.system.dataFormat(view)) >= TERMINATE_SESSIONS_FORMAT;
+  const terminatesSessions = fields.terminate_sessions ?? (hasNoDelay || before?.terminatesSessions);
   const connection = { ...untried, details, terminatesSessions };
-  if (terminatesSessions && !canTerminate(connection))
+  if (fields.terminate_sessions && !canTerminate(connection))
     context.warn(`terminate_sessions has no effect with ${connection.pluginName}`);
   await refuseStaticUser(view, name, before, connection);
   if (!isOffline) await warnOfUsers(database, context, name, before, connection);
+  if (before && serverOf(before) !== serverOf(connection)) await terminateDelayed(database, name, signal, context.warn);
+  if (before && before.details.username !== details.username) reportedRights.delete(view, name);
   // An imported password stays unrecorded, like a rotated one.
   if (isOffline) database.fallbacks.clear(view, name);
   else await database.fallbacks.record(context, { before, after: connection, isVerified: connection.verifies }, name);
@@ -350,7 +363,9 @@ export const connectionPath = definePath('config/:name', {
     summary: 'Delete a connection; its users cannot be revoked until it is recreated',
     removes: (_: Database, { name }, { view }) => connectionRemoval(view, name),
     response: returns.empty,
-    handler: async (database: Database, { name }, { view, warn }): Promise<undefined> => {
+    handler: async (database: Database, { name }, { view, warn, request }): Promise<undefined> => {
+      await terminateDelayed(database, name, request.signal, warn);
+      reportedRights.delete(view, name);
       await warnOfUsers(database, { view, warn }, name, await connections.get(view, name));
       connections.delete(view, name);
       new RetiredCredentials(database.mount, view, name).clear();

@@ -50,7 +50,7 @@ export interface Connection {
   readonly rotationStatements: readonly string[];
   readonly passwordPolicy: string;
   readonly skipImportRotation: boolean;
-  /** Whether every revocation terminates the user's sessions. Since data format 7. */
+  /** Whether sessions end with their user. If it is missing, they do, but an hour late after a plain expiry. */
   readonly terminatesSessions?: boolean | undefined;
   readonly details: ConnectionDetails;
   /** Is being set, or was when a node died: either password may be right. */

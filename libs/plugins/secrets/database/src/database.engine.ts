@@ -5,6 +5,7 @@ import { connectionPath, connectionsPath } from './config.path.ts';
 import { connections } from './connection.ts';
 import { credsPath } from './creds.path.ts';
 import { Database } from './database.ts';
+import { delayedTermination, terminateDelayed } from './delayed-sessions.ts';
 import { importPaths } from './import.path.ts';
 import { reloadPath, resetPath } from './reset.path.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -50,7 +51,7 @@ export class DatabaseEngine implements EngineType<Database> {
   ];
   readonly secretTypes = [userSecret, sharedUser.secretType];
   readonly intentTypes = [makingUser, takingOver, rootPassword, staticPassword];
-  readonly taskTypes = [staticRotation, rootRotation];
+  readonly taskTypes = [staticRotation, rootRotation, delayedTermination];
 
   create(mount: MountContext): Database {
     return new Database(mount);
@@ -67,6 +68,12 @@ export class DatabaseEngine implements EngineType<Database> {
 
   stop(database: Database): void {
     database.forgetAll();
+  }
+
+  async cleanUp(database: Database, signal: AbortSignal): Promise<void> {
+    const { view, log } = database.mount;
+    for (const name of await connections.list(view))
+      await terminateDelayed(database, name, signal, (text) => log.warn(text));
   }
 
   invalidate(database: Database, key: string): void {

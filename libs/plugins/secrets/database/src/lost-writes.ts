@@ -21,6 +21,8 @@ export const lostWrites: LostWritesDeclaration = {
     ),
     'role/': lostAccessRecord('role', 'roles/'),
     'named-user/': null,
+    'delayed-sessions/': null,
+    'reported-rights/': null,
     'shared-secret/': null,
     'retired-credentials/': null,
     'fallback-credentials/': null,

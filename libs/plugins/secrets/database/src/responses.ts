@@ -19,7 +19,10 @@ export const connectionResponse = returns.data({
   root_credentials_rotate_statements: schema.strings('Statements that rotate the root password.'),
   password_policy: schema.string('Policy that generates passwords.'),
   skip_static_role_import_rotation: schema.bool('Whether new static roles keep their password.'),
-  terminate_sessions: schema.bool('Whether revocation terminates sessions. Absent, and off, if never set.').optional(),
+  terminate_sessions: schema.bool('Whether sessions end with their lease.').optional(),
+  terminate_sessions_delay: schema
+    .int('Seconds for which sessions outlast an expiry, until terminate_sessions is set.')
+    .optional(),
   ...rotationShape,
   rotation_policy: schema.string('Always empty.'),
   disable_automated_rotation: schema.bool('Whether scheduled root rotation is paused.'),

@@ -10,6 +10,12 @@ import { externalSessions } from './sessions.ts';
 
 // The driver is replaced here. e2e/engines/database-sessions.test.mjs has real servers.
 
+const CONNECTION = {
+  plugin_name: 'postgresql-database-plugin',
+  connection_url: 'postgresql://keeper:pw@127.0.0.1/shop',
+  verify_connection: false,
+  allowed_roles: '*',
+};
 const { signal } = new AbortController();
 /** The user of each open session, by its ID. */
 const open = new Map<number, string>();
@@ -52,22 +58,17 @@ beforeEach(async () => {
   users.add('other');
   open.set(1, 'other');
   engine = await openEngine(new DatabaseEngine());
-  await engine.update('config/shop', {
-    plugin_name: 'postgresql-database-plugin',
-    connection_url: 'postgresql://keeper:pw@127.0.0.1/shop',
-    verify_connection: false,
-    allowed_roles: '*',
-  });
+  await engine.update('config/shop', CONNECTION);
 });
 afterEach(() => engine.close());
 
 /** Creates a user, who opens the session 2. */
-async function lease(role = {}) {
+async function lease(role = {}, session = 2) {
   await engine.update('roles/app', { db_name: 'shop', creation_statements: 'CREATE ROLE "{{name}}"', ...role });
   const creds = await engine.read('creds/app');
   const name = String(creds?.data?.username);
-  open.set(2, name);
-  return { name, revoke: () => engine.revoke(creds) };
+  open.set(session, name);
+  return { name, revoke: (cause = {}) => engine.revoke(creds, cause) };
 }
 
 describe('a revocation', () => {
@@ -93,6 +94,23 @@ describe('a revocation', () => {
     failure = new DatabaseFailure('refused', 'permission denied');
     await revoke();
     expect([[...users], engine.warnings]).toEqual([['other'], [expect.stringMatching(/still be valid.*denied/)]]);
+  });
+
+  it('reports missing rights once, but each time to an incident, and again after they were lost anew', async () => {
+    const warnings: number[] = [];
+    for (const [hasRights, cause] of [
+      [false, {}],
+      [false, {}],
+      [false, { terminateSessions: true }],
+      [true, {}],
+      [false, {}],
+    ] as const) {
+      const { revoke } = await lease();
+      failure = hasRights ? undefined : new DatabaseFailure('refused', 'permission denied');
+      await revoke(cause);
+      warnings.push(engine.warnings.length);
+    }
+    expect(warnings).toEqual([1, 0, 1, 0, 1]);
   });
 
   it('fails if the server is unreachable, so that it is retried', async () => {
@@ -128,6 +146,83 @@ describe('a revocation', () => {
     const { revoke } = await lease({ revocation_statements: 'DROP ROLE "{{name}}_admin"' });
     await revoke();
     expect([identified, engine.warnings]).toEqual([[], [expect.stringContaining('the connection itself')]]);
+  });
+});
+
+describe('a connection that never set terminate_sessions', () => {
+  const HOUR_MS = 3_600_000;
+  const EXPIRY = { hasExpired: true };
+  const pass = async (ms: number): Promise<void> => {
+    await engine.clock.advance(ms);
+    await engine.idle();
+  };
+  beforeEach(async () => {
+    await engine.delete('config/shop');
+    await engine.update('import/config/shop', CONNECTION);
+  });
+
+  it('terminates sessions an hour after an expiry, also on the next active node', async () => {
+    await engine.update('config/shop', CONNECTION);
+    expect((await engine.read('config/shop'))?.data).toMatchObject({
+      terminate_sessions: true,
+      terminate_sessions_delay: 3600,
+    });
+    await (await lease()).revoke(EXPIRY);
+    engine = await engine.takenOver();
+    await pass(HOUR_MS - 1000);
+    expect([[...open.keys()], [...users]]).toEqual([[1, 2], ['other']]);
+    await pass(1000);
+    expect([...open.keys()]).toEqual([1]);
+    expect([...(await engine.stored()).keys()].join()).not.toContain('delayed-sessions');
+  });
+
+  it.each([{}, { ...EXPIRY, terminateSessions: true }])('terminates them at once for %j', async (cause) => {
+    await (await lease()).revoke(cause);
+    expect([...open.keys()]).toEqual([1]);
+  });
+
+  it.each([
+    [true, [1]],
+    [false, [1, 2]],
+  ])('does not wait after it is set to %s', async (value, left) => {
+    await engine.update('config/shop', { terminate_sessions: value });
+    await (await lease()).revoke(EXPIRY);
+    expect([...open.keys()]).toEqual(left);
+    await pass(HOUR_MS);
+    expect([...open.keys()]).toEqual(left);
+  });
+
+  it('spares a later user of the same name', async () => {
+    await engine.update('config/shop', { username_template: 'app' });
+    await (await lease()).revoke(EXPIRY);
+    await lease({}, 3);
+    await pass(HOUR_MS);
+    expect([...open.keys()]).toEqual([1, 3]);
+  });
+
+  it('terminates sessions that keep their user from being dropped', async () => {
+    const { revoke } = await lease();
+    beforeDrop = () => {
+      throw new DatabaseFailure('refused', 'lock timeout');
+    };
+    await expect(revoke(EXPIRY)).rejects.toThrow('lock timeout');
+    await pass(HOUR_MS);
+    expect([...open.keys()]).toEqual([1]);
+  });
+
+  it('tries again while the server is unreachable', async () => {
+    await (await lease()).revoke(EXPIRY);
+    failure = new DatabaseFailure('unreachable', 'connection reset');
+    await pass(HOUR_MS);
+    failure = undefined;
+    await pass(60_000);
+    expect([...open.keys()]).toEqual([1]);
+  });
+
+  it('terminates waiting sessions before it is deleted', async () => {
+    await (await lease()).revoke(EXPIRY);
+    await engine.delete('config/shop');
+    expect([...open.keys()]).toEqual([1]);
   });
 });
 

@@ -3,9 +3,10 @@ import type { ExternalSessions, RequestContext } from '@coffer/sdk';
 import { connectionNamed, driverTypeOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
-import { DatabaseFailure } from './driver/database-driver.ts';
-import { sessionList, terminateAll } from './driver/server-sessions.ts';
+import { hasDelayedSessions, terminateLater } from './delayed-sessions.ts';
+import { SessionsRemain, sessionList, terminateAll } from './driver/server-sessions.ts';
 import type { ServerSessions, SessionUsers } from './driver/server-sessions.ts';
+import { forgetReport, remainingOf, reportOnce } from './remaining-sessions.ts';
 import { roles } from './role.ts';
 import { staticRoles } from './static-role.ts';
 import type { User } from './user.ts';
@@ -18,10 +19,6 @@ export const canTerminate = (connection: Connection): boolean =>
 
 const unsupported = ({ pluginName }: Connection): string => `Coffer cannot list the sessions of ${pluginName}`;
 
-const remainingOf = (connection: Connection, username: string, { message }: Error): string =>
-  `sessions of "${username}" may still be valid (${message}). Terminate them in the database. ` +
-  `For Coffer to do so, the connection's user needs ${String(driverTypeOf(connection).sessionRights)}`;
-
 function usersOf({ details }: Connection, { username, revocationStatements, mayComeAgain }: User): SessionUsers {
   const dropped = [...statementsOf(revocationStatements).join('\n').matchAll(DROPPED_NAME)];
   const names = dropped.length === 0 ? [username] : dropped.map(([, start = '', end = '']) => start + username + end);
@@ -31,43 +28,83 @@ function usersOf({ details }: Connection, { username, revocationStatements, mayC
   return { names: areUnique ? [username, ...names] : names, areUnique, mayLock };
 }
 
+/** Nodes of an older data format do not know the task that terminates sessions later. */
+const DELAY_FORMAT = 8;
+
+type Revocation = Pick<RequestContext, 'view' | 'request' | 'warn' | 'terminateSessions' | 'hasExpired'>;
+
+/** When the sessions of a revoked user end. */
+async function timingOf(
+  { mount }: Database,
+  connection: Connection,
+  { view, terminateSessions, hasExpired }: Revocation,
+): Promise<'now' | 'later' | 'never'> {
+  if (!canTerminate(connection)) return 'never';
+  if (terminateSessions) return 'now';
+  if (connection.terminatesSessions === false) return 'never';
+  if (connection.terminatesSessions || !hasExpired) return 'now';
+  return (await mount.system.dataFormat(view)) >= DELAY_FORMAT ? 'later' : 'never';
+}
+
 /**
- * Terminates a user's sessions before its removal, which they could block, and afterwards, when no more can start.
+ * Removes a user, and ends its sessions: before the removal, which they could block, and afterwards, when no more can
+ * start.
  *
  * @throws what `remove` throws; RequestError if the server is unreachable. Missing rights only cause a warning
  */
 export async function removeWithSessions(
   database: Database,
   { connection, user }: { readonly connection: Connection; readonly user: User },
-  { request, warn }: Pick<RequestContext, 'request' | 'warn'>,
+  context: Revocation,
   remove: () => Promise<void>,
 ): Promise<void> {
-  const refusalOf = (work: (sessions: ServerSessions) => Promise<void>): Promise<Error | void> =>
+  const timing = await timingOf(database, connection, context);
+  if (timing === 'never') return remove();
+  const refusalOf = (work: (sessions: ServerSessions) => Promise<void>): Promise<RequestError | void> =>
     database
-      .askToRemove(user.dbName, connection, request.signal, (driver, until) => driver.withSessions(until, work))
+      .askToRemove(user.dbName, connection, context.request.signal, (driver, until) => driver.withSessions(until, work))
       .catch((error: unknown) => {
         if (error instanceof RequestError && error.code === 'bad-request') return error;
         throw error;
       });
-  let ids: readonly string[] | undefined;
+  let identities: readonly string[] | undefined;
+  let sessionIds: readonly number[] = [];
+  let hasTerminated = false;
+  const end = async (sessions: ServerSessions, users: readonly string[]): Promise<void> => {
+    if (timing === 'later') sessionIds = (await sessions.list(users)).map(({ id }) => id);
+    else if (await terminateAll(sessions, users)) hasTerminated = true;
+  };
+  // Stored outside of the calls to the server, which would take a storage failure for one of the database.
+  const store = async (): Promise<void> => {
+    if (identities?.length && sessionIds.length > 0) await terminateLater(database, { user, identities, sessionIds });
+    if (hasTerminated) await forgetReport(database, user.dbName);
+  };
   const first = await refusalOf(async (sessions) => {
     const users = usersOf(connection, user);
     if (users.names.includes(connection.details.username ?? ''))
-      throw new DatabaseFailure('refused', 'the connection itself logs in as this user');
-    ids = await sessions.identify(users);
-    await terminateAll(sessions, ids);
+      throw new SessionsRemain('the connection itself logs in as this user');
+    identities = await sessions.identify(users);
+    await end(sessions, identities);
   });
+  await store();
   await remove();
+  const isStored = timing === 'later' && (await hasDelayedSessions(database, user));
   const finish = async (sessions: ServerSessions): Promise<void> => {
-    if (ids?.length) return terminateAll(sessions, ids);
+    if (identities?.length) return end(sessions, identities);
+    if (isStored) return;
     // The user was dropped earlier, so its sessions cannot be told from those of other dropped users.
     const open = await sessions.ofDroppedUsers();
-    if (open.length > 0) throw new DatabaseFailure('refused', `${sessionList(open)} belong to dropped users`);
+    if (open.length > 0) throw new SessionsRemain(`${sessionList(open)} belong to dropped users`);
   };
-  const refusal = ids ? await refusalOf(finish) : first;
+  const refusal = identities ? await refusalOf(finish) : first;
+  await store();
   if (!refusal) return;
-  const warning = remainingOf(connection, user.username, refusal);
-  warn(warning);
+  // An incident or a removal must know of each lease whether it is contained.
+  const warning = context.terminateSessions
+    ? remainingOf(connection, user.username, refusal)
+    : await reportOnce(database, connection, user, refusal);
+  if (warning === undefined) return;
+  context.warn(warning);
   database.mount.log.warn(warning);
 }
 
@@ -78,8 +115,9 @@ export const externalSessions: ExternalSessions<Database> = {
     const { dbName, username, password } = role;
     const connection = await connectionNamed(database.mount.view, dbName);
     if (!canTerminate(connection)) return { unknown: unsupported(connection) };
-    const work = async (sessions: ServerSessions): Promise<void> =>
-      terminateAll(sessions, await sessions.identify({ names: [username] }));
+    const work = async (sessions: ServerSessions): Promise<void> => {
+      await terminateAll(sessions, await sessions.identify({ names: [username] }));
+    };
     const own = { ...connection, details: { ...connection.details, username, password } };
     try {
       if (own.details.self_managed) await database.askAnew(own, signal, (one, until) => one.withSessions(until, work));

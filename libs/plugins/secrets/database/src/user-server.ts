@@ -41,7 +41,7 @@ interface LeasedUser extends LeaseServer {
 export async function currentServer(
   database: Database,
   connection: Connection,
-  { dbName, server, instanceId }: LeasedUser,
+  { dbName, server, instanceId }: Pick<LeasedUser, 'dbName' | 'server' | 'instanceId'>,
   signal: AbortSignal,
 ): Promise<{ readonly address: string | undefined; readonly isOtherInstance?: boolean }> {
   const address = serverOf(connection);

@@ -12,7 +12,7 @@ import { allowsRole, connectionForRole, connectionNamed, connections } from './c
 import type { Database } from './database.ts';
 import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import { roles } from './role.ts';
-import { canTerminate, removeWithSessions } from './sessions.ts';
+import { removeWithSessions } from './sessions.ts';
 import { currentServer, logIfMissing, userExists } from './user-server.ts';
 
 /** A user of a database, as a lease keeps it. */
@@ -129,7 +129,8 @@ export const userSecret = defineSecretType('creds', {
     }
     return terms;
   },
-  async revoke(database: Database, user: User, { view, warn, request, terminateSessions }) {
+  async revoke(database: Database, user: User, context) {
+    const { view, warn, request } = context;
     const stored = await connections.get(view, user.dbName);
     const current = stored && (await currentServer(database, stored, user, request.signal));
     const lease = {
@@ -151,10 +152,7 @@ export const userSecret = defineSecretType('creds', {
       const existed = mayHaveMoved ? await userExists(database, connection, revoked, request.signal) : undefined;
       if (!mayHaveMoved) await logIfMissing(database, connection, revoked, request.signal);
       const drop = (): Promise<void> => remove(database, view, revoked, request.signal);
-      const terminates = (terminateSessions || connection.terminatesSessions) && canTerminate(connection);
-      await (terminates
-        ? removeWithSessions(database, { connection, user: revoked }, { request, warn }, drop)
-        : drop());
+      await removeWithSessions(database, { connection, user: revoked }, context, drop);
       if (user.mayComeAgain) namedUsers.delete(view, nameKey(user));
       return existed;
     });

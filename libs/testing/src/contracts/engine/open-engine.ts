@@ -223,9 +223,12 @@ export class OpenEngine {
   }
 
   /** Revokes what an answer leased, as the lease manager does. @throws Error for an answer that leases nothing */
-  async revoke(answer: Response | undefined): Promise<void> {
+  async revoke(
+    answer: Response | undefined,
+    cause: Pick<RequestContext, 'hasExpired' | 'terminateSessions'> = {},
+  ): Promise<void> {
     const { secret, revoke } = this.#leased(answer);
-    return this.#inContext('', (context) => revoke(this.#engine, secret.internal, context));
+    return this.#inContext('', (context) => revoke(this.#engine, secret.internal, { ...context, ...cause }));
   }
 
   /** What the method says to a renewal of the token of a login. @throws Error for an answer that is no login */

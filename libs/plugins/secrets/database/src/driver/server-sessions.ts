@@ -20,15 +20,29 @@ export interface ServerSessions {
   ofDroppedUsers(): Promise<readonly number[]>;
 }
 
+/** Sessions stay open for a reason that concerns one user. Other refusals mean that the connection lacks rights. */
+export class SessionsRemain extends DatabaseFailure {
+  constructor(message: string) {
+    super('refused', message);
+  }
+}
+
 const ROUNDS_MAX = 150;
 
 /**
  * Waits until the present sessions of the users are gone. Later ones stay: they have a static role's new password.
  *
- * @throws DatabaseFailure `refused` if any is left
+ * @param only the IDs of the sessions to terminate, if not all
+ * @returns whether there was a session to terminate
+ * @throws SessionsRemain if any is left
  */
-export async function terminateAll(sessions: ServerSessions, users: readonly string[]): Promise<void> {
-  let left = await sessions.list(users);
+export async function terminateAll(
+  sessions: ServerSessions,
+  users: readonly string[],
+  only?: readonly number[],
+): Promise<boolean> {
+  let left = (await sessions.list(users)).filter(({ id }) => only?.includes(id) ?? true);
+  const hadSessions = left.some(({ isStarting }) => !isStarting);
   const present = new Set(left.map(({ id }) => id));
   for (let round = 0; left.length > 0 && round < ROUNDS_MAX; round++) {
     const ids = left.filter(({ isStarting }) => !isStarting).map(({ id }) => id);
@@ -36,7 +50,8 @@ export async function terminateAll(sessions: ServerSessions, users: readonly str
     left = (await sessions.list(users)).filter(({ id }) => present.has(id));
   }
   if (left.length > 0)
-    throw new DatabaseFailure('refused', `${sessionList(left.map(({ id }) => id))} are still closing or logging in`);
+    throw new SessionsRemain(`${sessionList(left.map(({ id }) => id))} are still closing or logging in`);
+  return hadSessions;
 }
 
 export const sessionList = (ids: readonly number[]): string => `sessions ${shortList(ids.map(String), 20)}`;

@@ -1,5 +1,4 @@
-import { DatabaseFailure } from '../driver/database-driver.ts';
-import { sessionList } from '../driver/server-sessions.ts';
+import { SessionsRemain, sessionList } from '../driver/server-sessions.ts';
 import type { ServerSessions } from '../driver/server-sessions.ts';
 import type { Session } from './open-session.ts';
 import { CODES, codeOf, failureOf } from './server-failure.ts';
@@ -18,7 +17,7 @@ export function sessionsOf(session: Session): ServerSessions {
     async identify({ names, areUnique }) {
       for (const name of areUnique ? [] : names)
         if ((await session.query('SELECT 1 FROM mysql.user WHERE User = ?', [name])).length > 1)
-          throw new DatabaseFailure('refused', 'several accounts have this name, and their sessions look alike');
+          throw new SessionsRemain('several accounts have this name, and their sessions look alike');
       return names;
     },
     list: async (users) =>
