@@ -27,12 +27,16 @@ const CLOCK_SKEW_SECONDS = 60;
  * @throws InvalidJwt
  */
 export function checkClaims(claims: Claims, expected: ExpectedClaims, nowMs: number): void {
-  const { issuer, subject, audiences = [] } = expected;
+  checkParties(claims, expected);
+  checkTimes(claims, expected, nowMs / 1000);
+}
+
+/** As `checkClaims`, without the times: only issuer, subject and audience. @throws InvalidJwt */
+export function checkParties(claims: Claims, { issuer, subject, audiences = [] }: ExpectedClaims): void {
   if (issuer && claims.iss !== issuer) throw new InvalidJwt('invalid issuer (iss) claim');
   if (subject && claims.sub !== subject) throw new InvalidJwt('invalid subject (sub) claim');
   if (audiences.length > 0 && !audiencesOf(claims).some((audience) => audiences.includes(audience)))
     throw new InvalidJwt('invalid audience (aud) claim: audience claim does not match any expected audience');
-  checkTimes(claims, expected, nowMs / 1000);
 }
 
 /** The audience of a token: one text or several. */

@@ -1,5 +1,5 @@
 export * from './algorithms.ts';
-export { audiencesOf, checkClaims } from './check-claims.ts';
+export { audiencesOf, checkClaims, checkParties } from './check-claims.ts';
 export type { ExpectedClaims } from './check-claims.ts';
 export { InvalidJwt } from './invalid-jwt.ts';
 export * from './issuer.ts';
@@ -10,7 +10,9 @@ export { remoteKeys } from './remote-keys.ts';
 export type { KeyMemory, KeySet, RemoteKeysOptions } from './remote-keys.ts';
 export { KEYS_MAX, keysOfSet, publicKeyOf } from './verification-key.ts';
 export type { VerificationKey } from './verification-key.ts';
+export { signerOf, trustedSigner } from './signer.ts';
+export type { Signer } from './signer.ts';
 export { isTrustDomain, spiffeIdOf } from './spiffe-id.ts';
 export type { SpiffeId } from './spiffe-id.ts';
-export { JWT_LENGTH_MAX, verifyJwt } from './verify-jwt.ts';
-export type { Claims } from './verify-jwt.ts';
+export { JWT_LENGTH_MAX, verifiedToken, verifyJwt } from './verify-jwt.ts';
+export type { Claims, VerifiedToken } from './verify-jwt.ts';

@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import type * as Jose from 'jose';
 import { loadOnce, parseExactJson } from '@coffer/kernel';
 import { signatureSemaphore } from '@coffer/sdk';
@@ -33,6 +34,16 @@ export async function verifyJwt(
   allowed: readonly SigningAlgorithm[] = [],
   asker?: Asker,
 ): Promise<Claims> {
+  return (await verifiedToken(token, source, allowed, asker)).claims;
+}
+
+/** As `verifyJwt`, but also tells how the token was signed. */
+export async function verifiedToken(
+  token: string,
+  source: KeySource,
+  allowed: readonly SigningAlgorithm[] = [],
+  asker?: Asker,
+): Promise<VerifiedToken> {
   if (token.length > JWT_LENGTH_MAX)
     throw new InvalidJwt(
       `error verifying token signature: the token has more than ${String(JWT_LENGTH_MAX)} characters`,
@@ -41,12 +52,13 @@ export async function verifyJwt(
   const verified = recallToken(keys, token) ?? (await verifiedBy(token, keys, source, asker));
   if (allowed.length > 0 && !allowed.includes(verified.algorithm))
     throw new InvalidJwt('invalid algorithm (alg) header parameter: token signed with unexpected algorithm');
-  return verified.claims;
+  return verified;
 }
 
 /** A token that one of the known keys has signed. */
 export interface VerifiedToken {
   readonly algorithm: SigningAlgorithm;
+  readonly key: KeyObject;
   readonly claims: Claims;
   /** Of the token, in characters. */
   readonly length: number;
@@ -63,18 +75,23 @@ async function verifiedBy(
   const { algorithm } = header;
   if (!isSigningAlgorithm(algorithm)) throw new InvalidJwt(UNKNOWN_KEY);
   let keys: readonly VerificationKey[] | undefined = known;
-  let payload = await payloadBy(token, { ...header, algorithm }, keys, asker);
-  if (!payload) {
+  let signed = await payloadBy(token, { ...header, algorithm }, keys, asker);
+  if (!signed) {
     keys = await source.newerKeys();
-    payload = keys && (await payloadBy(token, { ...header, algorithm }, keys, asker));
+    signed = keys && (await payloadBy(token, { ...header, algorithm }, keys, asker));
   }
-  if (!payload || !keys) throw new InvalidJwt(UNKNOWN_KEY);
-  const verified = { algorithm, claims: claimsOf(payload), length: token.length };
+  if (!signed || !keys) throw new InvalidJwt(UNKNOWN_KEY);
+  const verified = { algorithm, key: signed.key, claims: claimsOf(signed.payload), length: token.length };
   rememberToken(keys, token, verified);
   return verified;
 }
 
 const UNKNOWN_KEY = 'error verifying token signature: no known key successfully validated the token signature';
+
+interface SignedPayload {
+  readonly payload: Uint8Array;
+  readonly key: KeyObject;
+}
 
 interface Header {
   readonly algorithm: unknown;
@@ -113,7 +130,7 @@ async function payloadBy(
   { algorithm, keyId }: Header & { readonly algorithm: SigningAlgorithm },
   keys: readonly VerificationKey[],
   asker: Asker | undefined,
-): Promise<Uint8Array | undefined> {
+): Promise<SignedPayload | undefined> {
   // A token or a key without a name may belong to any other.
   const fitting = keys.filter(
     ({ key, id, algorithm: only }) =>
@@ -127,11 +144,12 @@ async function payloadBy(
   return semaphore.run(asker, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
 }
 
-async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<Uint8Array | undefined> {
+async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<SignedPayload | undefined> {
   const { compactVerify, errors } = await jose();
   for (const { key } of keys) {
     try {
-      return (await compactVerify(token, key, { algorithms: [...SIGNING_ALGORITHMS] })).payload;
+      const { payload } = await compactVerify(token, key, { algorithms: [...SIGNING_ALGORITHMS] });
+      return { payload, key };
     } catch (error) {
       if (!(error instanceof errors.JOSEError)) throw error;
       // Another key may have signed it.

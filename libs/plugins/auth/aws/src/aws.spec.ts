@@ -215,6 +215,7 @@ describe('logins with a signed request', () => {
     expect(await engine.renewLogin(answer, { isWaiting: true })).toBeDefined();
     await engine.update('role/web', { bound_ami_id: 'ami-other' });
     await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('log in again');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('AMI ID "ami-12c6146b"');
     await expect(login(engine, { ...session, role: 'web' })).rejects.toThrow('AMI ID "ami-12c6146b"');
   });
 

@@ -21,6 +21,8 @@ export interface Ec2Login extends InstancePlace {
   readonly role: string;
   /** Of the tag; 0 for no limit. */
   readonly tagTtlSeconds: number;
+  /** Whether renewals check the instance against the role. Not for imported tokens, or those before release 0.7.0. */
+  readonly checksInstance?: true;
 }
 
 const NONCE_LENGTH_MAX = 128;
@@ -45,6 +47,9 @@ export async function loginByDocument(
   const instance = await runningInstance(aws, view, place, request);
   await checkInstance(aws, view, name, role.instance, [instance, place], request);
   const tag = await tagOf(aws, view, [name, role], instance);
+  const own = policyNames(role.parameters.policies);
+  if (tag?.policies?.some((policy) => !own.includes(policy)))
+    throw badRequest('policies on the role tag must be subset of policies on the role');
   const nonce = await enter(aws, view, [name, role, tag], document, sentNonce, nowMs);
   const parameters = parametersOf(role, tag?.maxTtlSeconds ?? 0);
   const { ec2Alias, ec2Metadata } = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
@@ -52,7 +57,13 @@ export async function loginByDocument(
     { account_id: accountId, auth_type: 'ec2', ami_id: amiId, instance_id: instanceId, region },
     ec2Metadata,
   );
-  const internal: Ec2Login = { type: 'ec2', role: name, ...place, tagTtlSeconds: tag?.maxTtlSeconds ?? 0 };
+  const internal: Ec2Login = {
+    type: 'ec2',
+    role: name,
+    ...place,
+    tagTtlSeconds: tag?.maxTtlSeconds ?? 0,
+    checksInstance: true,
+  };
   return {
     login: {
       displayName: instanceId,
@@ -82,7 +93,7 @@ export const parametersOf = ({ parameters }: Role, tagTtlSeconds: number): Role[
 };
 
 /** The tag that the role wants to see on the instance. @throws RequestError */
-async function tagOf(
+export async function tagOf(
   { mount }: AwsMount,
   view: ReadableView,
   [name, role]: readonly [string, Role],
@@ -96,9 +107,6 @@ async function tagOf(
   if (tag.instanceId !== '' && tag.instanceId !== instanceId)
     throw badRequest('role tag is being used by an unauthorized instance');
   if (await denylist.has(view, denylistName(value))) throw badRequest('role tag is deny listed');
-  const own = policyNames(role.parameters.policies);
-  if (tag.policies?.some((policy) => !own.includes(policy)))
-    throw badRequest('policies on the role tag must be subset of policies on the role');
   return tag;
 }
 

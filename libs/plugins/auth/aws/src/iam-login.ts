@@ -17,6 +17,8 @@ export interface IamLogin {
   /** Of who has signed. */
   readonly arn: string;
   readonly uniqueId: string;
+  /** See `Ec2Login`. */
+  readonly checksInstance?: true;
 }
 
 /** Logs in who has signed a request to STS, by what STS says of it. @throws RequestError */
@@ -62,7 +64,7 @@ export async function loginBySignature(
     iamMetadata,
   );
   const aliasNames = { role_id: role.id, unique_id: uniqueId, canonical_arn: canonicalArn(principal), full_arn: arn };
-  const internal: IamLogin = { type: 'iam', role: name, arn, uniqueId };
+  const internal: IamLogin = { type: 'iam', role: name, arn, uniqueId, checksInstance: true };
   return {
     login: {
       displayName: sessionName === '' ? principal.name : `${principal.name}/${sessionName}`,

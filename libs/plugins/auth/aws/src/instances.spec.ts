@@ -98,14 +98,18 @@ describe('logins of instances', () => {
     expect(await engine.renewLogin(answer, { isWaiting: true })).toBeDefined();
     await engine.update('role/web', { bound_region: 'eu-west-1' });
     await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('log in again');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('region "us-east-1"');
     await engine.update('role/web', { bound_region: '' });
+    expect((await engine.renewLogin(answer))?.policies).toEqual(['db']);
     await engine.update(`roletag-denylist/${Buffer.from(value).toString('base64')}`);
     expect(await engine.list('roletag-denylist')).toEqual([value]);
     await expect(login(engine, { nonce: 'mine' })).rejects.toThrow('role tag is deny listed');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('role tag is deny listed');
     await engine.delete(`roletag-denylist/${value}`);
     expect((await login(engine, { nonce: 'mine' }))?.login).toBeDefined();
     await engine.update('role/web', { token_policies: 'web' });
     await expect(login(engine, { nonce: 'mine' })).rejects.toThrow('must be subset');
+    expect((await engine.renewLogin(answer))?.policies).toEqual([]);
   });
 
   it('need a document that AWS has signed, and an instance that runs and fits', async () => {

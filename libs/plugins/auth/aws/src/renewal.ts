@@ -1,12 +1,12 @@
-import { badRequest, requireSameBounds } from '@coffer/sdk';
+import { badRequest, policyNames, requireSameBounds } from '@coffer/sdk';
 import type { LoginRenewal, LoginToRenew, ReadableView, RequestContext } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
 import { isBound } from './bound-principals.ts';
-import { expiresMs, parametersOf } from './ec2-login.ts';
+import { expiresMs, parametersOf, tagOf } from './ec2-login.ts';
 import type { Ec2Login } from './ec2-login.ts';
 import type { IamLogin } from './iam-login.ts';
-import { runningInstance } from './instance.ts';
+import { checkInstance, runningInstance } from './instance.ts';
 import { principalOf } from './principal.ts';
 import { instanceRulesOf, roles } from './role.ts';
 import type { Role } from './role.ts';
@@ -25,32 +25,38 @@ export async function renew(
 
 async function renewSigned(
   aws: AwsMount,
-  { role: name, arn, uniqueId }: IamLogin,
+  { role: name, arn, uniqueId, checksInstance }: IamLogin,
   { view, request }: RequestContext,
 ): Promise<LoginRenewal> {
   const role = await roleFor(view, name, 'iam');
   const principal = principalOf(arn);
   if (role.inferredRegion !== '') {
     const { accountId, sessionName: instanceId } = principal;
-    await runningInstance(aws, view, { instanceId, accountId, region: role.inferredRegion }, request);
+    const place = { instanceId, accountId, region: role.inferredRegion };
+    const instance = await runningInstance(aws, view, place, request);
+    if (checksInstance) await checkInstance(aws, view, name, role.instance, [instance, place], request);
   }
   if (!(await isBound(aws, view, role, { principal, uniqueId }, request)))
     throw badRequest(`role "${name}" no longer bound to ARN "${arn}"`);
-  return { parameters: role.parameters };
+  return { parameters: role.parameters, policies: role.parameters.policies };
 }
 
 async function renewInstance(
   aws: AwsMount,
-  { role: name, instanceId, accountId, region, tagTtlSeconds }: Ec2Login,
+  { role: name, instanceId, accountId, region, tagTtlSeconds, checksInstance }: Ec2Login,
   { view, request, nowMs }: RequestContext,
 ): Promise<LoginRenewal> {
-  await runningInstance(aws, view, { instanceId, accountId, region }, request);
+  const place = { instanceId, accountId, region };
+  const instance = await runningInstance(aws, view, place, request);
   const known = await accessList.get(view, instanceId);
   if (!known) throw badRequest(`failed to verify the access list identity entry for instance ID: "${instanceId}"`);
   const role = await roleFor(view, name, 'ec2');
+  if (checksInstance) await checkInstance(aws, view, name, role.instance, [instance, place], request);
+  const tag = checksInstance && (await tagOf(aws, view, [name, role], instance));
+  const policies = policyNames(role.parameters.policies).filter((policy) => tag?.policies?.includes(policy) ?? true);
   const untilMs = expiresMs(aws.mount.system.maxLeaseTtlSeconds(), role, tagTtlSeconds, nowMs);
   accessList.put(view, instanceId, { ...known, updatedMs: nowMs, expiresMs: untilMs });
-  return { parameters: parametersOf(role, tagTtlSeconds) };
+  return { parameters: parametersOf(role, tagTtlSeconds), policies };
 }
 
 /** @throws RequestError where the role is gone, or was made anew for the other kind of logins */

@@ -47,5 +47,5 @@ export interface Role {
 
 export const roles = collection<Role>('role/');
 
-/** What a role requires of an instance at login. A renewal checks only that the instance runs. */
+/** What a role requires of an instance. */
 export const instanceRulesOf = (role: Role): unknown => [role.instance, role.inferredRegion, role.roleTag];

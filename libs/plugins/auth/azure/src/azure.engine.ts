@@ -8,7 +8,7 @@ import {
   scheduleRenewal,
   switchingSecret,
 } from '@coffer/schedule/azure';
-import { badRequest, lostAccessRecord, requireSameBounds, roleGrants } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type {
   EngineType,
   IntentType,
@@ -23,9 +23,9 @@ import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
 import { AzureMount } from './azure-mount.ts';
 import { configPath } from './config.path.ts';
-import { configs } from './config.ts';
 import { loginPath } from './login.path.ts';
-import { boundsOf, roles } from './role.ts';
+import { renew } from './renewal.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Logs in managed identities and service principals of Microsoft Entra ID. */
@@ -43,7 +43,6 @@ export class AzureMethod implements EngineType<AzureMount> {
       'fallback-credentials/': null,
     },
   };
-  readonly renewsLocally = true;
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes: readonly IntentType<AzureMount>[] = [addingSecret];
@@ -60,12 +59,8 @@ export class AzureMethod implements EngineType<AzureMount> {
     azure.close();
   }
 
-  async renewLogin(_: AzureMount, login: LoginToRenew, { view }: RequestContext): Promise<LoginRenewal> {
-    const name = String(login.internal?.role);
-    const role = await roles.get(view, name);
-    if (!role) throw badRequest(`role "${name}" no longer exists`);
-    requireSameBounds(login, boundsOf(role, await configs.get(view)));
-    return { parameters: role.parameters };
+  renewLogin(azure: AzureMount, login: LoginToRenew, context: RequestContext): Promise<LoginRenewal> {
+    return renew(azure, login, context);
   }
 
   /** Quotas may be set for each role. */

@@ -147,14 +147,27 @@ describe('azure', () => {
     ['role/vm', { bound_resource_groups: 'bank' }],
     ['config', { resource: 'https://other.example' }],
     ['config', { tenant_id: 'other' }],
-  ])('ends a login that waits for MFA when %s gets %j', async (path, change) => {
+  ])('ends a login that waits for MFA, and renewals, when %s gets %j', async (path, change) => {
     await mount();
     const response = await login('vm');
     await engine.update('role/vm', { token_ttl: '1h' });
     expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
     await engine.update(path, change);
     await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
-    expect(await engine.renewLogin(response)).toBeDefined();
+    await expect(engine.renewLogin(response)).rejects.toMatchObject({ code: 'bad-request' });
+  });
+
+  it.each([
+    ['vm', { bound_resource_groups: 'shop' }],
+    ['vm', { bound_resource_groups: 'bank,shop' }],
+    ['vm', { bound_resource_groups: '' }],
+    ['any', { bound_subscription_ids: 'sub', bound_service_principal_ids: 'web,other' }],
+    ['any', { bound_group_ids: 'b' }],
+  ])('renews a login that the role %s still accepts with %j', async (role, change) => {
+    await mount();
+    const response = await login(role, { groups: ['a', 'b'] });
+    await engine.update(`role/${role}`, { ...change, token_policies: 'web,db' });
+    expect([...((await engine.renewLogin(response))?.policies ?? [])].sort()).toEqual(['db', 'web']);
   });
 
   it.each([

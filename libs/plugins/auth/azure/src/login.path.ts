@@ -1,14 +1,14 @@
 import { InvalidJwt } from '@coffer/jwt-keys';
 import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
+import { checkPlace, checkPrincipal, resourceBoundsOf, trustOf } from './admission.ts';
+import type { Caller } from './admission.ts';
 import type { AzureMount } from './azure-mount.ts';
 import { DEFAULT_CONFIG, configs } from './config.ts';
 import type { Config } from './config.ts';
-import { includes, isName, parseResourceId } from './resource-id.ts';
-import { NOBODY, admitsNobody, boundsOf, isSpecific, rejected, roles } from './role.ts';
-import type { Bounds } from './role.ts';
+import { isName, parseResourceId } from './resource-id.ts';
+import { boundsOf, rejected, roles } from './role.ts';
 import type { Principal } from './tenant.ts';
-import { bindsResources, confirmedByClaims, verifyResource } from './verify-resource.ts';
 import type { Place } from './verify-resource.ts';
 
 export const loginPath = definePath('login', {
@@ -43,16 +43,8 @@ export const loginPath = definePath('login', {
       const config = azure.complete(stored ?? DEFAULT_CONFIG);
       const principal = await verifyToken(azure, config, jwt, context);
       checkPrincipal(role.bounds, principal);
-      const confirmed = bindsResources(role.bounds)
-        ? await azure.lookups.run(context.request, 'failed to read the resource from Azure', async (signal) =>
-            verifyResource(
-              await azure.resourceManager(stored ?? DEFAULT_CONFIG, signal),
-              role.bounds,
-              place,
-              principal,
-            ),
-          )
-        : confirmedByClaims(place, principal);
+      const confirmed = await checkPlace(azure, stored, role.bounds, { place, principal }, context.request);
+      const caller: Caller = { principal, place, ...trustOf(config), resourceBounds: resourceBoundsOf(role.bounds) };
       const metadata = metadataOf(confirmed, principal);
       return {
         login: {
@@ -64,7 +56,7 @@ export const loginPath = definePath('login', {
           groupAliases: principal.groupIds,
           parameters: role.parameters,
           renewable: true,
-          internal: { role: name, bounds: boundsDigest(boundsOf(role, stored)) },
+          internal: { role: name, bounds: boundsDigest(boundsOf(role, stored)), caller },
         },
       };
     },
@@ -92,15 +84,6 @@ async function verifyToken(
   } catch (error) {
     throw error instanceof InvalidJwt ? rejected(error.message) : error;
   }
-}
-
-function checkPrincipal(bounds: Bounds, { objectId, groupIds }: Principal): void {
-  const { bound_service_principal_ids: principals = [], bound_group_ids: groups = [] } = bounds;
-  if (admitsNobody(bounds)) throw rejected(NOBODY);
-  if (isSpecific(principals) && !includes(principals, objectId))
-    throw rejected(`service principal not authorized: ${objectId}`);
-  if (isSpecific(groups) && !groupIds.some((id) => includes(groups, id)))
-    throw rejected(`groups not authorized: [${groupIds.join(' ')}]`);
 }
 
 function metadataOf(place: Place, { appId }: Principal): Readonly<Record<string, string>> {

@@ -191,7 +191,7 @@ describe('gcp', () => {
     expect((await engine.update('login', body, { remoteAddress: '10.1.0.1' }))?.login).toBeDefined();
   });
 
-  it('ends a login that waits for MFA when allow_gce_inference is turned off', async () => {
+  it('ends a login that waits for MFA, and renewals, when allow_gce_inference is turned off', async () => {
     await mount();
     await engine.update('role/iam', { max_jwt_exp: '1h' });
     const jwt = google.idToken(app, { aud: 'vault/iam', google: { compute_engine: INSTANCE } });
@@ -199,7 +199,7 @@ describe('gcp', () => {
     expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
     await engine.update('role/iam', { allow_gce_inference: false });
     await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
-    expect(await engine.renewLogin(response)).toBeDefined();
+    await expect(engine.renewLogin(response)).rejects.toThrow('allow_gce_inference is false');
   });
 
   it.each(['iam', 'crm', 'compute'])('requires the credentials again for another %s endpoint', async (api) => {

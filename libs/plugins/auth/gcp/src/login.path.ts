@@ -62,6 +62,7 @@ export const loginPath = definePath('login', {
             account: account.uniqueId,
             bounds: boundsDigest(tokenBoundsOf(role)),
             ...(instance && { instance }),
+            ...(subject.instance && !instance && { isInferred: true }),
           },
         },
       };

@@ -33,6 +33,12 @@ export function requireBoundClaims({ type, values }: BoundClaims, claims: Claims
   }
 }
 
+/** @throws RequestError if a JWT has an audience, and its role binds none */
+export function requireBoundAudience(boundAudiences: readonly string[] | null, claims: Claims): void {
+  if (!boundAudiences?.length && itemsOf(claims.aud ?? [])?.length !== 0)
+    throw badRequest('audience claim found in JWT but no audiences bound to the role');
+}
+
 const mismatch = (text: string): Error => badRequest(`error validating claims: ${text}`);
 
 /** Comparisons of patterns with what a token says: some ten milliseconds. More are refused. */

@@ -46,3 +46,7 @@ export const configs = singleton<Config>('config');
 
 /** Whether people may log in with a browser. */
 export const hasClient = ({ clientId, clientSecret }: Config): boolean => clientId !== '' && clientSecret !== '';
+
+/** The places that the mount fetches its keys from. */
+export const keyUrlsOf = ({ discoveryUrl, keySets }: Config): readonly string[] =>
+  discoveryUrl === '' ? keySets.map(({ url }) => url) : [discoveryUrl];

@@ -1,4 +1,4 @@
-import { RequestError, lostAccessRecord, requireSameBounds, roleGrants } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -17,8 +17,9 @@ import { loginPath } from './login.path.ts';
 import { askingForCode, authUrlPath } from './oidc/auth-url.path.ts';
 import { callbackPath, exchangingCode } from './oidc/callback.path.ts';
 import { pollPath } from './oidc/poll.path.ts';
+import { renew } from './renewal.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
-import { boundsOf, roles } from './role.ts';
+import { roles } from './role.ts';
 
 /** Logs in whoever shows a token of an issuer that the mount trusts, or logs in there with a browser. */
 @AuthMethod()
@@ -46,20 +47,8 @@ export class JwtMethod implements EngineType<JwtMount> {
     engine.close();
   }
 
-  /** @throws RequestError where the role is gone, or the mount takes tokens of another issuer by now */
-  async renewLogin(
-    _: JwtMount,
-    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
-    { view }: RequestContext,
-  ): Promise<LoginRenewal> {
-    const { role: name, issuer } = auth.internal ?? {};
-    const config = await configs.get(view);
-    if (issuer && config && issuerNamed(config) !== issuer)
-      throw new RequestError('bad-request', 'the configured issuer has changed since the login: log in again');
-    const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
-    if (!role) throw new RequestError('bad-request', `role ${String(name)} does not exist during renewal`);
-    requireSameBounds(auth, boundsOf(role));
-    return { parameters: role.parameters };
+  renewLogin(engine: JwtMount, auth: LoginToRenew, context: RequestContext): Promise<LoginRenewal> {
+    return renew(engine, auth, context);
   }
 
   /** Binds the token to the configured issuer, as a login does. */

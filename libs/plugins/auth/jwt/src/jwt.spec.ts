@@ -34,14 +34,14 @@ describe('jwt', () => {
     { bound_claims: { team: 'ops' } },
     { user_claim: 'email' },
     { role_type: 'oidc', allowed_redirect_uris: 'https://app.example' },
-  ])('ends a login that waits for MFA when its role gets %j', async (change) => {
+  ])('ends a login that waits for MFA, and renewals, when its role gets %j', async (change) => {
     const engine = await withRole();
     const response = await engine.update('login', { role: 'app', jwt: tokenFor(engine) });
     await engine.update('role/app', { role_type: 'jwt', token_ttl: '1h' });
     expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
     await engine.update('role/app', { role_type: 'jwt', ...change });
     await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
-    expect(await engine.renewLogin(response)).toBeDefined();
+    await expect(engine.renewLogin(response)).rejects.toMatchObject({ code: 'bad-request' });
   });
 
   it('keeps limits that are sent by their deprecated names beside empty ones', async () => {

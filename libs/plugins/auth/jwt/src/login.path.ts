@@ -1,9 +1,9 @@
 import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { Asker, ReadableView, RequestContext } from '@coffer/sdk';
-import { InvalidJwt, JWT_LENGTH_MAX, checkClaims, verifyJwt } from '@coffer/jwt-keys';
-import type { Claims } from '@coffer/jwt-keys';
-import { itemsOf } from './claims.ts';
-import { configs } from './config.ts';
+import { InvalidJwt, JWT_LENGTH_MAX, checkClaims, signerOf, verifiedToken } from '@coffer/jwt-keys';
+import type { VerifiedToken } from '@coffer/jwt-keys';
+import { requireBoundAudience } from './bound-claims.ts';
+import { configs, keyUrlsOf } from './config.ts';
 import type { Config } from './config.ts';
 import type { JwtMount } from './jwt-mount.ts';
 import { loginBy } from './login.ts';
@@ -61,17 +61,25 @@ export const loginPath = definePath('login', {
       refuseStrangers(config, role);
       if (accessToken !== '' && !mayHaveDistantGroups(config.provider))
         context.warn('"distributed_claim_access_token" has no effect: provider_config does not name azure');
-      const verified = await claimsOf(engine, config, role, jwt, context.request);
-      const claims = await withProviderClaims(engine, config, role, verified, accessToken);
-      return { login: loginBy({ mount: engine.mount, config, roleName, role }, claims) };
+      const verified = await acceptedToken(engine, config, role, jwt, context.request);
+      const claims = await withProviderClaims(engine, config, role, verified.claims, accessToken);
+      const signer = signerOf(verified, keyUrlsOf(config));
+      return { login: loginBy({ mount: engine.mount, config, roleName, role, signer }, claims) };
     },
   },
 });
 
-/** What the token says, if it is good for this role. @throws RequestError */
-async function claimsOf(engine: JwtMount, config: Config, role: Role, jwt: string, asker: Asker): Promise<Claims> {
+/** The token, if it is good for this role. @throws RequestError */
+async function acceptedToken(
+  engine: JwtMount,
+  config: Config,
+  role: Role,
+  jwt: string,
+  asker: Asker,
+): Promise<VerifiedToken> {
   try {
-    const claims = await verifyJwt(jwt, engine.issuerOf(config).keys, config.algorithms, asker);
+    const token = await verifiedToken(jwt, engine.issuerOf(config).keys, config.algorithms, asker);
+    const { claims } = token;
     const expected = {
       issuer: config.boundIssuer,
       subject: role.boundSubject,
@@ -81,9 +89,8 @@ async function claimsOf(engine: JwtMount, config: Config, role: Role, jwt: strin
       clockSkewLeewaySeconds: role.clockSkewLeewaySeconds,
     };
     checkClaims(claims, expected, engine.mount.clock.nowMs());
-    if (expected.audiences.length === 0 && itemsOf(claims.aud ?? [])?.length !== 0)
-      throw badRequest('audience claim found in JWT but no audiences bound to the role');
-    return claims;
+    requireBoundAudience(role.boundAudiences, claims);
+    return token;
   } catch (error) {
     if (error instanceof InvalidJwt) throw badRequest(`error validating token: ${error.message}`);
     // As Vault, 400: the token is not judged, and a client that asks again at once would not help.

@@ -1,14 +1,13 @@
-import { badRequest, boundsDigest, isRawJson } from '@coffer/sdk';
+import { badRequest, isRawJson } from '@coffer/sdk';
 import type { LoginAuth, MountContext } from '@coffer/sdk';
-import type { Claims } from '@coffer/jwt-keys';
+import type { Claims, Signer } from '@coffer/jwt-keys';
 import { requireBoundClaims } from './bound-claims.ts';
 import { claimAt, itemsOf, shown } from './claims.ts';
-import { issuerNamed } from './config.ts';
 import type { Config } from './config.ts';
 import { policiesBy } from './policy-templates.ts';
 import { groupsOf } from './provider-config.ts';
-import { boundsOf } from './role.ts';
 import type { Role } from './role.ts';
+import { storedLogin } from './stored-login.ts';
 
 /** For whom the claims are. */
 export interface LoginFor {
@@ -16,6 +15,8 @@ export interface LoginFor {
   readonly config: Config;
   readonly roleName: string;
   readonly role: Role;
+  /** Of a JWT that the client sent; undefined for a login with a browser. */
+  readonly signer?: Signer | undefined;
 }
 
 /**
@@ -25,7 +26,7 @@ export interface LoginFor {
  * @throws RequestError that names the claim which is missing or does not fit
  */
 export function loginBy(
-  { mount, config, roleName, role }: LoginFor,
+  { mount, config, roleName, role, signer }: LoginFor,
   claims: Claims,
   providerTokens: Readonly<Record<string, string>> = {},
 ): LoginAuth {
@@ -43,7 +44,7 @@ export function loginBy(
     groupAliases,
     parameters,
     renewable: true,
-    internal: { role: roleName, issuer: issuerNamed(config), bounds: boundsDigest(boundsOf(role)) },
+    internal: storedLogin({ mount, config, roleName, role, signer }, claims),
   };
 }
 

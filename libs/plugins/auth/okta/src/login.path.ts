@@ -46,7 +46,11 @@ export const loginPath = definePath('login/:username+', {
           groupAliases: groups,
           parameters,
           renewable: true,
-          internal: { username: name, password: okta.passwords.seal(password, serverOf(config)) },
+          internal: {
+            username: name,
+            password: okta.passwords.seal(password, serverOf(config)),
+            ...(user.skippedMfa && { skippedMfa: true }),
+          },
           refusal,
         },
       };

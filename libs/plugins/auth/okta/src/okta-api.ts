@@ -31,6 +31,8 @@ export interface Denial {
 export interface User {
   readonly id: string;
   readonly passwordExpiresSoon: boolean;
+  /** Okta asked for a second factor, and `bypass_okta_mfa` waived it. */
+  readonly skippedMfa?: true;
 }
 
 /** What Okta's authentication says (https://developer.okta.com/docs/reference/api/authn/). */
@@ -83,7 +85,8 @@ export class OktaApi {
     const { status, stateToken, _embedded } = first;
     const id = _embedded?.user?.id;
     if (typeof id !== 'string') return {};
-    if (this.#config.skipsSecondFactor && /^MFA_/.test(String(status))) return { id, passwordExpiresSoon: false };
+    if (this.#config.skipsSecondFactor && /^MFA_/.test(String(status)))
+      return { id, passwordExpiresSoon: false, skippedMfa: true };
     if (/^MFA_ENROLL/.test(String(status))) return { reason: 'you must complete MFA enrollment to continue' };
     if (status !== 'MFA_REQUIRED') return verdictOf(id, first);
     const { push, totp } = chooseFactors(_embedded?.factors ?? [], provider);

@@ -1,5 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { foldName, lostAccessRecord } from '@coffer/sdk';
+import { badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -52,7 +52,10 @@ export class OktaMethod implements EngineType<Okta> {
     { view, request }: RequestContext,
   ): Promise<LoginRenewal> {
     const { username, password } = internal as { readonly username: string; readonly password: string };
-    const config = { ...(await configOf(view)), skipsSecondFactor: true };
+    const stored = await configOf(view);
+    if (internal?.skippedMfa && !stored.skipsSecondFactor)
+      throw badRequest('the login had no second factor, and bypass_okta_mfa is no longer set: log in again');
+    const config = { ...stored, skipsSecondFactor: true };
     const credentials = { username, password: okta.passwords.open(password, serverOf(config)), passcode: '' };
     const user = await okta.authenticate(request, config, credentials);
     const { policies, groups } = await mappedTo(view, username, user.groups);

@@ -166,7 +166,11 @@ describe('logins with passwords of Okta', () => {
     expect((await login(engine))?.login).toBeDefined();
     okta.phone = ['REJECTED'];
     await expect(login(engine)).rejects.toMatchObject(refusedFor('multi-factor authentication denied'));
-    expect((await login(await mounted({ bypass_okta_mfa: true })))?.login).toBeDefined();
+    const bypassing = await mounted({ bypass_okta_mfa: true });
+    const answer = await login(bypassing);
+    expect(await bypassing.renewLogin(answer)).toBeDefined();
+    await bypassing.update('config', { bypass_okta_mfa: false });
+    await expect(bypassing.renewLogin(answer)).rejects.toThrow('bypass_okta_mfa is no longer set');
   });
 
   it('use the factor of the provider that the client names', async () => {

@@ -28,3 +28,18 @@ export async function configOf(view: ReadableView): Promise<Config> {
   if (!found) throw badRequest('the passkey auth method is not configured: write origins to config first');
   return found;
 }
+
+/** How a login took place, as its token keeps it for renewals. */
+export interface Ceremony {
+  readonly rpId: string;
+  readonly origin: string;
+  readonly userVerified: boolean;
+}
+
+/** @throws RequestError if the configuration would no longer accept it */
+export function checkCeremony(config: Config, { rpId, origin, userVerified }: Ceremony): void {
+  const refusal = (field: string): Error => badRequest(`${field} no longer allows the login: log in again`);
+  if (rpId !== config.rpId) throw refusal('rp_id');
+  if (!config.origins.includes(origin)) throw refusal('origins');
+  if (config.userVerification === 'required' && !userVerified) throw refusal('user_verification');
+}

@@ -3,7 +3,7 @@ import { generateAuthenticationOptions, verifyAuthenticationResponse } from '@si
 import type { AuthenticationResponseJSON } from '@simplewebauthn/server';
 import { challengeIn, refuseLongParts } from './client-data.ts';
 import { configOf, pageAt } from './config.ts';
-import type { Config } from './config.ts';
+import type { Ceremony, Config } from './config.ts';
 import type { PasskeyMount } from './passkey-mount.ts';
 import { userByHandle, users } from './user.ts';
 import type { Passkey } from './user.ts';
@@ -81,8 +81,9 @@ export const loginPath = definePath('login', {
         throw badRequest('the login challenge has expired or was already used: start the login again');
       const found = await userByHandle(view, credential.response.userHandle);
       const passkey = found?.user.passkeys.find(({ id }) => id === credential.id);
-      const counter = await counterOf(engine, credential, challenge, config, passkey ?? NOBODY);
-      if (!found || !passkey || counter === undefined) throw refusal();
+      const assertion = await verifiedAssertion(engine, credential, challenge, config, passkey ?? NOBODY);
+      if (!found || !passkey || !assertion) throw refusal();
+      const { counter, ...ceremony } = assertion;
       const { name, user } = found;
       const { parameters } = user;
       if (!isAllowedFrom(request.connection.remoteAddress, parameters.boundCidrs)) throw refusal();
@@ -97,7 +98,7 @@ export const loginPath = definePath('login', {
           alias: { name },
           parameters,
           renewable: true,
-          internal: { username: name, passkey: passkey.id },
+          internal: { username: name, passkey: passkey.id, ceremony },
           refusal,
         },
       };
@@ -105,14 +106,14 @@ export const loginPath = definePath('login', {
   },
 });
 
-/** How often the passkey was used by now; undefined where its answer is not good. */
-async function counterOf(
+/** With how often the passkey was used by now; undefined where its answer is not good. */
+async function verifiedAssertion(
   { complaints }: PasskeyMount,
   response: AuthenticationResponseJSON,
   expectedChallenge: string,
   { origins, rpId, userVerification }: Config,
   { id, publicKey, counter }: Pick<Passkey, 'id' | 'publicKey' | 'counter'>,
-): Promise<number | undefined> {
+): Promise<(Ceremony & { readonly counter: number }) | undefined> {
   try {
     const { verified, authenticationInfo } = await verifyAuthenticationResponse({
       response,
@@ -122,7 +123,8 @@ async function counterOf(
       requireUserVerification: userVerification === 'required',
       credential: { id, publicKey: new Uint8Array(Buffer.from(publicKey, 'base64url')), counter },
     });
-    return verified ? authenticationInfo.newCounter : undefined;
+    const { newCounter, origin, userVerified } = authenticationInfo;
+    return verified ? { counter: newCounter, rpId, origin, userVerified } : undefined;
   } catch (error) {
     // An origin that is missing in the configuration, or a passkey that was copied: strangers hear of neither.
     const { message } = error as Error;

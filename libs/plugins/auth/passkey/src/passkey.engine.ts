@@ -2,6 +2,8 @@ import { badRequest, foldName, lostAccessRecord, storedGrants } from '@coffer/sd
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
+import { checkCeremony, configOf } from './config.ts';
+import type { Ceremony } from './config.ts';
 import { enrolmentPath } from './enrolment.path.ts';
 import { loginOptionsPath, loginPath } from './login.path.ts';
 import { loginPage, registerPage } from './pages.path.ts';
@@ -51,6 +53,8 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     const user = await users.get(view, username);
     if (!user?.passkeys.some(({ id }) => id === passkey))
       throw badRequest('the passkey that the token was issued to is no longer registered');
+    // The tokens of releases before 0.7.0 keep none.
+    if (internal?.ceremony) checkCeremony(await configOf(view), internal.ceremony as Ceremony);
     return { parameters: user.parameters, policies: user.parameters.policies };
   }
 

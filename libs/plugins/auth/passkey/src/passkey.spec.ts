@@ -59,6 +59,15 @@ describe('passkeys', () => {
     expect(data).toMatchObject({ name: 'my key', synced: false });
   });
 
+  it('renew no login from an origin that was removed', async () => {
+    const engine = await mounted();
+    const answer = await login(engine, await enrolled(engine));
+    await engine.update('config', { origins: `https://coffer.example,${ORIGIN}` });
+    expect(await engine.renewLogin(answer)).toBeDefined();
+    await engine.update('config', { origins: 'https://coffer.example' });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('origins no longer allows the login');
+  });
+
   it('are good for nothing once they are removed, and so are renewals', async () => {
     const engine = await mounted();
     const key = await enrolled(engine);

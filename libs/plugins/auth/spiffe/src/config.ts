@@ -31,3 +31,7 @@ export async function configOf(view: ReadableView): Promise<Config> {
 /** A bundle in PEM has X.509 authorities only, and no keys for JWT-SVIDs. */
 export const hasPemBundle = ({ profile, bundle }: Config): boolean =>
   profile === 'static' && bundle.trimStart().startsWith('-----BEGIN CERTIFICATE-----');
+
+/** The places that the mount fetches its keys from. */
+export const keyUrlsOf = ({ profile, endpointUrl }: Config): readonly string[] =>
+  profile === 'static' ? [] : [endpointUrl];

@@ -1,8 +1,16 @@
-import type { KeySource, SpiffeId } from '@coffer/jwt-keys';
-import { InvalidJwt, SIGNING_ALGORITHMS, checkClaims, spiffeIdOf, verifyJwt } from '@coffer/jwt-keys';
+import type { KeySource, Signer, SpiffeId } from '@coffer/jwt-keys';
+import {
+  InvalidJwt,
+  SIGNING_ALGORITHMS,
+  audiencesOf,
+  checkClaims,
+  signerOf,
+  spiffeIdOf,
+  verifiedToken,
+} from '@coffer/jwt-keys';
 import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { Asker } from '@coffer/sdk';
-import { configOf, hasPemBundle } from './config.ts';
+import { configOf, hasPemBundle, keyUrlsOf } from './config.ts';
 import type { Config } from './config.ts';
 import { roles } from './roles.path.ts';
 import { matchesWorkload } from './matches-workload.ts';
@@ -10,6 +18,12 @@ import type { SpiffeMount } from './spiffe-mount.ts';
 
 /** Those of JWT-SVIDs (section 2.1 of their specification). */
 const ALGORITHMS = SIGNING_ALGORITHMS.filter((name) => name !== 'EdDSA');
+
+/** What a JWT-SVID has proven. The tokens of releases before 0.7.0 keep only the ID. */
+export interface ProvenId extends SpiffeId {
+  readonly audiences?: readonly string[];
+  readonly signer?: Signer;
+}
 
 export const loginPath = definePath('login', {
   fields: {
@@ -25,7 +39,8 @@ export const loginPath = definePath('login', {
     handler: async (engine: SpiffeMount, { role: name, jwt }, { view, request, nowMs }) => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
-      const { trustDomain, workload } = await provenId(engine, await configOf(view), jwt, nowMs, request);
+      const proven = await provenId(engine, await configOf(view), jwt, nowMs, request);
+      const { trustDomain, workload } = proven;
       const id = `spiffe://${trustDomain}/${workload}`;
       const role = await roles.get(view, name);
       const refusal = (): RequestError => new RequestError('permission-denied', `role "${name}" does not allow ${id}`);
@@ -42,7 +57,7 @@ export const loginPath = definePath('login', {
           alias: { name: id, metadata: { ...aliasMetadata, ...metadata } },
           parameters,
           renewable: true,
-          internal: { role: name, trustDomain, workload },
+          internal: { role: name, ...proven },
           refusal,
         },
       };
@@ -51,7 +66,7 @@ export const loginPath = definePath('login', {
 });
 
 /** Why they cannot be had stands in the log alone. */
-function bundleKeys(engine: SpiffeMount, config: Config): KeySource {
+export function bundleKeys(engine: SpiffeMount, config: Config): KeySource {
   const asked = <T>(ask: (source: KeySource) => T): Promise<Awaited<T>> =>
     engine.complaints.asked('failed to fetch the trust bundle', () => Promise.resolve(ask(engine.keysOf(config))));
   return { keys: () => asked((source) => source.keys()), newerKeys: () => asked((source) => source.newerKeys()) };
@@ -64,19 +79,20 @@ async function provenId(
   jwt: string,
   nowMs: number,
   asker: Asker,
-): Promise<SpiffeId> {
+): Promise<ProvenId> {
   if (hasPemBundle(config)) throw badRequest('the trust bundle has no keys for JWT-SVIDs: write it in JWKS format');
   const { audiences, trustDomain } = config;
   if (audiences.length === 0) throw badRequest('no audience is configured: write audience to config');
   try {
-    const claims = await verifyJwt(jwt, bundleKeys(engine, config), ALGORITHMS, asker);
+    const token = await verifiedToken(jwt, bundleKeys(engine, config), ALGORITHMS, asker);
+    const { claims } = token;
     // A JWT-SVID need not say when it was made (section 3): it is good until its end.
     checkClaims(claims, { audiences, notBeforeLeewaySeconds: Number.POSITIVE_INFINITY }, nowMs);
     const id = spiffeIdOf(claims.sub);
     if (claims.exp === undefined) throw new InvalidJwt('a JWT-SVID must have an expiration time (exp) claim');
     if (id?.trustDomain !== trustDomain)
       throw new InvalidJwt(`the subject (sub) is not a SPIFFE ID in the trust domain ${trustDomain}`);
-    return id;
+    return { ...id, audiences: audiencesOf(claims), signer: signerOf(token, keyUrlsOf(config)) };
   } catch (error) {
     throw error instanceof InvalidJwt ? badRequest(`error validating token: ${error.message}`) : error;
   }

@@ -1,10 +1,11 @@
-import type { SpiffeId } from '@coffer/jwt-keys';
+import { trustedSigner } from '@coffer/jwt-keys';
 import { badRequest, lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
-import { configOf } from './config.ts';
-import { loginPath } from './login.path.ts';
+import { configOf, hasPemBundle, keyUrlsOf } from './config.ts';
+import { bundleKeys, loginPath } from './login.path.ts';
+import type { ProvenId } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
 import { matchesWorkload } from './matches-workload.ts';
 import { SpiffeMount } from './spiffe-mount.ts';
@@ -30,22 +31,35 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
   }
 
   /**
-   * The token of the login has ended long ago: the role decides, for workloads of the trust domain that is configured.
+   * Renews while the configuration and the role would accept the login's JWT-SVID, had it not expired.
    *
    * @throws RequestError to refuse
    */
   async renewLogin(
-    _: SpiffeMount,
+    engine: SpiffeMount,
     { internal }: Pick<LoginAuth, 'internal'>,
     { view }: RequestContext,
   ): Promise<LoginRenewal> {
-    const { role: name, trustDomain, workload } = internal as unknown as SpiffeId & { readonly role: string };
-    if ((await configOf(view)).trustDomain !== trustDomain)
+    const {
+      role: name,
+      trustDomain,
+      workload,
+      audiences,
+      signer,
+    } = internal as unknown as ProvenId & { readonly role: string };
+    const config = await configOf(view);
+    if (config.trustDomain !== trustDomain)
       throw badRequest('the configured trust domain has changed since the login: log in again');
     const role = await roles.get(view, name);
     if (!role?.patterns.some((pattern) => matchesWorkload(pattern, workload)))
       throw badRequest(`role "${name}" no longer allows ${workload}`);
-    return { parameters: role.parameters };
+    const renewal = { parameters: role.parameters, policies: role.parameters.policies };
+    if (!audiences || !signer) return renewal;
+    if (!audiences.some((audience) => config.audiences.includes(audience)))
+      throw badRequest('the audience of the login is no longer configured: log in again');
+    if (hasPemBundle(config)) throw badRequest('the trust bundle no longer has keys for JWT-SVIDs');
+    const trusted = await trustedSigner(signer, keyUrlsOf(config), bundleKeys(engine, config));
+    return { ...renewal, internal: { ...internal, signer: trusted } };
   }
 
   /** Quotas may be set for each role. */

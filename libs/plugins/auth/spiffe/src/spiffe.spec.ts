@@ -1,7 +1,7 @@
 import { rootCertificates } from 'node:tls';
 import { describeEngine, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
-import { TestIssuer } from '@coffer/testing/issuer';
+import { TestIssuer, issuerKey } from '@coffer/testing/issuer';
 import { SpiffeMethod } from './spiffe.engine.ts';
 import { spiffeIdOf } from '@coffer/jwt-keys';
 import { matchesWorkload } from './matches-workload.ts';
@@ -79,6 +79,18 @@ describe('spiffe', () => {
     expect(await engine.renewLogin(answer)).toBeDefined();
     await engine.update('config', { trust_domain: 'other.example' });
     await expect(engine.renewLogin(answer)).rejects.toThrow('trust domain has changed since the login');
+  });
+
+  it('renews nothing for an audience or a key that was removed', async () => {
+    const engine = await mounted();
+    const answer = await login(engine);
+    await engine.update('config', { audience: 'other' });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('audience of the login');
+    await engine.update('config', await config());
+    expect((await engine.renewLogin(answer))?.policies).toEqual(['app']);
+    const keys = [{ ...issuerKey('other').publicKey.export({ format: 'jwk' }), kid: 'first', use: 'jwt-svid' }];
+    await engine.update('config', { bundle: JSON.stringify({ keys }) });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('no longer configured');
   });
 
   it('refuses tokens for others, of others, and without an end', async () => {
