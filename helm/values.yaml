@@ -229,7 +229,7 @@ server:
       enabled: true
   authDelegator: # binds system:auth-delegator, which Kubernetes auth needs to review tokens
     enabled: true
-    readServiceAccounts: false # also grants get on all service accounts, with which renewals are checked
+    readServiceAccounts: true # also grants get on all service accounts, with which renewals are checked
 
   resources: {}
   affinity: |

@@ -100,15 +100,22 @@ describe('a login with a ticket of Kerberos', () => {
       assert.deepEqual(auth.metadata, { domain: 'EXAMPLE.COM', user: 'ann' });
     });
 
-  it('fails with deny_unreadable_groups if the groups cannot be read', async (t) => {
+  it('fails if the groups cannot be read, and one of them could restrict access', async (t) => {
     const configureGroups = (body) => write('auth/kerberos/config/ldap', body);
-    t.after(() => configureGroups({ groupdn: 'dc=example,dc=com', deny_unreadable_groups: false }));
+    const limit = (capability) =>
+      write('sys/policies/acl/limit', { policy: `path "kv/*" { capabilities = ["${capability}"] }` });
+    t.after(() => configureGroups({ groupdn: 'dc=example,dc=com', deny_unreadable_groups: true }));
+    t.after(() => write('auth/kerberos/groups/outside/staff', { policies: '' }));
     await configure();
     kinit();
     await configureGroups({ groupdn: 'ou=hidden,dc=example,dc=com' });
+    await write('auth/kerberos/groups/outside/staff', { policies: 'limit' });
+    await limit('read');
     assert.deepEqual(loginByCurl().auth.policies, ['default']);
-    await configureGroups({ deny_unreadable_groups: true });
-    assert.match(loginByCurl().errors.join(), /groupdn cannot be read/);
+    await limit('deny');
+    assert.match(loginByCurl().errors.join(), /groupdn cannot be read.*"outside\/staff"/);
+    await configureGroups({ deny_unreadable_groups: false });
+    assert.deepEqual(loginByCurl().auth.policies, ['default']);
   });
 
   it('is asked for where there is no ticket', async () => {

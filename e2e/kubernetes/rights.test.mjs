@@ -39,16 +39,13 @@ describe('under an arbitrary UID', { skip: whyNoKubernetes() }, () => {
   });
   after(() => cluster?.stop());
 
-  it('the chart lets the server read service accounts only on request', async () => {
+  it('the chart lets the server read service accounts, unless that is turned off', async () => {
     const kinds = async (...args) =>
       parseAllDocuments(await release.succeeds('template', 'vault', CHART, ...args))
         .filter((one) => one.getIn(['metadata', 'name']) === 'vault-service-account-reader')
         .map((one) => one.get('kind'));
-    assert.deepEqual(await kinds(), []);
-    assert.deepEqual(await kinds('--set', 'server.authDelegator.readServiceAccounts=true'), [
-      'ClusterRole',
-      'ClusterRoleBinding',
-    ]);
+    assert.deepEqual(await kinds('--set', 'server.authDelegator.readServiceAccounts=false'), []);
+    assert.deepEqual(await kinds(), ['ClusterRole', 'ClusterRoleBinding']);
   });
 
   it('the chart for OpenShift fixes no ID but that of the privileged CSI provider', async () => {

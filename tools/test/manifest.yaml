@@ -420,6 +420,7 @@ tasks:
     tests: [member-rules, changed-disks, expiry, failover, revocation]
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
+  in-process/conditions/crls: { tier: rotating, seconds: 10, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 35, cores: 0.5, needs: [root] }
   in-process/conditions/identity: { tier: rotating, seconds: 15, cores: 0.5 }

@@ -99,6 +99,8 @@ export interface PolicyStore {
     name: string,
     text: string | undefined,
   ): Promise<(entry: TokenEntry, address: string) => Promise<Acl>>;
+  /** Whether a policy restricts what others grant: by a `deny`, or by a limit such as MFA. False if it is missing. */
+  isRestricting(namespaceId: string, name: string): Promise<boolean>;
   /** The ACL of a list of policies alone, without a token. */
   aclOf(namespace: NamespaceRef, policies: readonly string[]): MaybePromise<Acl>;
 }

@@ -62,6 +62,12 @@ export interface Identity {
     mountAccessor: string,
     groupAliases: readonly string[] | undefined,
   ): MaybePromise<void>;
+  /** The groups that a login would also be in, directly or not, if it had more than these group aliases. */
+  groupsBeyond(
+    namespace: NamespaceRef,
+    mountAccessor: string,
+    groupAliases: readonly string[],
+  ): Promise<readonly { name: string; namespaceId: string; policies: readonly string[] | null }[]>;
   /**
    * Signs an identity token for a mount or a sync destination, on the active node.
    *

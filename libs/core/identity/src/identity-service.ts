@@ -42,6 +42,7 @@ import {
 import { namedIn, saidTo, viewIn, viewOf } from './entity-view.ts';
 import { markGone } from './gone.ts';
 import { groupByName, groupById } from './group/groups.ts';
+import { groupsBeyond } from './group/groups-beyond.ts';
 import { KnownMemberships } from './group/known-memberships.ts';
 import { followLogin } from './group/login-groups.ts';
 import { descendantMemberships, membershipOf } from './group/membership.ts';
@@ -232,6 +233,10 @@ export class IdentityService implements Identity {
 
   followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups?: readonly string[]): Promise<void> {
     return followLogin(tx, entityId, mountAccessor, groups);
+  }
+
+  groupsBeyond(namespace: NamespaceRef, accessor: string, aliases: readonly string[]): Promise<readonly StoredGroup[]> {
+    return groupsBeyond(this.#deps.backend, namespace.id, accessor, aliases);
   }
 
   pluginToken(...[workload, wanted]: Parameters<Identity['pluginToken']>): Promise<string> {

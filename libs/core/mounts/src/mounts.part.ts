@@ -18,6 +18,8 @@ import { importHoldPaths } from './import-hold.path.ts';
 import { mountDependents } from './mount-dependents.ts';
 import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
+import { crlOverdue } from './overdue-crl.conditions.ts';
+import { restrictingGroupBeyond } from './restricting-group.ts';
 import { claimWellKnown } from './well-known.ts';
 import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
 import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.conditions.ts';
@@ -41,6 +43,9 @@ export const mounts = definePart({
           ...system,
           managedKeys,
           hasLease: (matches) => hasLease(leases(), entry(), matches),
+          isRestrictingPolicy: (name) => context.policies.isRestricting(entry().namespace.id, name),
+          restrictingGroupBeyond: (aliases) =>
+            restrictingGroupBeyond({ identity, policies: context.policies }, entry(), aliases),
           databasePlugins: context.externalPlugins.databasesFor(entry, system),
         };
       },
@@ -68,7 +73,15 @@ export const mounts = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: mountDependents,
-  conditions: [importHold, importLeftBehind, rotationPostponed, mountTainted, mountUnavailable, taskFailing],
+  conditions: [
+    importHold,
+    importLeftBehind,
+    rotationPostponed,
+    mountTainted,
+    mountUnavailable,
+    taskFailing,
+    crlOverdue,
+  ],
   paths: importHoldPaths,
 });
 

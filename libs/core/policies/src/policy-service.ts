@@ -32,6 +32,7 @@ import { CompiledAcl } from './compiled-acl.ts';
 import { droppedSettings } from './dropped-settings.ts';
 import { BARRED_ACL, ROOT_ACL } from './fixed-acls.ts';
 import type { NameRouter } from './compiled-acl.ts';
+import { isRestricting } from './is-restricting.ts';
 import { JointAcl } from './joint-acl.ts';
 import { parsePolicy } from './parse-policy.ts';
 import { PolicySet } from './policy-set.ts';
@@ -150,6 +151,11 @@ export class PolicyService implements PolicyStore {
           modifiedMs: this.#deps.clock.nowMs(),
         });
     });
+  }
+
+  async isRestricting(namespaceId: string, name: string): Promise<boolean> {
+    const loaded = await this.#load(namespaceId, foldName(name));
+    return loaded?.parsed.rules.some(isRestricting) ?? false;
   }
 
   get(namespace: NamespaceRef, name: string): MaybePromise<StoredPolicy | undefined> {

@@ -2,7 +2,7 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
-import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
+import type { ImportedLogin, LoginRenewal, LoginToRenew, OverdueCrl } from './login.ts';
 import type { LoginGrant } from './login-grant.ts';
 import type { IntentType } from './work/intent.ts';
 import type { LostWritesDeclaration } from './lost-writes.ts';
@@ -90,6 +90,17 @@ export interface SystemView {
    * Absent in external plugins.
    */
   readonly hasLease?: (matches: (internal: Readonly<Record<string, unknown>>) => boolean) => Promise<boolean>;
+  /**
+   * Whether a policy of the mount's namespace restricts what others grant, as a `deny` does. Absent in external
+   * plugins, like the next.
+   */
+  readonly isRestrictingPolicy?: (name: string) => Promise<boolean>;
+  /**
+   * The name of an identity group with such a policy, which a login would join if it had further group aliases.
+   *
+   * @param groupAliases those that it has
+   */
+  readonly restrictingGroupBeyond?: (groupAliases: readonly string[]) => Promise<string | undefined>;
   /** Left out where no external plugins can run. */
   readonly databasePlugins?: DatabasePlugins;
   /** Signing keys in an HSM or KMS. Absent in external plugins: engines call `managedKeysOf`. */
@@ -221,6 +232,8 @@ export interface EngineType<E = unknown> {
   readonly syncSource?: SyncSource;
   /** For `operator check`: the CAs in use that expire before a time. Ignored in an external plugin. */
   expiringIssuers?(view: ReadableView, beforeMs: number): Promise<readonly { path: string; endMs: number }[]>;
+  /** For the condition `crl-overdue`. It runs every few seconds. Ignored in an external plugin. */
+  overdueCrls?(engine: E): Promise<readonly OverdueCrl[]>;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */
   forOptions?(options: Readonly<Record<string, string>>): EngineType;
   /** Before a mount comes to be. @throws RequestError for options that nothing of this type serves */

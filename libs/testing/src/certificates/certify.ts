@@ -74,11 +74,15 @@ export async function certify(subject: string, options: CertifyOptions = {}): Pr
 }
 
 /** A list of certificates that an authority takes back, in PEM. */
-export async function revocationList(issuer: Certified, revoked: readonly Certified[]): Promise<string> {
+export async function revocationList(
+  issuer: Certified,
+  revoked: readonly Certified[],
+  atMs = Date.now(),
+): Promise<string> {
   const list = await x509.X509CrlGenerator.create({
     issuer: issuer.subject,
-    thisUpdate: new Date(Date.now() - HOUR_MS),
-    nextUpdate: new Date(Date.now() + HOUR_MS),
+    thisUpdate: new Date(atMs - HOUR_MS),
+    nextUpdate: new Date(atMs + HOUR_MS),
     entries: revoked.map(({ serialNumber }) => ({ serialNumber, revocationDate: new Date() })),
     signingAlgorithm: ALGORITHM,
     signingKey: issuer.keys.privateKey,

@@ -24,25 +24,34 @@ export interface Membership {
 
 export const NO_GROUPS: Membership = { direct: [], inherited: [], policies: [], version: '' };
 
+/** The parents of groups, their parents, and so on. @param seen IDs to leave out; those that are read are added */
+export async function groupsAbove(
+  reader: ParsedReader,
+  groups: readonly StoredGroup[],
+  seen: Set<string>,
+): Promise<StoredGroup[]> {
+  const found: StoredGroup[] = [];
+  for (let level = groups; level.length > 0;) {
+    const above = level.flatMap(({ parentIds }) => parentIds ?? []).filter((id) => !seen.has(id));
+    for (const id of above) seen.add(id);
+    level = await groupsById(reader, [...new Set(above)]);
+    found.push(...level);
+  }
+  return found;
+}
+
 /** Reads the groups of an entity and all above them, and no others. */
 export async function membershipOf(
   reader: ParsedReader,
   entity: Pick<StoredEntity, 'groupIds' | 'aliasVersions' | 'policies' | 'namespaceId'>,
 ): Promise<Membership> {
   if (entity.groupIds.length === 0) return NO_GROUPS;
-  const seen = new Set(entity.groupIds);
   let direct = (await groupsById(reader, entity.groupIds)).filter((group) => isCurrentMember(entity, group));
   // The aliases of a disabled mount are removed in the background.
   for (const accessor of new Set(direct.flatMap(({ alias }) => alias?.mountAccessor ?? [])))
     if (await isMarkedGone(reader, { what: 'mount', id: idIn(entity.namespaceId, accessor) }))
       direct = direct.filter(({ alias }) => alias?.mountAccessor !== accessor);
-  const inherited: StoredGroup[] = [];
-  for (let level: readonly StoredGroup[] = direct; level.length > 0;) {
-    const above = level.flatMap(({ parentIds }) => parentIds ?? []).filter((id) => !seen.has(id));
-    for (const id of above) seen.add(id);
-    level = await groupsById(reader, [...new Set(above)]);
-    inherited.push(...level);
-  }
+  const inherited = await groupsAbove(reader, direct, new Set(entity.groupIds));
   const all = [...direct, ...inherited];
   const own = all.filter(({ namespaceId }) => namespaceId === entity.namespaceId);
   return {

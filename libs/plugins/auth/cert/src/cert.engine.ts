@@ -1,9 +1,18 @@
 import { lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  OverdueCrl,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
 import { configPath } from './config.path.ts';
+import { config } from './config.ts';
 import { entries } from './entry.ts';
 import { importListPath } from './import.path.ts';
 import { revocationListPath, listsPath } from './lists.path.ts';
@@ -43,6 +52,12 @@ export class CertMethod implements EngineType<CertLogins> {
 
   periodic(engine: CertLogins, signal: AbortSignal): Promise<void> {
     return refreshLists(engine, signal);
+  }
+
+  async overdueCrls({ mount, revocations }: CertLogins): Promise<readonly OverdueCrl[]> {
+    const overdue = await revocations.overdue(mount.clock.nowMs());
+    if (overdue.length === 0 || (await config.get(mount.view)).denyOverdueCrl) return overdue;
+    return overdue.map((crl) => ({ ...crl, deniedMs: Infinity }));
   }
 
   renewLogin(

@@ -6,6 +6,8 @@ import { certify, dearCertificate, revocationList } from '@coffer/testing/certif
 import type { Certified } from '@coffer/testing/certificates';
 import { CertMethod } from './cert.engine.ts';
 import type { Entry } from './entry.ts';
+import { ANY_ISSUER, lists } from './revocations.ts';
+import type { StoredList } from './revocations.ts';
 
 const root = await certify('CN=root', { authority: true });
 const ann = await certify('CN=ann,OU=sales,O=Blue,O=Green', {
@@ -244,25 +246,79 @@ describe('cert', () => {
     await expect(engine.update('crls/root', { crl: forged })).rejects.toThrow('not signed by the CA');
   });
 
-  it('fails with deny_overdue_crl while a CRL is overdue or was never fetched', async () => {
-    const engine = await withEntry();
-    const lasting = await certify('CN=lasting', { issuer: root, notAfterMs: Date.now() + 86_400_000 });
-    await engine.update('certs/lasting', { certificate: lasting.certPem });
+  describe('with a CRL that cannot be refreshed', () => {
+    const DAY_MS = 86_400_000;
+    let engine: OpenEngine;
+    let lasting: Certified;
     const logIn = () => login(engine, showing(lasting), { name: 'lasting' });
-    await engine.update('crls/root', { crl: await revocationList(root, []) });
-    await engine.update('config', { deny_overdue_crl: true });
-    await engine.update('config', { ocsp_cache_size: 5 });
-    await expect(engine.update('config', { disable_binding: true })).rejects.toThrow('cannot be combined');
-    const response = await logIn();
-    await engine.update('import/crls/old', { url: 'http://127.0.0.1/' });
-    await expect(logIn()).rejects.toThrow('deny_overdue_crl is set');
-    await engine.delete('crls/old');
-    expect((await logIn())?.login).toBeDefined();
-    await engine.clock.advance(4_000_000);
-    await expect(logIn()).rejects.toThrow('deny_overdue_crl is set');
-    await expect(engine.renewLogin(response, showing(lasting))).rejects.toThrow('deny_overdue_crl is set');
-    await engine.update('config', { deny_overdue_crl: false });
-    expect((await logIn())?.login).toBeDefined();
+    const overdue = () => engine.withType((type, own) => type.overdueCrls?.(own));
+    const store = (list: Partial<StoredList>) =>
+      engine.mount.transact((view) =>
+        lists.put(view, 'root', { issuerName: ANY_ISSUER, serialNumbers: [], url: 'http://127.0.0.1:1/', ...list }),
+      );
+    beforeEach(async () => {
+      engine = await withEntry();
+      lasting = await certify('CN=lasting', { issuer: root, notAfterMs: Date.now() + 99 * DAY_MS });
+      await engine.update('certs/lasting', { certificate: lasting.certPem });
+    });
+
+    it.each([
+      [3_600_000, DAY_MS],
+      [7 * DAY_MS, 7 * DAY_MS],
+    ])('reports one that was valid for %d ms, and denies logins after %d ms', async (validityMs, graceMs) => {
+      const nextUpdateMs = engine.clock.nowMs();
+      await store({ thisUpdateMs: nextUpdateMs - validityMs, nextUpdateMs });
+      expect(await overdue()).toEqual([]);
+      await engine.clock.advance(graceMs - 1000);
+      const response = await logIn();
+      expect(engine.warnings).toEqual([expect.stringContaining('past its nextUpdate')]);
+      expect(await overdue()).toMatchObject([{ path: 'crls/root', deniedMs: nextUpdateMs + graceMs }]);
+      await engine.clock.advance(1000);
+      await expect(logIn()).rejects.toThrow('crls/root is overdue');
+      await expect(engine.renewLogin(response, showing(lasting))).rejects.toThrow('crls/root is overdue');
+      await engine.update('config', { deny_overdue_crl: false });
+      await engine.update('config', { ocsp_cache_size: 5 });
+      expect((await logIn())?.login).toBeDefined();
+      await engine.update('config', { deny_overdue_crl: true });
+      await engine.delete('crls/root');
+      expect((await logIn())?.login).toBeDefined();
+    });
+
+    it.each([{}, { nextUpdateMs: 1 }])(
+      'gives an imported or older one %j a day from its first failure',
+      async (list) => {
+        await store(list);
+        await engine.round();
+        await engine.clock.advance(DAY_MS - 1000);
+        await engine.round();
+        expect((await logIn())?.login).toBeDefined();
+        await engine.clock.advance(1000);
+        await expect(logIn()).rejects.toThrow('crls/root is overdue');
+      },
+    );
+
+    it('never lets an uploaded one expire', async () => {
+      await engine.update('crls/root', { crl: await revocationList(root, []) });
+      await engine.clock.advance(30 * DAY_MS);
+      expect([(await logIn())?.login?.role, engine.warnings, await overdue()]).toEqual(['lasting', [], []]);
+    });
+  });
+
+  it("checks the login's certificate at a renewal without binding, also after it has expired", async () => {
+    const engine = await withEntry();
+    await engine.update('config', { disable_binding: true });
+    const brief = await certify('CN=brief', { issuer: root, notAfterMs: Date.now() + 60_000 });
+    const answer = await login(engine, showing(brief));
+    await engine.clock.advance(120_000);
+    await engine.update('certs/web', { allowed_common_names: 'bob' });
+    await expect(engine.renewLogin(answer)).rejects.toThrow(NO_MATCH);
+    await engine.update('certs/web', { allowed_common_names: 'b*' });
+    expect((await engine.renewLogin(answer))?.policies).toEqual(['web']);
+    await engine.update('crls/root', { crl: await revocationList(root, [brief]) });
+    await expect(engine.renewLogin(answer)).rejects.toThrow(NO_MATCH);
+    await engine.delete('crls/root');
+    await engine.update('certs/web', { certificate: (await certify('CN=root', { authority: true })).certPem });
+    await expect(engine.renewLogin(answer)).rejects.toThrow(NOBODY);
   });
 
   it('fetches lists, and does so again when the next one is due', async () => {

@@ -15,9 +15,12 @@ const settingFields = {
     { sinceFormat: 4 },
   ),
   role_cache_size: field.int('How many CA certificates of roles are cached in parsed form; -1 turns the cache off.'),
-  deny_overdue_crl: field.bool('Whether logins and renewals fail while a CRL that applies to them is overdue.', {
-    sinceFormat: 7,
-  }),
+  deny_overdue_crl: field.bool(
+    'Whether logins and renewals fail once a fetched CRL is overdue by its validity period. Default: true.',
+    {
+      sinceFormat: 7,
+    },
+  ),
 };
 
 const settingsResponse = returns.settings(settingFields);
@@ -37,7 +40,7 @@ export const configPath = definePath('config', {
           ocsp_cache_size: found.ocspCacheSize,
           enable_metadata_on_failures: found.enableMetadataOnFailures,
           role_cache_size: found.roleCacheSize,
-          ...(found.denyOverdueCrl && { deny_overdue_crl: true }),
+          deny_overdue_crl: found.denyOverdueCrl,
         },
       };
     },
@@ -53,11 +56,8 @@ export const configPath = definePath('config', {
       const { role_cache_size: roleCacheSize = before.roleCacheSize } = fields;
       if (roleCacheSize < -1 || roleCacheSize > CACHE_SIZE_MAX)
         throw badRequest(`role_cache_size: expected at most ${String(CACHE_SIZE_MAX)}, or -1 for no cache`);
-      const denyOverdueCrl = fields.deny_overdue_crl ?? before.denyOverdueCrl;
-      if (denyOverdueCrl && (fields.disable_binding ?? before.disableBinding))
-        throw badRequest('deny_overdue_crl cannot be combined with disable_binding, with which renewals check no CRL');
       config.put(view, {
-        ...(denyOverdueCrl && { denyOverdueCrl }),
+        denyOverdueCrl: fields.deny_overdue_crl ?? before.denyOverdueCrl,
         disableBinding: fields.disable_binding ?? before.disableBinding,
         enableIdentityAliasMetadata: fields.enable_identity_alias_metadata ?? before.enableIdentityAliasMetadata,
         ocspCacheSize: size ?? before.ocspCacheSize,

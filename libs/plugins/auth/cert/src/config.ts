@@ -1,5 +1,5 @@
 import { singleton } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { ReadableView, StorageView } from '@coffer/sdk';
 
 export interface Config {
   /** Renewals need no certificate. */
@@ -11,7 +11,8 @@ export interface Config {
   readonly enableMetadataOnFailures: boolean;
   /** How many CA certificates of roles stay parsed; 0 for the default, -1 for none. */
   readonly roleCacheSize: number;
-  readonly denyOverdueCrl?: boolean;
+  /** Whether logins and renewals fail once a CRL is long overdue: see `deadlineOf`. */
+  readonly denyOverdueCrl: boolean;
 }
 
 const stored = singleton<Partial<Config>>('config');
@@ -22,9 +23,13 @@ const UNSET: Config = {
   ocspCacheSize: 0,
   enableMetadataOnFailures: false,
   roleCacheSize: 0,
+  denyOverdueCrl: true,
 };
 
 export const config = {
   ...stored,
+  /** Only `false` is stored: a node of data format 7 gives `true` a stricter meaning. */
+  put: (view: StorageView, { denyOverdueCrl, ...rest }: Config): void =>
+    stored.put(view, denyOverdueCrl ? rest : { ...rest, denyOverdueCrl }),
   get: async (view: ReadableView): Promise<Config> => ({ ...UNSET, ...(await stored.get(view)) }),
 };

@@ -7,7 +7,7 @@ import { entries } from './entry.ts';
 import type { Entry } from './entry.ts';
 import { judgingClient } from './judge-client.work.ts';
 import type { ClientCertificate, Judgement, Link } from './judge-client.work.ts';
-import { OVERDUE_ERROR, STALE_WARNING } from './revocations.ts';
+import { overdueError, overdueWarning } from './revocations.ts';
 import { meetsRules } from './rules.ts';
 
 interface NamedEntry {
@@ -40,20 +40,22 @@ export const describeClient = (client: ClientCertificate): Readonly<Record<strin
  * The first entry that lets the client in by the certificate of its connection.
  *
  * @param wanted the only one to look at; undefined for all
+ * @param stored the certificates of an earlier login, in place of the connection's. They may have expired since
  * @throws RequestError
  */
 export async function findEntry(
   engine: CertLogins,
   wanted: string | undefined,
   context: RequestContext,
+  stored?: readonly string[],
 ): Promise<Admission> {
   const { view, request, nowMs } = context;
-  const shown = request.connection.clientCertificates;
+  const shown = stored ?? request.connection.clientCertificates;
   if (!shown) throw badRequest('no client certificate found');
   const candidates = await entriesOf(view, wanted);
   const trusted = authoritiesFor(shown, candidates);
   const { roleCacheSize, enableMetadataOnFailures, denyOverdueCrl } = await config.get(view);
-  const judgement = await context.offLoop(judgingClient, shown, trusted, nowMs, roleCacheSize);
+  const judgement = await context.offLoop(judgingClient, shown, trusted, nowMs, roleCacheSize, stored !== undefined);
   if (!judgement) throw refusal();
   const { client, problem } = judgement;
   const reject = (text?: string): RequestError =>
@@ -65,9 +67,10 @@ export async function findEntry(
   for (const { name, entry } of [...(single ?? []), ...(authorities ?? [])])
     for (const chain of chainsTo(entry, judgement)) {
       isTrusted = true;
-      if (meetsRules(entry, client) && (await isInForce(engine, entry, chain, context))) {
-        if (denyOverdueCrl && (await engine.revocations.isStale(chain, nowMs, 'deniedMs'))) throw reject(OVERDUE_ERROR);
-        if (await engine.revocations.isStale(chain, nowMs)) context.warn(STALE_WARNING);
+      if (meetsRules(entry, client) && (await isInForce(engine, entry, chain, judgement, context))) {
+        const [overdue] = await engine.revocations.overdue(nowMs, chain);
+        if (overdue && denyOverdueCrl && overdue.deniedMs <= nowMs) throw reject(overdueError(overdue));
+        if (overdue) context.warn(overdueWarning(overdue));
         return { name, entry, client, reject };
       }
     }
@@ -109,11 +112,13 @@ async function isInForce(
   engine: CertLogins,
   { ocsp, trusted }: Entry,
   chain: readonly Link[],
+  { hasExpired }: Judgement,
   context: RequestContext,
 ): Promise<boolean> {
   if (await engine.revocations.holdOne(chain)) return false;
   const [certificate, issuer = trusted.find(({ subjectName }) => subjectName === certificate?.issuerName)] = chain;
-  if (!ocsp.enabled || !certificate) return true;
+  // OCSP servers forget expired certificates.
+  if (!ocsp.enabled || !certificate || hasExpired) return true;
   engine.ocsp.remember((await config.get(context.view)).ocspCacheSize);
   return engine.ocsp.isGood(certificate, issuer, ocsp, context);
 }

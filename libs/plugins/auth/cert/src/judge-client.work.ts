@@ -30,6 +30,7 @@ export interface Judgement {
   readonly client: ClientCertificate;
   /** Why it is good for nothing, whoever vouches for it. */
   readonly problem?: string;
+  readonly hasExpired: boolean;
   /** From the client's to a trusted one. */
   readonly chains: readonly (readonly Link[])[];
   /** The client's own, for those who trust just this one. */
@@ -53,6 +54,7 @@ const keyId = (bytes: Uint8Array = new Uint8Array()): string =>
  * @param shown as `Connection.clientCertificates`
  * @param trusted authorities, DER in base64
  * @param cacheSize as `Config.roleCacheSize`
+ * @param ignoresExpiry judges an expired certificate as at the end of its validity
  * @returns undefined where the client's own certificate is malformed
  */
 export function judgeClient(
@@ -60,10 +62,12 @@ export function judgeClient(
   trusted: readonly string[],
   nowMs: number,
   cacheSize: number,
+  ignoresExpiry = false,
 ): Judgement | undefined {
   const [leaf, ...above] = shown.map(readable);
   if (!leaf) return undefined;
-  const rules = { nowMs, usage: 'clientAuth' } as const;
+  const hasExpired = leaf.notAfterMs < nowMs;
+  const rules = { nowMs: ignoresExpiry && hasExpired ? leaf.notAfterMs : nowMs, usage: 'clientAuth' } as const;
   const problem = whyUnusable(leaf, rules);
   const readables = (certificates: readonly (Certificate | undefined)[]): Certificate[] =>
     certificates.filter((certificate) => certificate !== undefined);
@@ -88,6 +92,7 @@ export function judgeClient(
       })),
     },
     ...(problem === undefined ? {} : { problem }),
+    hasExpired,
     chains: chains.map((chain) => chain.map(linkOf)),
     own: linkOf(leaf),
   };

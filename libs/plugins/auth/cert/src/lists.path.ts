@@ -1,10 +1,9 @@
 import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
-import { config } from './config.ts';
 import { entries } from './entry.ts';
 import { readingList } from './read-list.work.ts';
-import { OVERDUE_ERROR, STALE_WARNING, deniedFromMs, lists, staleFromMs } from './revocations.ts';
+import { deadlineOf, lists, overdueWarning } from './revocations.ts';
 import type { StoredList } from './revocations.ts';
 
 export const listsPath = listPath('crls', lists, 'Lists the CRLs.', 'List the CRLs');
@@ -50,10 +49,9 @@ export const revocationListPath = definePath('crls/:name', {
   help: { synopsis: 'Manages the certificate revocation lists (CRLs) that logins are checked against.' },
   read: {
     summary: 'Read the serial numbers in a CRL',
-    handler: async (_: CertLogins, { name }, { view, nowMs, warn }): Promise<Response> => {
-      const list = await known(view, name);
-      if (deniedFromMs(list) <= nowMs && (await config.get(view)).denyOverdueCrl) warn(OVERDUE_ERROR);
-      else if (staleFromMs(list) <= nowMs) warn(STALE_WARNING);
+    handler: async (_: CertLogins, { name }, context): Promise<Response> => {
+      const list = await known(context.view, name);
+      warnIfOverdue(name, list, context);
       const { serialNumbers, url, nextUpdateMs } = list;
       const due = nextUpdateMs === undefined ? '0001-01-01T00:00:00Z' : new Date(nextUpdateMs).toISOString();
       return {
@@ -68,7 +66,9 @@ export const revocationListPath = definePath('crls/:name', {
     summary: 'Create or update a CRL',
     response: returns.empty,
     handler: async (engine: CertLogins, { name, crl, url }, context): Promise<undefined> => {
-      lists.put(context.view, name, await sentList(engine, { crl, url }, context));
+      const list = await sentList(engine, { crl, url }, context);
+      warnIfOverdue(name, list, context);
+      lists.put(context.view, name, list);
     },
   },
   delete: {
@@ -80,6 +80,11 @@ export const revocationListPath = definePath('crls/:name', {
     },
   },
 });
+
+function warnIfOverdue(name: string, list: StoredList, { nowMs, warn }: RequestContext): void {
+  const deadline = deadlineOf(name, list);
+  if (deadline && deadline.sinceMs <= nowMs) warn(overdueWarning(deadline));
+}
 
 /** @throws RequestError */
 async function known(view: ReadableView, name: string): Promise<StoredList> {

@@ -27,7 +27,7 @@ export const loginPath = definePath('login', {
       const { parameters, displayName } = entry;
       if (!isAllowedFrom(remoteAddress, parameters.boundCidrs)) throw new RequestError('permission-denied');
       const metadata = metadataOf(admission);
-      const { enableIdentityAliasMetadata } = await config.get(context.view);
+      const { enableIdentityAliasMetadata, disableBinding } = await config.get(context.view);
       return {
         login: {
           displayName,
@@ -41,7 +41,13 @@ export const loginPath = definePath('login', {
           }),
           parameters,
           renewable: true,
-          internal: { name, fingerprint: fingerprint(clientCertificates[0]), bounds: boundsDigest(boundsOf(entry)) },
+          internal: {
+            name,
+            fingerprint: fingerprint(clientCertificates[0]),
+            bounds: boundsDigest(boundsOf(entry)),
+            // Without binding, a renewal presents no certificate.
+            ...(disableBinding && { certificates: clientCertificates }),
+          },
           refusal,
         },
       };

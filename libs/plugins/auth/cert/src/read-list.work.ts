@@ -12,13 +12,13 @@ import type { StoredList } from './revocations.ts';
 export function readList(bytes: Uint8Array, authorities: readonly string[]): StoredList | string {
   try {
     const list = readRevocationList(bytes);
-    const { issuerName, serialNumbers, nextUpdateMs } = list;
+    const { issuerName, serialNumbers, thisUpdateMs, nextUpdateMs } = list;
     const issuers = authorities
       .map((text) => readCertificate(new Uint8Array(Buffer.from(text, 'base64'))))
       .filter(({ subjectName }) => normalizedName(subjectName) === normalizedName(issuerName));
     if (issuers.length > 0 && !issuers.some((issuer) => list.isSignedBy(issuer)))
       return 'it is not signed by the CA that it names as its issuer';
-    return { issuerName, serialNumbers, ...(nextUpdateMs === undefined ? {} : { nextUpdateMs }) };
+    return { issuerName, serialNumbers, thisUpdateMs, ...(nextUpdateMs === undefined ? {} : { nextUpdateMs }) };
   } catch (error) {
     if (error instanceof X509Error) return error.message;
     throw error;

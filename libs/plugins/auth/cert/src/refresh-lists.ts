@@ -3,7 +3,17 @@ import { RequestError } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { authoritiesIn, fetchList } from './lists.path.ts';
 import { readingList } from './read-list.work.ts';
-import { lists } from './revocations.ts';
+import { ANY_ISSUER, lists } from './revocations.ts';
+
+/** See `deadlineOf`. A stored list that names no nextUpdate stays good; an imported one was never fetched. */
+function noteFailure({ mount }: CertLogins, name: string, url: string): Promise<void> {
+  return mount.transact(async (view) => {
+    const list = await lists.get(view, name);
+    if (list?.url !== url || list.thisUpdateMs !== undefined || list.failingSinceMs !== undefined) return;
+    if (list.nextUpdateMs !== undefined || list.issuerName === ANY_ISSUER)
+      lists.put(view, name, { ...list, failingSinceMs: mount.clock.nowMs() });
+  });
+}
 
 /**
  * Fetches the revocation lists that are due. Where a server is away, the former list holds, and the next round tries
@@ -31,6 +41,7 @@ export async function refreshLists(engine: CertLogins, signal: AbortSignal): Pro
         url,
         reason: error.message,
       });
+      await noteFailure(engine, name, url);
     }
   }
 }

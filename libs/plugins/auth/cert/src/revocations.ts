@@ -1,5 +1,5 @@
 import { collection } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { OverdueCrl, ReadableView } from '@coffer/sdk';
 import { normalizedName } from '@coffer/x509';
 import type { Link } from './judge-client.work.ts';
 
@@ -12,6 +12,10 @@ export interface StoredList {
   readonly url?: string;
   /** When that is due, in milliseconds since 1970; left out where the list does not say. */
   readonly nextUpdateMs?: number;
+  /** When it was issued. Imported lists lack it, and so do those that a release before 0.7.0 fetched. */
+  readonly thisUpdateMs?: number;
+  /** For a list without `thisUpdateMs`: when its refresh first failed. */
+  readonly failingSinceMs?: number;
 }
 
 /** The `issuerName` of an imported CRL: Vault stores only the serial numbers, and applies them to every issuer. */
@@ -21,27 +25,33 @@ export const lists = collection<StoredList>('crls/');
 
 interface IssuerLists {
   readonly serialNumbers: Set<string>;
-  /** The earliest `staleFromMs` of its lists. */
-  readonly staleMs: number;
-  /** The earliest `deniedFromMs`. */
-  readonly deniedMs: number;
+  /** Those that can become overdue. */
+  readonly deadlines: OverdueCrl[];
 }
 
 /** A CRL is fetched about once a minute after its nextUpdate. */
 const REFRESH_GRACE_MS = 5 * 60_000;
+const DAY_MS = 24 * 60 * 60_000;
 
-/** From when on a CRL with a URL is overdue, in milliseconds since 1970. */
-export const staleFromMs = ({ url, nextUpdateMs }: StoredList): number =>
-  url === undefined || nextUpdateMs === undefined ? Infinity : nextUpdateMs + REFRESH_GRACE_MS;
+/**
+ * When a CRL is overdue, and when logins fail: once it is overdue by its validity period, and by at least a day. If
+ * that period is unknown, the day starts with the first failed refresh, so that the condition always comes first.
+ *
+ * @returns undefined for a CRL that never expires, such as an uploaded one
+ */
+export function deadlineOf(name: string, list: StoredList): OverdueCrl | undefined {
+  const { url, thisUpdateMs, nextUpdateMs, failingSinceMs } = list;
+  const dueMs = thisUpdateMs === undefined ? failingSinceMs : nextUpdateMs;
+  if (url === undefined || dueMs === undefined) return undefined;
+  const validityMs = dueMs - (thisUpdateMs ?? dueMs);
+  return { path: `crls/${name}`, sinceMs: dueMs + REFRESH_GRACE_MS, deniedMs: dueMs + Math.max(validityMs, DAY_MS) };
+}
 
-/** `deny_overdue_crl` also covers an uploaded CRL, and an imported one whose URL was never fetched. */
-export const deniedFromMs = ({ issuerName, url, nextUpdateMs = Infinity }: StoredList): number =>
-  issuerName === ANY_ISSUER && url !== undefined ? 0 : nextUpdateMs + REFRESH_GRACE_MS;
+export const overdueError = ({ path }: OverdueCrl): string =>
+  `${path} is overdue, so later revocations are unknown: repair its URL, delete it, or set deny_overdue_crl=false`;
 
-export const OVERDUE_ERROR = 'the CRL is past its nextUpdate or was never fetched, and deny_overdue_crl is set';
-
-export const STALE_WARNING =
-  'the CRL is past its nextUpdate and no newer one could be fetched, so later revocations are not checked; set deny_overdue_crl to fail instead';
+export const overdueWarning = ({ path }: OverdueCrl): string =>
+  `${path} is past its nextUpdate and no newer CRL could be fetched, so later revocations are not checked`;
 
 /** Numbers that were taken back, by authority: the lists may be long, and each login looks. */
 export class Revocations {
@@ -66,11 +76,16 @@ export class Revocations {
     );
   }
 
-  /** Whether a CRL that applies to the chain is overdue. */
-  async isStale(chain: readonly Link[], nowMs: number, limit: 'staleMs' | 'deniedMs' = 'staleMs'): Promise<boolean> {
+  /** The overdue CRLs, or those that apply to a chain. The first is the one that denies logins first. */
+  async overdue(nowMs: number, chain?: readonly Link[]): Promise<readonly OverdueCrl[]> {
     const byIssuer = await this.#read();
-    const names = [ANY_ISSUER, ...chain.map(({ issuerName }) => issuerName)];
-    return names.some((name) => (byIssuer.get(normalizedName(name))?.[limit] ?? Infinity) <= nowMs);
+    const issuers = chain
+      ? [ANY_ISSUER, ...chain.map(({ issuerName }) => issuerName)].map(normalizedName)
+      : [...byIssuer.keys()];
+    return issuers
+      .flatMap((issuer) => byIssuer.get(issuer)?.deadlines ?? [])
+      .filter(({ sinceMs }) => sinceMs <= nowMs)
+      .sort((a, b) => a.deniedMs - b.deniedMs);
   }
 
   #read(): Promise<Map<string, IssuerLists>> {
@@ -88,14 +103,12 @@ async function read(view: ReadableView): Promise<Map<string, IssuerLists>> {
   for (const name of await lists.list(view)) {
     const list = await lists.get(view, name);
     if (!list) continue;
-    const known = byIssuer.get(normalizedName(list.issuerName));
-    const { serialNumbers = new Set<string>(), staleMs = Infinity, deniedMs = Infinity } = known ?? {};
-    for (const serialNumber of list.serialNumbers) serialNumbers.add(serialNumber);
-    byIssuer.set(normalizedName(list.issuerName), {
-      serialNumbers,
-      staleMs: Math.min(staleMs, staleFromMs(list)),
-      deniedMs: Math.min(deniedMs, deniedFromMs(list)),
-    });
+    const issuer = normalizedName(list.issuerName);
+    const known = byIssuer.get(issuer) ?? { serialNumbers: new Set<string>(), deadlines: [] };
+    for (const serialNumber of list.serialNumbers) known.serialNumbers.add(serialNumber);
+    const deadline = deadlineOf(name, list);
+    if (deadline) known.deadlines.push(deadline);
+    byIssuer.set(issuer, known);
   }
   return byIssuer;
 }

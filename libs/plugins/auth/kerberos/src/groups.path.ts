@@ -15,7 +15,7 @@ import type { Kerberos } from './kerberos.ts';
 import { peopleConfig } from './config.ts';
 
 /** What the members of a group of the directory get here, by the name that it has there. */
-const groups = collection<{ readonly policies: readonly string[] }>('group/');
+export const groups = collection<{ readonly policies: readonly string[] }>('group/');
 
 export async function policiesOf(view: ReadableView, names: readonly string[]): Promise<readonly string[]> {
   const known = await Promise.all(names.filter((name) => name !== '').map((name) => groups.get(view, name)));

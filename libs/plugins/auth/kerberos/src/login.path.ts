@@ -1,8 +1,9 @@
+import { checkUnreadableGroups } from '@coffer/ldap-client';
 import { userName } from '@coffer/outside-login';
 import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } from '@coffer/sdk';
 import type { Principal } from './accept-ticket.ts';
 import { peopleConfig, serviceConfig } from './config.ts';
-import { policiesOf } from './groups.path.ts';
+import { groups as mappings, policiesOf } from './groups.path.ts';
 import { judgingHeader } from './judge-header.work.ts';
 import type { Kerberos } from './kerberos.ts';
 
@@ -66,7 +67,8 @@ export const loginPath = definePath('login', {
   update: {
     summary: 'Log in',
     response: returns.auth,
-    handler: async (kerberos: Kerberos, { authorization }, { view, request, nowMs, offLoop, warn }) => {
+    handler: async (kerberos: Kerberos, { authorization }, context) => {
+      const { view, request, nowMs, offLoop } = context;
       const [service, people] = await Promise.all([serviceConfig.get(view), peopleConfig.get(view)]);
       if (!service) throw new RequestError('mistake', 'backend kerberos not configured');
       if (!people) throw new RequestError('mistake', 'ldap backend not configured');
@@ -84,17 +86,23 @@ export const loginPath = definePath('login', {
       if (await kerberos.proofs.get(view, principal.proof))
         throw unauthorized('replayed ticket: request a SPNEGO token with a new authenticator (KRB_AP_ERR_REPEAT)');
       const [short = name] = service.removesInstance ? name.split('/') : [];
-      const { groups, warning } = await kerberos.groupsFor(request, people, short);
-      if (warning) warn(warning);
-      const policies = await policiesOf(view, groups);
+      const { groups, unreadable } = await kerberos.groupsFor(request, people, short);
+      const policies = [...parameters.policies, ...(await policiesOf(view, groups))];
+      const groupAliases = service.addsGroupAliases ? groups.filter((group) => group !== '') : undefined;
+      await checkUnreadableGroups(
+        kerberos.mount,
+        context,
+        { config: people, mappings },
+        { unreadable, policies, groupAliases },
+      );
       kerberos.proofs.put(view, principal.proof, true);
       return {
         login: {
           displayName: name,
-          policies: [...parameters.policies, ...policies],
+          policies,
           metadata: { user: name, domain: principal.realm },
           alias: { name },
-          ...(service.addsGroupAliases ? { groupAliases: groups.filter((group) => group !== '') } : {}),
+          ...(groupAliases && { groupAliases }),
           parameters,
           renewable: false,
         },

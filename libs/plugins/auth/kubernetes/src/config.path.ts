@@ -39,7 +39,7 @@ export const configFields = {
     { default: false },
   ),
   deny_unchecked_renewals: field.bool(
-    'Whether a renewal fails if its service account cannot be checked. If omitted, the stored value is kept.',
+    'Whether renewals that cannot check the service account end at the maximum TTL. Default: the stored value, or true.',
     { sinceFormat: 7 },
   ),
   keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', {
@@ -78,7 +78,7 @@ export async function configOf(
     disableIssValidation: fields.disable_iss_validation,
     disableLocalCaJwt: fields.disable_local_ca_jwt,
     useAnnotationsAsAliasMetadata: fields.use_annotations_as_alias_metadata,
-    ...(denyUncheckedRenewals && { denyUncheckedRenewals }),
+    ...(denyUncheckedRenewals === false && { denyUncheckedRenewals }),
   };
   const isKept = fields.keep_stored_secrets && request.data.token_reviewer_jwt === undefined;
   const result = isKept ? withStoredReviewer(wanted, await config.get(view), guard) : wanted;
@@ -112,7 +112,7 @@ export const configPath = definePath('config', {
             disable_local_ca_jwt: found.disableLocalCaJwt,
             token_reviewer_jwt_set: found.tokenReviewerJwt !== '',
             use_annotations_as_alias_metadata: found.useAnnotationsAsAliasMetadata,
-            ...(found.denyUncheckedRenewals && { deny_unchecked_renewals: true }),
+            deny_unchecked_renewals: found.denyUncheckedRenewals ?? true,
           },
         }
       );

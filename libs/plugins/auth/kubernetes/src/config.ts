@@ -14,6 +14,7 @@ export interface Config {
   readonly disableIssValidation: boolean;
   readonly disableLocalCaJwt: boolean;
   readonly useAnnotationsAsAliasMetadata: boolean;
+  /** True if missing. Only `false` is stored: a node of data format 7 gives `true` a stricter meaning. */
   readonly denyUncheckedRenewals?: boolean;
 }
 

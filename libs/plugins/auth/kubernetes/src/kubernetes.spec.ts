@@ -282,12 +282,34 @@ describe('kubernetes', () => {
     server.mayRead = false;
     expect(await engine.renewLogin(answer)).toBeDefined();
     expect(engine.warnings).toEqual([expect.stringContaining('renewed without checking')]);
-    await engine.update('config', { kubernetes_host: url, deny_unchecked_renewals: true });
-    await engine.update('config', { kubernetes_host: url });
-    expect((await engine.read('config'))?.data).toMatchObject({ deny_unchecked_renewals: true });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('deny_unchecked_renewals is set');
+  });
+
+  it("ends unchecked renewals at the mount's maximum TTL, unless deny_unchecked_renewals is false", async () => {
+    const engine = await withRole();
+    await engine.update('role/web', { token_period: '1h', token_policies: 'web' });
+    const answer = await login(engine, await server.token('apps', 'web', { exp: engine.clock.nowMs() / 1000 + 600 }));
+    const { sinceMs, ...older } = answer?.login?.internal ?? {};
+    const stored = { login: { ...answer?.login, internal: older } } as typeof answer;
+    server.mayRead = false;
+    await engine.clock.advance((engine.mount.system.maxLeaseTtlSeconds() - 60) * 1000);
+    expect(await engine.renewLogin(answer)).toMatchObject({
+      parameters: { periodSeconds: 60 },
+      policies: ['web'],
+      internal: { sinceMs },
+    });
+    await engine.clock.advance(60_000);
+    await expect(engine.renewLogin(answer)).rejects.toThrow('set deny_unchecked_renewals=false');
+    expect(await engine.renewLogin(stored)).toMatchObject({
+      parameters: { periodSeconds: 3600 },
+      internal: { sinceMs: engine.clock.nowMs() },
+    });
+    server.mayRead = true;
+    expect((await engine.renewLogin(answer))?.parameters.periodSeconds).toBe(3600);
+    server.mayRead = false;
     await engine.update('config', { kubernetes_host: url, deny_unchecked_renewals: false });
-    expect(await engine.renewLogin(answer)).toBeDefined();
+    await engine.update('config', { kubernetes_host: url });
+    expect((await engine.read('config'))?.data).toMatchObject({ deny_unchecked_renewals: false });
+    expect((await engine.renewLogin(answer))?.parameters.periodSeconds).toBe(3600);
   });
 
   it.each([

@@ -62,7 +62,7 @@ export const loginPath = definePath('login', {
           alias: { name: aliasNameOf(role, account), metadata: { ...annotations, ...metadata } },
           parameters,
           renewable: true,
-          internal: { role: name, sealedToken: engine.tokens.seal(jwt, serverOf(config)) },
+          internal: { role: name, sinceMs: nowMs, sealedToken: engine.tokens.seal(jwt, serverOf(config)) },
           refusal,
         },
       };

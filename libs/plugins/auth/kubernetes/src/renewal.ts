@@ -7,17 +7,25 @@ import type { Kubernetes } from './kubernetes.ts';
 import { roles } from './role.ts';
 import type { ServiceAccount } from './service-account.ts';
 
-/** Vault does not store the JWT of a login, so an imported token has only the service account. */
-type Login = { readonly role: string } & ({ readonly sealedToken: string } | { readonly account: ServiceAccount });
+type Login = {
+  readonly role: string;
+  /** The time of the login. Imported tokens, and those of earlier releases, get that of their first unchecked renewal. */
+  readonly sinceMs?: number;
+} & (
+  | { readonly sealedToken: string }
+  // Vault does not store the JWT of a login, so an imported token has only the service account.
+  | { readonly account: ServiceAccount }
+);
 
 const UNCHECKED =
-  'token renewed without checking that its service account still exists: grant the token reviewer `get` on serviceaccounts, or set deny_unchecked_renewals to fail instead';
+  'token renewed without checking that its service account still exists: grant the token reviewer `get` on serviceaccounts';
 const DENIED =
-  'the service account cannot be checked, and deny_unchecked_renewals is set: log in again, or grant the token reviewer `get` on serviceaccounts';
+  "the service account cannot be checked, and the token has reached the mount's maximum TTL: log in again, grant the token reviewer `get` on serviceaccounts, or set deny_unchecked_renewals=false";
 
 /**
  * Renews as long as the role lets the service account in and the cluster knows it: by another review of the login's
- * token or, once that has ended, by a look at the account, if the reviewer may.
+ * token or, once that has ended, by a look at the account, if the reviewer may. Otherwise the token
+ * ends at the mount's maximum TTL.
  *
  * @throws RequestError to refuse, and where the API server does not answer
  */
@@ -33,18 +41,33 @@ export async function renew(
   const config = await engine.config(view);
   const door = { role, config, api: await engine.api(config) };
   const [account, reviewedJwt] = await accountOf(engine, login, door, signal, nowMs);
-  if (reviewedJwt === undefined) {
-    const found = await asked(engine, () => door.api.serviceAccount(account, undefined, signal));
-    if (found === 'gone' || (found !== 'forbidden' && found.uid !== account.uid))
-      throw new RequestError('permission-denied', 'the service account that the token was issued to no longer exists');
-    if (found === 'forbidden') {
-      if (config.denyUncheckedRenewals) throw new RequestError('permission-denied', DENIED);
-      warn(UNCHECKED);
-      engine.complaints.log(UNCHECKED, { ...account });
-    }
-  }
+  const isChecked = reviewedJwt !== undefined || (await findAccount(engine, account, door, signal));
   await checkNamespaceLabels(engine, account, reviewedJwt, door, signal);
-  return { parameters: role.parameters };
+  const { parameters } = role;
+  const renewal = { parameters, policies: parameters.policies };
+  if (isChecked) return renewal;
+  engine.complaints.log(UNCHECKED, { ...account });
+  warn(UNCHECKED);
+  if (config.denyUncheckedRenewals === false) return renewal;
+  const { sinceMs = nowMs } = login;
+  const leftSeconds = engine.mount.system.maxLeaseTtlSeconds() - Math.floor((nowMs - sinceMs) / 1000);
+  if (leftSeconds <= 0) throw new RequestError('permission-denied', DENIED);
+  // A token without a period ends at the maximum TTL anyway.
+  const periodSeconds = Math.min(parameters.periodSeconds, leftSeconds);
+  return { ...renewal, parameters: { ...parameters, periodSeconds }, internal: { ...login, sinceMs } };
+}
+
+/** @returns false if the reviewer may not look @throws RequestError if the account was deleted */
+async function findAccount(
+  engine: Kubernetes,
+  account: ServiceAccount,
+  { api }: Door,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const found = await asked(engine, () => api.serviceAccount(account, undefined, signal));
+  if (found === 'forbidden') return false;
+  if (found !== 'gone' && found.uid === account.uid) return true;
+  throw new RequestError('permission-denied', 'the service account that the token was issued to no longer exists');
 }
 
 /** The service account of a login, and its JWT if that could be reviewed again. @throws RequestError */

@@ -9,7 +9,7 @@ import {
   isSearched,
   refusesUser,
 } from '@coffer/ldap-client';
-import type { DirectoryEntry, Inquiry, PeopleConfig, SearchSettings } from '@coffer/ldap-client';
+import type { DirectoryEntry, DirectoryGroups, Inquiry, PeopleConfig, SearchSettings } from '@coffer/ldap-client';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Asker, RequestContext } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
@@ -21,11 +21,9 @@ export interface Credentials {
 }
 
 /** What the directory tells of a user whose password is right. */
-export interface Person {
+export interface Person extends DirectoryGroups {
   /** By which the entity is known. */
   readonly aliasName: string;
-  readonly groups: readonly string[];
-  readonly warning?: string;
 }
 
 /** The same for unknown names and for wrong passwords. */

@@ -1,5 +1,5 @@
 import { directoryServer } from '@coffer/ldap-client';
-import { userName } from '@coffer/outside-login';
+import { isNoPassword, userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type {
   EngineType,
@@ -17,7 +17,7 @@ import { CONFIG, configOf, configs } from './config.ts';
 import { groupPath, groupsPath } from './groups.path.ts';
 import { Ldap } from './ldap.ts';
 import { loginPath } from './login.path.ts';
-import { loginGrants, mappedTo } from './mappings.ts';
+import { accessOf, loginGrants } from './mappings.ts';
 import { rootRotation, rotateRootPath, servicePassword } from './rotate-root.path.ts';
 import { userPath, usersPath } from './users.path.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -63,12 +63,13 @@ export class LdapMethod implements EngineType<Ldap> {
     const config = await configOf(view);
     const { parameters } = config;
     const credentials = { name, password: ldap.passwords.open(password, directoryServer(config.directory)) };
+    if (isNoPassword(credentials.password) && config.search.deny_null_bind)
+      throw badRequest('the login had no password, and deny_null_bind is set: log in again');
     const person = await ldap.personFor(context, config, credentials).catch((error: unknown) => {
       // It was no guess of anybody's.
       throw error instanceof RequestError && error.code === 'invalid-credentials' ? badRequest(error.message) : error;
     });
-    const { policies, groups } = await mappedTo(view, config, name, person.groups);
-    return { parameters, policies: [...parameters.policies, ...policies], groupAliases: groups };
+    return { parameters, ...(await accessOf(ldap.mount, context, config, { ...person, name })) };
   }
 
   /** Encrypts the password, as a login does. */

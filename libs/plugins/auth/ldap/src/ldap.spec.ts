@@ -39,7 +39,8 @@ const grouped = {
 };
 
 async function open(config: Readonly<Record<string, unknown>> = {}): Promise<OpenEngine> {
-  const engine = await openEngine(new LdapMethod(), { kind: 'auth' });
+  const isRestrictingPolicy = (name: string): Promise<boolean> => Promise.resolve(name.startsWith('no-'));
+  const engine = await openEngine(new LdapMethod(), { kind: 'auth', system: { isRestrictingPolicy } });
   engines.push(engine);
   await engine.update('config', {
     url: `ldap://127.0.0.1:${String(slapd.port)}`,
@@ -172,19 +173,24 @@ describe('a login by LDAP', () => {
     const response = await login(engine, 'bob');
     expect(response?.login?.groupAliases).toEqual([]);
     expect(engine.warnings).toContainEqual(expect.stringContaining('groups cannot be read'));
-    await engine.update('config', { deny_unreadable_groups: true });
-    await expect(login(engine, 'bob')).rejects.toThrow("1 of the user's groups cannot be read");
-    await expect(engine.renewLogin(response)).rejects.toThrow('deny_unreadable_groups is set');
+    await engine.update('groups/contractors', { policies: 'no-production' });
+    await expect(login(engine, 'bob')).rejects.toThrow(/1 of the user's groups cannot be read.*"contractors"/);
+    await expect(engine.renewLogin(response)).rejects.toThrow('set deny_unreadable_groups=false');
     await expect(login(engine, 'zoe')).rejects.toThrow('tokenGroups cannot be read');
     front.close();
   });
 
-  it('fails with deny_unreadable_groups if groupdn cannot be read', async () => {
-    const engine = await open({ deny_unreadable_groups: true });
+  it('fails if groupdn cannot be read, but only while a restriction could be missed', async () => {
+    const engine = await open({ groupdn: 'ou=hidden,dc=example,dc=com' });
+    await engine.update('groups/readers', { policies: 'read' });
     expect((await login(engine, 'ann'))?.login).toBeDefined();
-    await engine.update('config', { groupdn: 'ou=hidden,dc=example,dc=com' });
+    await engine.update('groups/contractors', { policies: 'no-production' });
     await expect(login(engine, 'ann')).rejects.toThrow('groupdn cannot be read');
+    await engine.update('users/ann', { groups: 'contractors' });
+    expect((await login(engine, 'ann'))?.login?.policies).toEqual(['no-production']);
+    await engine.delete('users/ann');
     await engine.update('config', { deny_unreadable_groups: false });
+    await engine.update('config', { token_ttl: 60 });
     expect((await login(engine, 'ann'))?.login?.groupAliases).toEqual([]);
   });
 

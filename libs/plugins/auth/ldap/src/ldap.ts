@@ -38,11 +38,9 @@ export class Ldap {
   }
 
   /** @throws RequestError as `personOf` */
-  async personFor(context: RequestContext, config: PeopleConfig, credentials: Credentials): Promise<Person> {
-    const person = await this.#persons.ask(context.request, { config, credentials }, async () =>
+  personFor(context: RequestContext, config: PeopleConfig, credentials: Credentials): Promise<Person> {
+    return this.#persons.ask(context.request, { config, credentials }, async () =>
       personOf(this, await this.fallbacks.resolve(config), credentials, context),
     );
-    if (person.warning) context.warn(person.warning);
-    return person;
   }
 }

@@ -4,7 +4,7 @@ import { RequestError, badRequest, definePath, field, isAllowedFrom, returns } f
 import { refusal } from './ask-directory.ts';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
-import { mappedTo } from './mappings.ts';
+import { accessOf } from './mappings.ts';
 
 export const loginPath = definePath('login/:username+', {
   fields: {
@@ -33,16 +33,16 @@ export const loginPath = definePath('login/:username+', {
         warn(
           `no LDAP groups found in groupDN "${search.groupdn}"; only policies from locally-defined groups available`,
         );
-      const { policies, groups } = await mappedTo(view, config, name, person.groups);
+      const { policies, groupAliases } = await accessOf(ldap.mount, context, config, { ...person, name });
       return {
         data: {},
         login: {
           displayName: name,
-          policies: [...parameters.policies, ...policies],
+          policies,
           // As typed, as in Vault. Policies see the alias, whose name has one spelling.
           metadata: { username: context.isLegacy?.('response-values') ? name : username },
           alias: { name: person.aliasName, metadata: { name } },
-          groupAliases: groups,
+          groupAliases,
           parameters,
           renewable: true,
           internal: { username: name, password: ldap.passwords.seal(password, directoryServer(config.directory)) },

@@ -1,7 +1,7 @@
-import { predictAliasName } from '@coffer/ldap-client';
-import type { SearchSettings } from '@coffer/ldap-client';
+import { checkUnreadableGroups, predictAliasName } from '@coffer/ldap-client';
+import type { DirectoryGroups, SearchSettings } from '@coffer/ldap-client';
 import { collection, configGrants, foldName, mappedGrant, policyNames, storedGrants } from '@coffer/sdk';
-import type { Collection, LoginGrant, ReadableView, RequestContext } from '@coffer/sdk';
+import type { Collection, LoginGrant, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 
@@ -86,6 +86,19 @@ export async function mappedTo(
     policies: policyNames([...known.flatMap((group) => group?.policies ?? []), ...(user?.policies ?? [])]),
     groups: all,
   };
+}
+
+/** The policies and groups of a login or renewal. @throws RequestError as `checkUnreadableGroups` */
+export async function accessOf(
+  mount: MountContext,
+  context: RequestContext,
+  config: LdapConfig,
+  { name, groups: found, unreadable }: DirectoryGroups & { readonly name: string },
+): Promise<{ readonly policies: readonly string[]; readonly groupAliases: readonly string[] }> {
+  const mapped = await mappedTo(context.view, config, name, found);
+  const access = { policies: [...config.parameters.policies, ...mapped.policies], groupAliases: mapped.groups };
+  await checkUnreadableGroups(mount, context, { config, mappings: groups }, { ...access, unreadable });
+  return access;
 }
 
 /** See `EngineType.loginGrants`. */

@@ -1,4 +1,3 @@
-import { RequestError } from '@coffer/sdk';
 import { DirectoryError } from './directory-error.ts';
 import { Directory } from './directory.ts';
 import type { DirectoryEntry } from './directory.ts';
@@ -8,67 +7,54 @@ import type { Inquiry } from './inquiry.ts';
 import type { SearchSettings } from './search-fields.ts';
 import { sidText } from './sid.ts';
 
-/** The names of a user's groups, as the directory has them, and a warning for the response if some were skipped. */
-export async function groupsOf(
-  inquiry: Inquiry,
-  userDn: string,
-): Promise<{ readonly groups: readonly string[]; readonly warning?: string }> {
-  const skipped: string[] = [];
-  const groups = await groupNames(inquiry, userDn, skipped);
-  if (skipped.length === 0) return { groups };
-  inquiry.mount.log.warn('skipped token groups that cannot be read', { user: userDn, sids: skipped });
-  denyUnreadable(inquiry.config, `${String(skipped.length)} of the user's groups`);
-  return {
-    groups,
-    warning: `${String(skipped.length)} of the user's groups cannot be read, so their policies do not apply; set deny_unreadable_groups to fail instead`,
-  };
+/** A user's groups, as the directory names them. */
+export interface DirectoryGroups {
+  readonly groups: readonly string[];
+  /** What could not be read, if the list may be incomplete. See `checkUnreadableGroups`. */
+  readonly unreadable?: string | undefined;
 }
 
-function denyUnreadable({ denyUnreadableGroups }: Inquiry['config'], what: string): void {
-  if (denyUnreadableGroups)
-    throw new RequestError('permission-denied', `${what} cannot be read, and deny_unreadable_groups is set`);
+interface GroupEntries extends Pick<DirectoryGroups, 'unreadable'> {
+  readonly found: readonly DirectoryEntry[];
 }
 
-async function groupNames(inquiry: Inquiry, userDn: string, skipped: string[]): Promise<readonly string[]> {
+export async function groupsOf(inquiry: Inquiry, userDn: string): Promise<DirectoryGroups> {
   const { config, signal } = inquiry;
-  const { search } = config;
-  if (!search.anonymous_group_search) return namesOf(search, await entries(inquiry, userDn, skipped));
-  const directory = await Directory.connect(config.directory, signal);
+  const anonymous = config.search.anonymous_group_search
+    ? await Directory.connect(config.directory, signal)
+    : undefined;
   try {
-    return namesOf(search, await entries({ ...inquiry, directory }, userDn, skipped));
+    const { found, unreadable } = await entries({ ...inquiry, directory: anonymous ?? inquiry.directory }, userDn);
+    return { groups: namesOf(config.search, found), unreadable };
   } finally {
-    directory.close();
+    anonymous?.close();
   }
 }
 
-async function entries(inquiry: Inquiry, userDn: string, skipped: string[]): Promise<readonly DirectoryEntry[]> {
+async function entries(inquiry: Inquiry, userDn: string): Promise<GroupEntries> {
   const { config, directory, mount, name } = inquiry;
   const { search } = config;
-  if (search.use_token_groups) return tokenGroups(inquiry, userDn, skipped);
-  if (search.groupfilter === '' || search.groupdn === '') return [];
+  if (search.use_token_groups) return tokenGroups(inquiry, userDn);
+  if (search.groupfilter === '' || search.groupdn === '') return { found: [] };
   try {
-    return await directory.search({
+    const found = await directory.search({
       base: search.groupdn,
       filter: filterFrom(search.groupfilter, { UserDN: userDn, Username: name }, mount),
       attributes: [search.groupattr],
       pageSize: search.max_page_size,
       dereference: search.dereference_aliases,
     });
+    return { found };
   } catch (error) {
     // A groupdn that does not exist holds no groups. Any other failure may hide some, and fails the login.
     if (!(error instanceof DirectoryError && error.isMissingEntry)) throw error;
     // Directories also report a hidden entry as missing.
-    denyUnreadable(config, 'groupdn');
-    return [];
+    return { found: [], unreadable: 'groupdn' };
   }
 }
 
 /** Active Directory tells all groups of a user, nested ones too, by their numbers. */
-async function tokenGroups(
-  { config, directory }: Inquiry,
-  userDn: string,
-  skipped: string[],
-): Promise<readonly DirectoryEntry[]> {
+async function tokenGroups({ config, directory, mount }: Inquiry, userDn: string): Promise<GroupEntries> {
   const only = { filter: '(objectClass=*)', isBaseOnly: true, dereference: config.search.dereference_aliases };
   const [user] = await directory.search({
     ...only,
@@ -78,7 +64,7 @@ async function tokenGroups(
   });
   const sids = (user?.bytes('tokenGroups') ?? []).map(sidText);
   // Every user has at least a primary group.
-  if (sids.length === 0) denyUnreadable(config, "the user's tokenGroups");
+  if (sids.length === 0) return { found: [], unreadable: "the user's tokenGroups" };
   const lookUp = (sid: string): Promise<readonly DirectoryEntry[]> =>
     directory.search({ ...only, base: `<SID=${sid}>`, attributes: ['1.1'] }).catch((error: unknown) => {
       // Hidden from the account that searches, or in another domain. Any other failure fails the login.
@@ -86,8 +72,10 @@ async function tokenGroups(
       return [];
     });
   const found = await Promise.all(sids.map(lookUp));
-  skipped.push(...sids.filter((_, index) => found[index]?.length === 0));
-  return found.flat();
+  const skipped = sids.filter((_, index) => found[index]?.length === 0);
+  if (skipped.length === 0) return { found: found.flat() };
+  mount.log.warn('skipped token groups that cannot be read', { user: userDn, sids: skipped });
+  return { found: found.flat(), unreadable: `${String(skipped.length)} of the user's groups` };
 }
 
 function namesOf(search: SearchSettings, found: readonly DirectoryEntry[]): readonly string[] {

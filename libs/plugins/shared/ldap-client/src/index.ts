@@ -37,3 +37,5 @@ export type { RotatingConfig } from './bind-password.ts';
 export { bindCredential, hasNewRotationUrl, withBindPassword, withValidBindPassword } from './retired-bind-password.ts';
 export { SCHEMAS } from './password-changes.ts';
 export type { Schema } from './password-changes.ts';
+export type { DirectoryGroups } from './directory-groups.ts';
+export { checkUnreadableGroups } from './unreadable-groups.ts';

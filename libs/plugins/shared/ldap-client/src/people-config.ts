@@ -24,9 +24,12 @@ export const peopleFields = {
     'LDAP schema, which selects the password attribute for the rotation of bindpass. Defaults to openldap.',
     { allowedValues: SCHEMAS, sinceFormat: { format: 4, value: /^(?:ad|racf)$/i } },
   ),
-  deny_unreadable_groups: field.bool("Whether logins and renewals fail if some of the user's groups cannot be read.", {
-    sinceFormat: 7,
-  }),
+  deny_unreadable_groups: field.bool(
+    'Whether logins and renewals fail if an unreadable group could be one that restricts access. Default: true.',
+    {
+      sinceFormat: 7,
+    },
+  ),
   ...tokenFields,
 };
 
@@ -36,6 +39,7 @@ export interface PeopleConfig extends RotatingConfig {
   readonly parameters: TokenParameters;
   /** Missing in older records, which mean `openldap`. */
   readonly schema?: Schema;
+  /** True if missing. Only `false` is stored: a node of data format 7 gives `true` a stricter meaning. */
   readonly denyUnreadableGroups?: boolean;
 }
 
@@ -61,7 +65,9 @@ export function changedPeople(
   const wanted = (sent.schema ?? before.schema) || 'openldap';
   const schema = SCHEMAS.find((each) => each === wanted);
   if (!schema) throw badRequest(`schema: expected one of ${SCHEMAS.join(', ')}`);
-  const denial = (sent.deny_unreadable_groups ?? before.denyUnreadableGroups) && { denyUnreadableGroups: true };
+  const denial = (sent.deny_unreadable_groups ?? before.denyUnreadableGroups) === false && {
+    denyUnreadableGroups: false,
+  };
   return { directory, search, parameters, schema, ...denial, ...rotationState(sent, before) };
 }
 
@@ -73,7 +79,7 @@ export function describePeople(config: PeopleConfig) {
     ...describeDirectory(directory),
     ...shown,
     schema,
-    ...(config.denyUnreadableGroups && { deny_unreadable_groups: true }),
+    deny_unreadable_groups: config.denyUnreadableGroups ?? true,
     ...(policy === '' ? {} : { password_policy: policy }),
     ...describeTokenParameters(parameters),
   };
